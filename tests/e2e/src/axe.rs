@@ -1,4 +1,4 @@
-//! Whether everybody can use a page, as far as axe-core can tell.
+//! Checks the accessibility of a page with axe-core.
 
 use std::path::Path;
 use std::process::Command;
@@ -7,14 +7,14 @@ use serde_json::Value;
 
 use crate::{Browser, Requirement, skip};
 
-/// What `scripts/axe` ends with when it cannot be had.
+/// The exit code of `scripts/axe` when axe-core cannot be installed.
 const MISSING: i32 = 3;
 
-/// The findings of axe-core on the page that is open that are serious or worse; none, with a line that says so, when it cannot
-/// be had.
+/// Returns the serious and critical violations that axe-core finds on the open page. If axe-core is unavailable, reports a skip and
+/// returns an empty list.
 ///
 /// # Panics
-/// When it is there and does not work.
+/// If axe-core is installed but fails to run.
 pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let output = Command::new(root.join("scripts/axe")).output().expect("the script runs");
@@ -23,7 +23,7 @@ pub async fn axe_findings(browser: &Browser) -> Vec<Value> {
         return Vec::new();
     }
     let path = String::from_utf8(output.stdout).expect("a path");
-    browser.run(&std::fs::read_to_string(path.trim()).expect("it was installed")).await;
+    browser.run(&std::fs::read_to_string(path.trim()).expect("axe-core is installed")).await;
     let script = "const done = arguments[arguments.length - 1]; axe.run().then((found) => done(found.violations \
                   .map(({id, impact, help, nodes}) => ({id, impact, help, nodes: nodes.map((node) => node.html)}))));";
     let found = browser.run_async(script).await;

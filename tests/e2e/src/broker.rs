@@ -1,4 +1,4 @@
-//! Brokers that keep records, from Debian's packages, with a directory, an address and processes of their own.
+//! Message brokers for the sink tests. Each runs from its Debian package, with its own directory, address and processes.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -16,40 +16,40 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, Command};
 
-use crate::distance::Distance;
+use crate::distance::SmallBufferProxy;
 use crate::node::own_address;
 use crate::{Certificates, Sync, eventually};
 use crate::{Requirement, nats_operator, skip};
 
-/// The stream, exchange or topic.
+/// The name of the stream, exchange or topic.
 const NAME: &str = "holdfast";
-/// Who may use a broker.
+/// The user name that the NATS and RabbitMQ servers accept.
 const USER: &str = "till";
-/// The password, as it is and as an address has it.
+/// The password, in plain and in percent-encoded form.
 const PASSWORD: [&str; 2] = ["s3cret@x", "s3cret%40x"];
-/// RabbitMQ's own script: the one on the path runs as another user, in directories that are given.
+/// RabbitMQ's own start script. The wrapper on the PATH switches to another user and uses fixed directories.
 const RABBITMQ: &str = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
-/// A record as a broker has it: its key, and what it says.
+/// A message stored by a broker: its key and its JSON payload.
 pub type Published = (String, Value);
 
-/// A broker that a sync service is given as a sink.
+/// A broker that the sync service can use as a sink.
 #[allow(async_fn_in_trait, reason = "tests run in one thread")]
 pub trait Broker {
-    /// The flags of the service.
+    /// The flags that make a sync service publish to this broker.
     fn flags(&self) -> Vec<String>;
 
-    /// Makes ready whatever needs the service to be there first.
+    /// Runs the setup steps that need a running sync service.
     async fn prepare(&mut self, _sync: &Sync) {}
 
-    /// Ends it as `kill -9` does, and starts it again with what it had.
+    /// Kills the broker with SIGKILL and restarts it on the same data.
     async fn crash(&mut self);
 
-    /// All that it has, those of one key in order.
+    /// Returns every stored message. Messages with the same key are in publication order.
     async fn published(&mut self) -> Vec<Published>;
 }
 
-/// A program that ends with the test, whatever becomes of that.
+/// Builds a command whose process is killed when the test exits, even if the test crashes.
 fn program(path: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "--", path]).kill_on_drop(true);
@@ -57,27 +57,27 @@ fn program(path: &str) -> Command {
     command
 }
 
-/// Whether a program is there; says so when it is not.
-fn is_there(program: &'static str) -> bool {
+/// Returns whether `program` is on the PATH, and reports a skip if it is not.
+fn is_installed(program: &'static str) -> bool {
     let paths = std::env::var_os("PATH").unwrap_or_default();
-    let is_there = std::env::split_paths(&paths).any(|path| path.join(program).exists());
-    if !is_there {
+    let is_installed = std::env::split_paths(&paths).any(|path| path.join(program).exists());
+    if !is_installed {
         skip(Requirement::Broker(program), "it is not on the PATH");
     }
-    is_there
+    is_installed
 }
 
-async fn answers(address: &str) {
+async fn wait_until_listening(address: &str) {
     let connect = || async { TcpStream::connect(address).await.ok().map(drop) };
-    eventually(&format!("{address} answers"), connect).await;
+    eventually(&format!("{address} accepts connections"), connect).await;
 }
 
 async fn kill(child: &mut Option<Child>) {
-    child.take().expect("it runs").kill().await.expect("a process of one's own can be killed");
+    child.take().expect("the broker is running").kill().await.expect("the child process is killed");
 }
 
 fn text(path: &Path) -> String {
-    path.to_str().expect("a path of plain characters").to_owned()
+    path.to_str().expect("a UTF-8 path").to_owned()
 }
 
 /// The options of a sink's URL that present the server's own certificate as a client certificate.
@@ -97,7 +97,7 @@ pub struct NatsServer {
 }
 
 impl NatsServer {
-    /// Starts a server that requires a password. Returns `None`, and says so, if NATS is not installed.
+    /// Starts a server that requires a password. Reports a skip and returns `None` if NATS is not installed.
     pub async fn start() -> Option<Self> {
         let mut server = Self::prepare_server()?;
         server.run().await;
@@ -129,7 +129,7 @@ impl NatsServer {
     }
 
     fn prepare_server() -> Option<Self> {
-        is_there("nats-server").then_some(())?;
+        is_installed("nats-server").then_some(())?;
         let host = own_address();
         let certificates = Certificates::make(std::slice::from_ref(&host));
         let dir = TempDir::with_prefix("holdfast-nats-").expect("a temporary directory");
@@ -150,8 +150,8 @@ impl NatsServer {
         command.arg("--tls").arg("--tlscert").arg(certificates.join("tls.crt"));
         command.arg("--tlskey").arg(certificates.join("tls.key"));
         command.arg("--tlsverify").arg("--tlscacert").arg(self.certificates.ca());
-        self.child = Some(command.spawn().expect("it starts"));
-        answers(&self.address).await;
+        self.child = Some(command.spawn().expect("nats-server starts"));
+        wait_until_listening(&self.address).await;
     }
 }
 
@@ -183,43 +183,44 @@ impl Broker for NatsServer {
     }
 }
 
-/// A RabbitMQ server. It speaks TLS with the service, over a distance, and requires a client certificate and a password.
+/// A RabbitMQ server that requires TLS, a client certificate and a password. The sync service reaches it through a proxy with small
+/// TCP buffers.
 pub struct RabbitMqServer {
     host: String,
-    way: Distance,
-    /// Erlang's own directory of nodes listens on the common loopback address, whatever else it is told.
-    names_port: u16,
+    proxy: SmallBufferProxy,
+    /// The port of epmd, Erlang's port mapper. It always listens on 127.0.0.1 too, so each broker needs a different port.
+    epmd_port: u16,
     /// RabbitMQ checks that this port is free on every address, so two brokers cannot share it.
     distribution_port: u16,
     certificates: Certificates,
     dir: TempDir,
     child: Option<Child>,
-    _names: Child,
+    _epmd: Child,
 }
 
 impl RabbitMqServer {
-    /// Starts one; none, with a line that says so, when it is not installed.
+    /// Starts a server. Reports a skip and returns `None` if RabbitMQ is not installed.
     pub async fn start() -> Option<Self> {
-        is_there("rabbitmq-server").then_some(())?;
+        is_installed("rabbitmq-server").then_some(())?;
         let host = own_address();
         let free = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
-        let names_port = free.local_addr().expect("an address").port();
+        let epmd_port = free.local_addr().expect("an address").port();
         drop(free);
         // Below the ephemeral range, so that no outgoing connection takes it while the broker restarts.
         let is_free = |port: &u16| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok();
         let distribution_port = std::iter::repeat_with(|| fastrand::u16(20_000..30_000)).find(is_free)?;
-        let names = program("epmd").args(["-port", &names_port.to_string(), "-address", &host]).spawn();
+        let epmd = program("epmd").args(["-port", &epmd_port.to_string(), "-address", &host]).spawn();
         let dir = TempDir::with_prefix("holdfast-rabbitmq-").expect("a temporary directory");
-        let near = own_address();
+        let proxy_host = own_address();
         let mut server = Self {
-            certificates: Certificates::make(&[host.clone(), near.clone()]),
-            way: Distance::new(format!("{near}:5671"), format!("{host}:5671")),
+            certificates: Certificates::make(&[host.clone(), proxy_host.clone()]),
+            proxy: SmallBufferProxy::new(format!("{proxy_host}:5671"), format!("{host}:5671")),
             host,
-            names_port,
+            epmd_port,
             distribution_port,
             dir,
             child: None,
-            _names: names.expect("it starts"),
+            _epmd: epmd.expect("epmd starts"),
         };
         server.configure();
         server.run().await;
@@ -244,8 +245,8 @@ impl RabbitMqServer {
         let output = std::fs::File::options().create(true).append(true).open(dir.join("output"));
         let interface = self.host.replace('.', ",");
         let mut command = program(RABBITMQ);
-        command.stdout(output.expect("a file for what it writes"));
-        command.env("HOME", dir).env("ERL_EPMD_PORT", self.names_port.to_string());
+        command.stdout(output.expect("the log file opens"));
+        command.env("HOME", dir).env("ERL_EPMD_PORT", self.epmd_port.to_string());
         command.env("ERL_EPMD_ADDRESS", &self.host).env("RABBITMQ_CONF_ENV_FILE", "/dev/null");
         command.env("RABBITMQ_CONFIG_FILE", dir.join("rabbitmq.conf")).env("RABBITMQ_LOGS", "-");
         command
@@ -258,10 +259,10 @@ impl RabbitMqServer {
             "+sbwt none +sbwtdcpu none +sbwtdio none -kernel inet_dist_use_interface {{{interface}}}"
         );
         command.env("RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", options);
-        // The script becomes the server then, whose process is the one that is killed.
+        // With this variable the script execs the server, so killing the child process kills the server itself.
         command.env("detached", "1");
-        self.child = Some(command.spawn().expect("it starts"));
-        answers(&format!("{}:5671", self.host)).await;
+        self.child = Some(command.spawn().expect("RabbitMQ starts"));
+        wait_until_listening(&format!("{}:5671", self.host)).await;
     }
 
     /// Creates the exchange and a queue that is bound to it with `pattern`.
@@ -307,7 +308,7 @@ impl RabbitMqServer {
 }
 
 impl Drop for RabbitMqServer {
-    /// A test that failed shows what the broker wrote, which ends with it.
+    /// Prints the broker's log if the test failed, because the log file is about to be deleted.
     fn drop(&mut self) {
         if std::thread::panicking() {
             let written = std::fs::read_to_string(self.dir.path().join("output")).unwrap_or_default();
@@ -319,12 +320,12 @@ impl Drop for RabbitMqServer {
 impl Broker for RabbitMqServer {
     fn flags(&self) -> Vec<String> {
         let options = client_certificate(&self.certificates);
-        let url = format!("amqp+tls://{USER}:{}@{}/%2F/{NAME}?{options}", PASSWORD[1], self.way.address);
+        let url = format!("amqp+tls://{USER}:{}@{}/%2F/{NAME}?{options}", PASSWORD[1], self.proxy.address);
         vec!["--sink".to_owned(), url, "--sink-ca".to_owned(), text(&self.certificates.ca())]
     }
 
     async fn prepare(&mut self, sync: &Sync) {
-        eventually("the service says that nobody takes its records", || async {
+        eventually("the sync service logs that no queue is bound", || async {
             sync.output().contains("no queue takes").then_some(())
         })
         .await;
@@ -343,37 +344,38 @@ impl Broker for RabbitMqServer {
         let channel = connection.open_channel(None).await.expect("a channel");
         let mut published = Vec::new();
         let next = BasicGetArguments::new(NAME).no_ack(true).finish();
-        while let Some((about, _, body)) = channel.basic_get(next.clone()).await.expect("an answer") {
+        while let Some((delivery, _, body)) = channel.basic_get(next.clone()).await.expect("a response") {
             let record = serde_json::from_slice(&body).expect("a record");
-            published.push((about.routing_key().clone(), record));
+            published.push((delivery.routing_key().clone(), record));
         }
         published
     }
 }
 
-/// What librdkafka, the usual client of Kafka, has to test clients with: a broker with four partitions, in memory.
+/// The mock Kafka broker of librdkafka, run by kcat. It keeps four partitions in memory.
 pub struct KafkaMock {
     address: String,
-    /// It may say more, and ends when it cannot.
-    _said: Lines<BufReader<ChildStderr>>,
+    /// Keeps the stderr pipe open, because kcat would exit on writing to a closed pipe.
+    _stderr: Lines<BufReader<ChildStderr>>,
     _child: Child,
 }
 
 impl KafkaMock {
-    /// Starts one; none, with a line that says so, when it is not installed.
+    /// Starts the mock. Reports a skip and returns `None` if kcat is not installed.
     pub async fn start() -> Option<Self> {
-        is_there("kcat").then_some(())?;
+        is_installed("kcat").then_some(())?;
         let mut command = program("kcat");
         command.args(["-P", "-b", "none", "-X", "test.mock.num.brokers=1", "-t", NAME]);
-        let mut child = command.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it starts");
-        let mut said = BufReader::new(child.stderr.take().expect("it was asked for")).lines();
+        let mut child = command.stdin(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("kcat starts");
+        let mut stderr = BufReader::new(child.stderr.take().expect("stderr is piped")).lines();
         let address = loop {
-            let line = said.next_line().await.expect("it can be read").expect("it says where it listens");
+            let line =
+                stderr.next_line().await.expect("stderr is readable").expect("kcat prints its address");
             if let Some((_, address)) = line.split_once("replaced with ") {
                 break address.trim().to_owned();
             }
         };
-        Some(Self { address, _said: said, _child: child })
+        Some(Self { address, _stderr: stderr, _child: child })
     }
 
     /// Publishes one message per line of `lines` as another producer, with more flags for kcat.
@@ -393,17 +395,17 @@ impl Broker for KafkaMock {
         vec!["--sink".to_owned(), format!("kafka://{}/{NAME}", self.address)]
     }
 
-    /// It would have lost everything, as no broker does.
+    /// Does nothing: the mock keeps messages in memory, so a restart would lose data that a real broker keeps.
     async fn crash(&mut self) {}
 
     async fn published(&mut self) -> Vec<Published> {
         let mut command = program("kcat");
         command.args(["-C", "-b", &self.address, "-t", NAME, "-o", "beginning", "-e", "-q", "-J"]);
-        let output = command.stdout(Stdio::piped()).output().await.expect("it runs");
+        let output = command.stdout(Stdio::piped()).output().await.expect("kcat runs");
         let lines = output.stdout.split(|&byte| byte == b'\n').filter(|line| !line.is_empty());
         let read = |line: &[u8]| {
             let message: Value = serde_json::from_slice(line).expect("a line of JSON");
-            let record = message["payload"].as_str().expect("a text");
+            let record = message["payload"].as_str().expect("a string payload");
             let key = message["key"].as_str().expect("a key").to_owned();
             (key, serde_json::from_str(record).expect("a record"))
         };

@@ -1,4 +1,4 @@
-//! A real browser without a screen, by the WebDriver protocol (W3C) and Chromium's own commands beside it.
+//! Drives headless Chromium through the W3C WebDriver protocol and the Chrome DevTools Protocol.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
@@ -14,14 +14,14 @@ use tempfile::TempDir;
 
 use crate::{Requirement, WAIT_LIMIT, eventually, skip};
 
-/// The program that starts and steers the browser: Debian's package chromium-driver.
+/// The WebDriver server that starts and controls the browser, from Debian's package chromium-driver.
 const DRIVER: &str = "chromedriver";
 
 /// The driver's messages for a script that a page load interrupted. WebDriver has no error code of its own for that.
 const NAVIGATION_ERRORS: [&str; 3] = ["document unloaded", "aborted by navigation", "execution context"];
 
-/// How long saying goodbye to the driver may take.
-const GOODBYE: Duration = Duration::from_secs(5);
+/// The timeout for closing the WebDriver session.
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A browser with one page.
 pub struct Browser {
@@ -29,16 +29,16 @@ pub struct Browser {
     address: String,
     session: String,
     client: reqwest::Client,
-    /// Stays open: the driver may say more.
-    _said: BufReader<ChildStdout>,
+    /// Keeps the pipe open, because the driver may write more output.
+    _stdout: BufReader<ChildStdout>,
     _profile: TempDir,
 }
 
 impl Browser {
-    /// Starts one; none, with a line that says so, when there is no driver on this machine.
+    /// Starts a browser. Reports a skip and returns `None` if chromedriver is not installed.
     ///
     /// # Panics
-    /// When the driver is there and does not work.
+    /// If chromedriver is installed but cannot create a session.
     pub async fn start() -> Option<Self> {
         let started =
             Command::new(DRIVER).arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
@@ -46,50 +46,50 @@ impl Browser {
             skip(Requirement::Browser, &format!("{DRIVER} cannot be started"));
             return None;
         };
-        let mut said = BufReader::new(driver.stdout.take().expect("it was asked for"));
-        let port = said.by_ref().lines().map_while(Result::ok).find_map(|line| {
+        let mut stdout = BufReader::new(driver.stdout.take().expect("stdout is piped"));
+        let port = stdout.by_ref().lines().map_while(Result::ok).find_map(|line| {
             line.split_once("started successfully on port ")?.1.trim_end_matches('.').parse::<u16>().ok()
         });
-        let address = format!("127.0.0.1:{}", port.expect("the driver says where it listens"));
+        let address = format!("127.0.0.1:{}", port.expect("the driver prints its port"));
         let client = reqwest::Client::builder().no_proxy().timeout(5 * WAIT_LIMIT).build().expect("a client");
         let profile = TempDir::with_prefix("holdfast-browser-").expect("a temporary directory");
         let mut browser =
-            Self { driver, address, session: String::new(), client, _said: said, _profile: profile };
+            Self { driver, address, session: String::new(), client, _stdout: stdout, _profile: profile };
         let profile = format!("--user-data-dir={}", browser._profile.path().display());
-        // A test may run as root, where the browser wants no sandbox, and on a machine with little shared memory.
+        // Chromium's sandbox does not work as root, and containers often have a small /dev/shm.
         let flags = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", &profile];
         let millis = (4 * WAIT_LIMIT).as_millis();
-        let wishes = json!({"capabilities": {"alwaysMatch": {
+        let capabilities = json!({"capabilities": {"alwaysMatch": {
             "goog:chromeOptions": {"args": flags},
-            // Where tests share a machine, looking at a whole page may take long.
+            // An accessibility scan of a whole page can be slow while other tests load the machine.
             "timeouts": {"script": millis, "pageLoad": millis},
         }}});
-        let made = browser.call(Method::POST, "/session", Some(wishes)).await;
-        browser.session = made["sessionId"].as_str().expect("a session").to_owned();
+        let created = browser.call(Method::POST, "/session", Some(capabilities)).await;
+        browser.session = created["sessionId"].as_str().expect("a session").to_owned();
         Some(browser)
     }
 
-    /// Opens an address.
+    /// Navigates to `url`.
     pub async fn open(&self, url: &str) {
-        self.ask("url", json!({"url": url})).await;
+        self.session_post("url", json!({"url": url})).await;
     }
 
-    /// Opens the same address again.
+    /// Reloads the page.
     pub async fn reload(&self) {
-        self.ask("refresh", json!({})).await;
+        self.session_post("refresh", json!({})).await;
     }
 
-    /// What a script returns.
+    /// Runs a script in the page and returns its result.
     pub async fn run(&self, script: &str) -> Value {
-        self.ask("execute/sync", json!({"script": script, "args": []})).await
+        self.session_post("execute/sync", json!({"script": script, "args": []})).await
     }
 
-    /// What a script gives to its last argument, which is a function.
+    /// Runs an asynchronous script and returns the value that it passes to its callback, which is its last argument.
     pub async fn run_async(&self, script: &str) -> Value {
-        self.ask("execute/async", json!({"script": script, "args": []})).await
+        self.session_post("execute/async", json!({"script": script, "args": []})).await
     }
 
-    /// Waits until a script returns something true, also across a page load that the page itself starts.
+    /// Waits until a JavaScript expression is truthy. A navigation that the page starts meanwhile is tolerated.
     pub async fn until(&self, what: &str, script: &str) {
         let script = format!("return !!({script});");
         let path = format!("/session/{}/execute/sync", self.session);
@@ -103,38 +103,38 @@ impl Browser {
         .await;
     }
 
-    /// The text of the first element that fits a selector; empty when none does.
+    /// Returns the text of the first element that matches `selector`, or an empty string if none does.
     pub async fn text(&self, selector: &str) -> String {
         let found =
             self.run(&format!("return document.querySelector({})?.innerText ?? '';", json!(selector))).await;
         found.as_str().unwrap_or_default().to_owned()
     }
 
-    /// Presses keys, as they come, where the focus is. `\u{e007}` is Enter, `\u{e004}` the tabulator.
+    /// Types `keys` into the focused element. `\u{e007}` is Enter and `\u{e004}` is Tab.
     pub async fn press(&self, keys: &str) {
         let press = keys.chars().flat_map(|key| {
             [json!({"type": "keyDown", "value": key}), json!({"type": "keyUp", "value": key})]
         });
         let keyboard = json!({"type": "key", "id": "keyboard", "actions": press.collect::<Vec<_>>()});
-        self.ask("actions", json!({"actions": [keyboard]})).await;
+        self.session_post("actions", json!({"actions": [keyboard]})).await;
     }
 
-    /// Gives the page this size, in pixels, as a telephone or a screen has it.
-    pub async fn resize(&self, width: u32, height: u32, is_telephone: bool) {
-        let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": is_telephone});
+    /// Sets the viewport size in CSS pixels, and optionally emulates a mobile device.
+    pub async fn resize(&self, width: u32, height: u32, is_mobile: bool) {
+        let size = json!({"width": width, "height": height, "deviceScaleFactor": 1, "mobile": is_mobile});
         self.command("Emulation.setDeviceMetricsOverride", size).await;
     }
 
-    /// Keeps a picture of the whole page under `target/screenshots`; returns where.
+    /// Saves a screenshot of the whole page under `target/screenshots` and returns its path.
     ///
     /// # Panics
-    /// When it cannot be written.
+    /// If the file cannot be written.
     pub async fn picture(&self, name: &str) -> PathBuf {
-        // The head of the page stays in view, and would lie over its middle.
+        // The page header is sticky, and would cover the middle of the screenshot on a scrolled page.
         self.run("scrollTo(0, 0);").await;
-        let wish = json!({"format": "png", "captureBeyondViewport": true});
-        let taken = self.command("Page.captureScreenshot", wish).await;
-        let bytes = STANDARD.decode(taken["data"].as_str().expect("a picture")).expect("base64");
+        let options = json!({"format": "png", "captureBeyondViewport": true});
+        let screenshot = self.command("Page.captureScreenshot", options).await;
+        let bytes = STANDARD.decode(screenshot["data"].as_str().expect("image data")).expect("base64");
         let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/screenshots");
         std::fs::create_dir_all(&dir).expect("a directory");
         let path = dir.join(format!("{name}.png"));
@@ -142,12 +142,12 @@ impl Browser {
         path
     }
 
-    /// Does something that is not in the protocol.
+    /// Sends a Chrome DevTools Protocol command, for features that WebDriver lacks.
     async fn command(&self, name: &str, parameters: Value) -> Value {
-        self.ask("goog/cdp/execute", json!({"cmd": name, "params": parameters})).await
+        self.session_post("goog/cdp/execute", json!({"cmd": name, "params": parameters})).await
     }
 
-    async fn ask(&self, path: &str, body: Value) -> Value {
+    async fn session_post(&self, path: &str, body: Value) -> Value {
         self.call(Method::POST, &format!("/session/{}/{path}", self.session), Some(body)).await
     }
 
@@ -163,15 +163,15 @@ impl Browser {
         if let Some(body) = body {
             request = request.header("content-type", "application/json").body(body.to_string());
         }
-        let text = request.send().await.expect("the driver answers").text().await.expect("an answer");
-        let mut answer: Value = serde_json::from_str(&text).expect("an answer is JSON");
-        answer["value"].take()
+        let text = request.send().await.expect("the driver responds").text().await.expect("a response body");
+        let mut response: Value = serde_json::from_str(&text).expect("the response is JSON");
+        response["value"].take()
     }
 
-    /// Ends the browser, which outlives a driver that is killed.
+    /// Ends the session, which quits the browser. Killing the driver alone would leave the browser running.
     fn close(&self) -> std::io::Result<()> {
         let mut stream = TcpStream::connect(&self.address)?;
-        stream.set_read_timeout(Some(GOODBYE))?;
+        stream.set_read_timeout(Some(CLOSE_TIMEOUT))?;
         let (session, address) = (&self.session, &self.address);
         write!(stream, "DELETE /session/{session} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n")?;
         stream.read_to_end(&mut Vec::new()).map(drop)
@@ -180,7 +180,7 @@ impl Browser {
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // The driver is ended all the same.
+        // The driver is killed even if the session cannot be closed.
         let _ = self.close();
         let _ = self.driver.kill();
         let _ = self.driver.wait();

@@ -1,4 +1,4 @@
-//! A bucket of a server that speaks the protocol of S3.
+//! An S3 bucket on a local mock server (moto).
 
 use std::io::{BufRead, BufReader, Read};
 use std::path::Path;
@@ -6,20 +6,20 @@ use std::process::{Child, Command, Stdio};
 
 use crate::{Requirement, skip};
 
-/// What `scripts/moto` ends with when the server cannot be had.
+/// The exit code of `scripts/moto` when the mock cannot be installed.
 const MISSING: i32 = 3;
 
-/// A bucket, and its server, which ends with it.
+/// A bucket and its mock server. Dropping it kills the server.
 pub struct Bucket {
     server: Child,
     address: String,
 }
 
 impl Bucket {
-    /// A bucket named `backups`; none, with a line that says so, when the server cannot be had.
+    /// Starts the mock and creates the bucket `backups`. Reports a skip and returns `None` if the mock is unavailable.
     ///
     /// # Panics
-    /// When it is there and does not work.
+    /// If the mock is installed but fails to run.
     pub async fn start() -> Option<Self> {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let output = Command::new(root.join("scripts/moto")).output().expect("the script runs");
@@ -34,22 +34,22 @@ impl Bucket {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the server starts");
-        let mut said = BufReader::new(server.stderr.take().expect("it was asked for"));
-        let address = said
+        let mut stderr = BufReader::new(server.stderr.take().expect("stderr is piped"));
+        let address = stderr
             .by_ref()
             .lines()
             .map_while(Result::ok)
             .find_map(|line| Some(line.split_once("Running on http://")?.1.trim().to_owned()));
-        let address = address.expect("the server says where it listens");
-        // It tells of each request, and waits when nobody listens.
-        std::thread::spawn(move || std::io::copy(&mut said, &mut std::io::sink()));
+        let address = address.expect("the server prints its address");
+        // The server logs every request, and would block on a full pipe if its stderr were not drained.
+        std::thread::spawn(move || std::io::copy(&mut stderr, &mut std::io::sink()));
         let client = reqwest::Client::builder().no_proxy().build().expect("a client");
-        let made = client.put(format!("http://{address}/backups")).send().await.expect("an answer");
-        assert!(made.status().is_success(), "{made:?}");
+        let created = client.put(format!("http://{address}/backups")).send().await.expect("a response");
+        assert!(created.status().is_success(), "{created:?}");
         Some(Self { server, address })
     }
 
-    /// How programs are told of it.
+    /// The environment variables that point an S3 client at the mock.
     #[must_use]
     pub fn variables(&self) -> Vec<(&'static str, String)> {
         vec![
@@ -64,7 +64,7 @@ impl Bucket {
 
 impl Drop for Bucket {
     fn drop(&mut self) {
-        // It may be gone already.
+        // The server may have exited already.
         let _ = self.server.kill();
         let _ = self.server.wait();
     }

@@ -1,4 +1,4 @@
-//! Three nodes, or more, as one cluster.
+//! Starts and inspects a cluster of `holdfast-node` processes.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -6,12 +6,12 @@ use tempfile::TempDir;
 
 use crate::{Certificates, Http, HttpResponse, Node, eventually};
 
-/// The key of the administrator of clusters that ask for one.
+/// The admin API key of test clusters that require authentication.
 pub const ADMIN_KEY: &str = "an-admin-key-for-tests-and-nothing-else";
 
 /// A cluster of real processes.
 pub struct Cluster {
-    /// Its nodes; node N is at N − 1.
+    /// The nodes. The node with id N is at index N − 1.
     pub nodes: Vec<Node>,
     flags: Vec<String>,
     dir: TempDir,
@@ -23,7 +23,7 @@ impl Cluster {
         Self::start_with(count, &[]).await
     }
 
-    /// Starts `count` nodes with more flags, and waits until they agree on a leader.
+    /// Starts `count` nodes with extra flags, and waits until they agree on a leader.
     pub async fn start_with(count: u64, flags: &[&str]) -> Self {
         let mut cluster = Self::prepare(count, flags);
         for index in 0..cluster.nodes.len() {
@@ -33,10 +33,10 @@ impl Cluster {
         cluster
     }
 
-    /// Makes the directories of `count` nodes and starts none.
+    /// Configures `count` nodes without starting them.
     ///
     /// # Panics
-    /// When there is no room for a directory.
+    /// If the temporary directory cannot be created.
     #[must_use]
     pub fn prepare(count: u64, flags: &[&str]) -> Self {
         let dir = TempDir::with_prefix("holdfast-e2e-").expect("a temporary directory");
@@ -44,7 +44,7 @@ impl Cluster {
         Self { nodes, flags: flags.iter().map(|&flag| flag.to_owned()).collect(), dir }
     }
 
-    /// Makes the directories of `count` nodes that will speak TLS by certificates of their own, and starts none.
+    /// Configures `count` nodes to use TLS with newly generated certificates, without starting them.
     #[must_use]
     pub fn prepare_secure(count: u64) -> (Self, Certificates) {
         let mut cluster = Self::prepare(count, &[]);
@@ -57,8 +57,8 @@ impl Cluster {
         (cluster, certificates)
     }
 
-    /// Starts `count` nodes that ask who their callers are, with more flags, and waits until they agree on a leader. Clients of the nodes
-    /// show the key of the administrator, which is [`ADMIN_KEY`].
+    /// Starts `count` nodes with authentication and the extra flags `more`, and waits until they agree on a leader. The nodes' HTTP
+    /// clients authenticate with [`ADMIN_KEY`].
     ///
     /// # Panics
     /// When the key cannot be written.
@@ -77,7 +77,7 @@ impl Cluster {
         cluster
     }
 
-    /// The list of members that each node is started with.
+    /// The member list that each node gets as `--cluster`.
     #[must_use]
     pub fn listing(&self) -> String {
         self.nodes.iter().map(Node::listing).collect::<Vec<_>>().join(",")
@@ -96,7 +96,7 @@ impl Cluster {
         self.nodes[index].start(&[&["--cluster", &listing], flags.as_slice()].concat());
     }
 
-    /// A further node that does not run yet and is not in the list; its place in `nodes` is returned.
+    /// Configures another node without starting it or adding it to the Raft membership. Returns its index in `nodes`.
     pub fn add_node(&mut self, id: u64) -> usize {
         self.nodes.push(Node::new(id, self.dir.path()));
         self.nodes.len() - 1
@@ -108,7 +108,7 @@ impl Cluster {
         self.nodes[index].http()
     }
 
-    /// Waits until all nodes that run agree on a leader that answers; returns its place.
+    /// Waits until all running nodes agree on a leader that is ready, and returns its index in `nodes`.
     pub async fn leader(&mut self) -> usize {
         let running: Vec<usize> =
             (0..self.nodes.len()).filter(|&index| self.nodes[index].is_running()).collect();
@@ -118,7 +118,7 @@ impl Cluster {
         self.nodes.iter().position(|node| node.id == id).expect("the leader is one of the nodes")
     }
 
-    /// Some node that does not lead.
+    /// Returns the index of a running follower.
     pub async fn follower(&mut self) -> usize {
         let leader = self.leader().await;
         (0..self.nodes.len())
@@ -132,13 +132,13 @@ impl Cluster {
         self.http(leader)
     }
 
-    /// A client of some node that does not lead.
+    /// A client of a running follower.
     pub async fn follower_http(&mut self) -> Http {
         let follower = self.follower().await;
         self.http(follower)
     }
 
-    /// Waits until all nodes that run have applied the same index with the same digest; returns the digest.
+    /// Waits until all running nodes have the same applied index and state digest, and returns the digest.
     pub async fn equal_digests(&mut self) -> String {
         let clients: Vec<Http> = (0..self.nodes.len())
             .filter(|&index| self.nodes[index].is_running())
@@ -147,22 +147,22 @@ impl Cluster {
             .map(|index| self.http(index))
             .collect();
         eventually("all nodes have the same digest", || async {
-            let mut seen = Vec::new();
+            let mut states = Vec::new();
             for client in &clients {
                 let status = client.get("/cluster").await;
                 if status.status != 200 {
                     return None;
                 }
-                seen.push((status.body["appliedIndex"].clone(), status.body["digest"]["total"].clone()));
+                states.push((status.body["appliedIndex"].clone(), status.body["digest"]["total"].clone()));
             }
-            let first = seen[0].clone();
-            (first.1.is_string() && seen.iter().all(|other| *other == first))
+            let first = states[0].clone();
+            (first.1.is_string() && states.iter().all(|other| *other == first))
                 .then(|| first.1.as_str().unwrap_or_default().to_owned())
         })
         .await
     }
 
-    /// Runs the audit on every node that runs.
+    /// Runs the audit on every running node.
     ///
     /// # Panics
     /// When an invariant does not hold.
@@ -170,10 +170,10 @@ impl Cluster {
         for index in 0..self.nodes.len() {
             if self.nodes[index].is_running() {
                 let http = self.http(index);
-                // A member that was sent a snapshot is still given the ledger.
-                let audit = eventually("the ledger is whole", || async {
-                    let answer = http.get("/audit").await;
-                    (answer.status != 503).then_some(answer)
+                // A node that has installed a snapshot responds with 503 until it has also received the ledger.
+                let audit = eventually("the node has the complete ledger", || async {
+                    let response = http.get("/audit").await;
+                    (response.status != 503).then_some(response)
                 });
                 let audit = audit.await.expect(200);
                 assert_eq!(audit.body["violations"], json!([]), "node {}", self.nodes[index].id);
@@ -181,13 +181,13 @@ impl Cluster {
         }
     }
 
-    /// Sends a write to node `index` until it is answered with something else than 503: the caller gives an id or a
-    /// key, so that repeating it is safe.
+    /// Posts a write to node `index` with the idempotency key `key`. Retries after a 503 or a connection failure.
     pub async fn write(&self, index: usize, path: &str, key: &str, body: &Value) -> HttpResponse {
         let http = self.http(index);
-        eventually("a write is answered", || async {
-            let answer = http.send(Method::POST, path, &[("Idempotency-Key", key)], Some(body.clone())).await;
-            (answer.status != 503 && answer.status != 0).then_some(answer)
+        eventually("the write gets a response other than 503", || async {
+            let response =
+                http.send(Method::POST, path, &[("Idempotency-Key", key)], Some(body.clone())).await;
+            (response.status != 503 && response.status != 0).then_some(response)
         })
         .await
     }
@@ -203,6 +203,6 @@ async fn agreed_leader(clients: &[(u64, Http)]) -> Option<u64> {
     let agreed = leaders.iter().all(|other| *other == leader);
     let running = clients.iter().find(|(id, _)| *id == leader);
     let (_, client) = running.filter(|_| agreed)?;
-    // It leads once it can answer an up-to-date read.
+    // The leader is ready once it can serve a linearizable read.
     (client.get("/readyz").await.status == 200).then_some(leader)
 }

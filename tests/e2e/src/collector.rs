@@ -1,4 +1,4 @@
-//! A collector of traces, as OpenTelemetry describes it (OTLP over HTTP).
+//! A mock OpenTelemetry collector that receives traces by OTLP over HTTP.
 
 use std::sync::{Arc, Mutex};
 
@@ -12,52 +12,52 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use prost::Message;
 use tokio::task::JoinHandle;
 
-use crate::stranger::Stranger;
+use crate::stranger::MockServer;
 
-/// A span as it came.
+/// A span that the collector has received.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Span {
-    /// Whose it is.
+    /// The `service.name` of the process that exported the span.
     pub service: String,
-    /// What it is called.
+    /// The span's name.
     pub name: String,
-    /// The trace.
+    /// The trace id.
     pub trace: Vec<u8>,
-    /// Its id.
+    /// The span id.
     pub id: Vec<u8>,
-    /// The span that it is within; empty for the first.
+    /// The id of the parent span; empty for a root span.
     pub parent: Vec<u8>,
 }
 
 /// A collector that listens until it is dropped.
 pub struct Collector {
-    at: Stranger,
+    server: MockServer,
     spans: Arc<Mutex<Vec<Span>>>,
     serving: JoinHandle<()>,
 }
 
 impl Collector {
-    /// Starts one.
+    /// Starts a collector on its own loopback address.
     pub async fn start() -> Self {
-        let (at, spans) = (Stranger::new(4318, false), Arc::new(Mutex::default()));
-        let app = Router::new().route("/v1/traces", post(take)).with_state(Arc::clone(&spans));
-        let serving = at.serve(app).await;
-        Self { at, spans, serving }
+        let (server, spans) = (MockServer::new(4318, false), Arc::new(Mutex::default()));
+        let app = Router::new().route("/v1/traces", post(handle_export)).with_state(Arc::clone(&spans));
+        let serving = server.serve(app).await;
+        Self { server, spans, serving }
     }
 
-    /// What processes are told of it.
+    /// The collector's base URL, for `--otlp-endpoint`.
     #[must_use]
     pub fn endpoint(&self) -> String {
-        self.at.url("")
+        self.server.url("")
     }
 
-    /// All that has come.
+    /// Returns all spans received so far.
     ///
     /// # Panics
-    /// When what came could not be read.
+    /// If an export request was malformed.
     #[must_use]
     pub fn spans(&self) -> Vec<Span> {
-        self.spans.lock().expect("everything could be read").clone()
+        self.spans.lock().expect("no export request was malformed").clone()
     }
 }
 
@@ -67,16 +67,16 @@ impl Drop for Collector {
     }
 }
 
-async fn take(State(spans): State<Arc<Mutex<Vec<Span>>>>, body: Bytes) -> StatusCode {
-    let mut spans = spans.lock().expect("everything could be read");
-    let request = ExportTraceServiceRequest::decode(body).expect("a request of the protocol");
-    for of_process in request.resource_spans {
-        let attributes = of_process.resource.expect("a process says who it is").attributes;
+async fn handle_export(State(spans): State<Arc<Mutex<Vec<Span>>>>, body: Bytes) -> StatusCode {
+    let mut spans = spans.lock().expect("no export request was malformed");
+    let request = ExportTraceServiceRequest::decode(body).expect("a valid OTLP request");
+    for resource_spans in request.resource_spans {
+        let attributes = resource_spans.resource.expect("the spans have a resource").attributes;
         let service = attributes.into_iter().find(|attribute| attribute.key == "service.name");
         let Some(Value::StringValue(service)) = service.and_then(|name| name.value?.value) else {
-            panic!("a process has no name")
+            panic!("the resource has no service.name")
         };
-        spans.extend(of_process.scope_spans.into_iter().flat_map(|scope| scope.spans).map(|span| Span {
+        spans.extend(resource_spans.scope_spans.into_iter().flat_map(|scope| scope.spans).map(|span| Span {
             service: service.clone(),
             name: span.name,
             trace: span.trace_id,

@@ -1,4 +1,5 @@
-//! A way to a server as over a distance: it takes little at once, where a machine takes megabytes from itself.
+//! A TCP proxy with small buffers. Loopback connections buffer megabytes, which hides the backpressure of a real network from a
+//! sender.
 
 use std::net::SocketAddr;
 
@@ -7,53 +8,53 @@ use tokio::io::copy_bidirectional;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinHandle;
 
-/// What every network takes in one piece, in bytes. How much the system keeps for a sender goes by it.
+/// The TCP maximum segment size. The kernel sizes the sender's buffer in proportion to it.
 const SEGMENT_BYTES: u32 = 536;
-/// What may have arrived without being read, in bytes.
+/// The size of the receive buffer, which limits the TCP window.
 const WINDOW_BYTES: usize = 16 << 10;
 
-/// Passes connections on to a server.
-pub struct Distance {
-    /// Where it is reached.
+/// Forwards connections to a server until it is dropped.
+pub struct SmallBufferProxy {
+    /// The address at which the proxy listens.
     pub address: String,
-    passing: JoinHandle<()>,
+    task: JoinHandle<()>,
 }
 
-impl Distance {
-    /// From `address` to `server`, which need not run.
+impl SmallBufferProxy {
+    /// Listens at `address` and forwards to `server`, which need not be running yet.
     ///
     /// # Panics
-    /// When nothing can listen at the address.
+    /// If `address` cannot be bound.
     #[must_use]
     pub fn new(address: String, server: String) -> Self {
         let listener = listen(&address).expect("a free address");
-        let passing = tokio::spawn(async move {
-            while let Ok((near, _)) = listener.accept().await {
-                // However it ends, both ends learn of it when their connections are dropped.
-                tokio::spawn(pass(near, server.clone()));
+        let task = tokio::spawn(async move {
+            while let Ok((client, _)) = listener.accept().await {
+                // The result is ignored: on any error both connections are dropped, which tells the client and the server.
+                tokio::spawn(forward(client, server.clone()));
             }
         });
-        Self { address, passing }
+        Self { address, task }
     }
 }
 
-impl Drop for Distance {
+impl Drop for SmallBufferProxy {
     fn drop(&mut self) {
-        self.passing.abort();
+        self.task.abort();
     }
 }
 
-async fn pass(mut near: TcpStream, server: String) -> std::io::Result<()> {
-    let mut far = TcpStream::connect(server).await?;
-    near.set_nodelay(true)?;
-    far.set_nodelay(true)?;
-    copy_bidirectional(&mut near, &mut far).await.map(drop)
+async fn forward(mut client: TcpStream, server: String) -> std::io::Result<()> {
+    let mut upstream = TcpStream::connect(server).await?;
+    client.set_nodelay(true)?;
+    upstream.set_nodelay(true)?;
+    copy_bidirectional(&mut client, &mut upstream).await.map(drop)
 }
 
 fn listen(address: &str) -> std::io::Result<TcpListener> {
     let address: SocketAddr = address.parse().map_err(std::io::Error::other)?;
     let socket = Socket::new(Domain::IPV4, Type::STREAM, None)?;
-    // Connections begin with what their listener has.
+    // Accepted connections inherit these options from the listener.
     socket.set_tcp_mss(SEGMENT_BYTES)?;
     socket.set_recv_buffer_size(WINDOW_BYTES)?;
     socket.set_nonblocking(true)?;

@@ -5,36 +5,36 @@ use std::path::Path;
 use reqwest::Method;
 use serde_json::Value;
 
-/// An answer, read whole.
+/// An HTTP response with its complete body.
 #[derive(Debug, Clone)]
 pub struct HttpResponse {
-    /// Status code; 0 when there was no answer.
+    /// The status code; 0 if no complete response was received.
     pub status: u16,
-    /// Headers.
+    /// The response headers.
     pub headers: reqwest::header::HeaderMap,
-    /// The body as JSON; null when it is none.
+    /// The body parsed as JSON; null if it is not JSON.
     pub body: Value,
-    /// The body as it came; empty when it is no text.
+    /// The raw body; empty if it is not UTF-8.
     pub text: String,
 }
 
 impl HttpResponse {
-    /// A header's text, empty when it is not there.
+    /// Returns a header's value, or an empty string if the header is absent.
     #[must_use]
     pub fn header(&self, name: &str) -> &str {
         self.headers.get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
     }
 
-    /// The problem's code, empty when there is none.
+    /// Returns the error code of a problem+json body, or an empty string if there is none.
     #[must_use]
     pub fn code(&self) -> &str {
         self.body["code"].as_str().unwrap_or_default()
     }
 
-    /// Checks the status.
+    /// Asserts the status code.
     ///
     /// # Panics
-    /// When it is another.
+    /// If the status differs.
     #[track_caller]
     pub fn expect(self, status: u16) -> Self {
         assert_eq!(self.status, status, "{self:?}");
@@ -51,25 +51,25 @@ impl HttpResponse {
         self.expect(if is_replay { 200 } else { 201 })
     }
 
-    /// Checks status and code of a problem.
+    /// Asserts that the response is a problem+json error with this status and error code.
     ///
     /// # Panics
-    /// When they are others, or the answer is not problem+json.
+    /// If the status, the error code or the content type differs.
     #[track_caller]
     pub fn expect_problem(self, status: u16, code: &str) -> Self {
-        let answer = self.expect(status);
-        assert_eq!(answer.code(), code, "{answer:?}");
-        assert_eq!(answer.header("content-type"), "application/problem+json", "{answer:?}");
-        answer
+        let response = self.expect(status);
+        assert_eq!(response.code(), code, "{response:?}");
+        assert_eq!(response.header("content-type"), "application/problem+json", "{response:?}");
+        response
     }
 }
 
-/// Sends requests to one node; follows no redirect.
+/// An HTTP client for one server. It does not follow redirects.
 #[derive(Debug, Clone)]
 pub struct Http {
     base: String,
     client: reqwest::Client,
-    /// What it shows of who asks.
+    /// The `Authorization` header to send with each request.
     authorization: Option<String>,
 }
 
@@ -77,34 +77,34 @@ impl Http {
     /// A client of the node at `address`.
     ///
     /// # Panics
-    /// When the client cannot be made.
+    /// If the client cannot be built.
     #[must_use]
     pub fn new(address: &str) -> Self {
         let client = plain().build().expect("a plain client");
         Self { base: format!("http://{address}"), client, authorization: None }
     }
 
-    /// A client of the process at `address` over TLS, which trusts the authorities in the file `ca`.
+    /// An HTTPS client of the server at `address`. It trusts the CA certificate in the file `ca`.
     ///
     /// # Panics
-    /// When the file has none, or the client cannot be made.
+    /// If the file has no certificate, or the client cannot be built.
     #[must_use]
     pub fn secure(address: &str, ca: &Path) -> Self {
-        let pem = std::fs::read(ca).expect("the authority can be read");
+        let pem = std::fs::read(ca).expect("the CA file is readable");
         let client = plain()
-            .add_root_certificate(reqwest::Certificate::from_pem(&pem).expect("an authority"))
+            .add_root_certificate(reqwest::Certificate::from_pem(&pem).expect("a CA certificate"))
             .build()
             .expect("a client");
         Self { base: format!("https://{address}"), client, authorization: None }
     }
 
-    /// The same, with a key.
+    /// Returns a copy of this client that sends `key` as its bearer token, or sends no credentials for `None`.
     #[must_use]
     pub fn with_key(&self, key: Option<&str>) -> Self {
         Self { authorization: key.map(|key| format!("Bearer {key}")), ..self.clone() }
     }
 
-    /// Sends one request. An answer with status 0 stands for none: the node could not be reached or hung up.
+    /// Sends one request. The status is 0 if the server was unreachable, timed out or closed the connection early.
     pub async fn send(
         &self,
         method: Method,
@@ -143,17 +143,17 @@ impl Http {
         }
     }
 
-    /// GET.
+    /// Sends a GET request.
     pub async fn get(&self, path: &str) -> HttpResponse {
         self.send(Method::GET, path, &[], None).await
     }
 
-    /// POST with a JSON body.
+    /// Sends a POST request with a JSON body.
     pub async fn post(&self, path: &str, body: Value) -> HttpResponse {
         self.send(Method::POST, path, &[], Some(body)).await
     }
 
-    /// POST with a JSON body and an idempotency key.
+    /// Sends a POST request with a JSON body and an idempotency key.
     pub async fn post_with_key(&self, path: &str, key: &str, body: Value) -> HttpResponse {
         self.send(Method::POST, path, &[("Idempotency-Key", key)], Some(body)).await
     }

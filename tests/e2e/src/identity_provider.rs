@@ -16,7 +16,7 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use crate::stranger::Stranger;
+use crate::stranger::MockServer;
 
 const ISSUER: &str = "https://id.example/realms/shop";
 const AUDIENCE: &str = "https://holdfast.example/api";
@@ -68,7 +68,7 @@ struct Published {
 
 /// A provider that listens until it is dropped.
 pub struct IdentityProvider {
-    server: Stranger,
+    server: MockServer,
     published: Arc<Published>,
     serving: JoinHandle<()>,
 }
@@ -76,7 +76,7 @@ pub struct IdentityProvider {
 impl IdentityProvider {
     /// Starts a provider, which responds with 503 until it [publishes](Self::publish) keys.
     pub async fn start(with_tls: bool) -> Self {
-        let (server, published) = (Stranger::new(8093, with_tls), Arc::new(Published::default()));
+        let (server, published) = (MockServer::new(8093, with_tls), Arc::new(Published::default()));
         let router = Router::new()
             .route(JWKS_PATH, get(download))
             .route("/", get(|| async { Html("<!doctype html><title>Shop</title>") }))

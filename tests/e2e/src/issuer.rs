@@ -1,4 +1,4 @@
-//! Somebody who knows callers, and says so by tokens.
+//! A mock JWT issuer, for tests of token authentication with a JWKS file.
 
 use std::path::PathBuf;
 use std::time::SystemTime;
@@ -13,17 +13,17 @@ use tempfile::TempDir;
 const ISSUER: &str = "https://id.example";
 const AUDIENCE: &str = "holdfast";
 
-/// An issuer of tokens (JWT, HS256), with a file of its keys.
+/// Signs JWTs with HS256, and writes its key to a JWKS file.
 pub struct Issuer {
     dir: TempDir,
     secret: [u8; 32],
 }
 
 impl Issuer {
-    /// One with a secret of its own.
+    /// Creates an issuer with a random secret.
     ///
     /// # Panics
-    /// When its keys cannot be written.
+    /// If the JWKS file cannot be written.
     #[must_use]
     pub fn make() -> Self {
         let dir = TempDir::with_prefix("holdfast-issuer-").expect("a temporary directory");
@@ -32,10 +32,10 @@ impl Issuer {
         issuer
     }
 
-    /// Takes another secret: those who trust the file take no token that was signed with the one before.
+    /// Rotates the secret. A node that reloads the JWKS file rejects tokens signed with the previous secret.
     ///
     /// # Panics
-    /// When its keys cannot be written.
+    /// If the JWKS file cannot be written.
     pub fn renew(&mut self) {
         self.secret.fill_with(|| fastrand::u8(..));
         let keys = json!({"keys": [{"kty": "oct", "k": URL_SAFE_NO_PAD.encode(self.secret)}]});
@@ -46,17 +46,17 @@ impl Issuer {
         self.dir.path().join("keys.json")
     }
 
-    /// The flags of a node that trusts it.
+    /// The flags that make a node trust this issuer.
     #[must_use]
     pub fn node_flags(&self) -> [String; 6] {
         let file = self.file().to_string_lossy().into_owned();
         ["--jwks-file", file.as_str(), "--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE].map(str::to_owned)
     }
 
-    /// A token for `name`, which is good for so many seconds from now, or was until so many seconds ago.
+    /// Signs a token for the subject `name` that expires in `seconds`. A negative value gives an expired token.
     ///
     /// # Panics
-    /// When the clock is wrong by decades.
+    /// If the system clock is before 1970.
     #[must_use]
     pub fn token(&self, name: &str, roles: &[&str], stores: Option<&[&str]>, seconds: i64) -> String {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970");

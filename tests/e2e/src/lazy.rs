@@ -1,35 +1,37 @@
-//! A reader of a stream that does not read.
+//! A stalled consumer of a streaming response, for backpressure tests.
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpSocket, TcpStream};
 
 use crate::WAIT_LIMIT;
 
-/// A reader of a stream that takes little at a time, and nothing unless it is told to.
+/// A streaming client with a small receive buffer. It reads nothing after the status line until [`Self::rest`] is called.
 pub struct LazyReader(TcpStream);
 
 impl LazyReader {
-    /// Asks for a stream, and reads that it comes.
+    /// Requests a stream and reads only the status line.
     ///
     /// # Panics
-    /// When it does not.
+    /// If the status is not 200.
     pub async fn open(address: &str, path: &str, accept: &str) -> Self {
         let socket = TcpSocket::new_v4().expect("a socket");
         socket.set_recv_buffer_size(4096).expect("a small buffer");
-        let mut stream =
-            socket.connect(address.parse().expect("an address")).await.expect("somebody listens");
+        let mut stream = socket
+            .connect(address.parse().expect("an address"))
+            .await
+            .expect("the server accepts the connection");
         let request = format!("GET {path} HTTP/1.1\r\nhost: {address}\r\naccept: {accept}\r\n\r\n");
-        stream.write_all(request.as_bytes()).await.expect("the request is taken");
+        stream.write_all(request.as_bytes()).await.expect("the request is sent");
         let mut first = [0; 15];
-        stream.read_exact(&mut first).await.expect("an answer");
+        stream.read_exact(&mut first).await.expect("a status line");
         assert_eq!(&first, b"HTTP/1.1 200 OK");
         Self(stream)
     }
 
-    /// Reads all that is left, and tells whether it came to its end.
+    /// Reads the rest of the response. Also returns whether it ended with the terminating chunk, as opposed to being cut off.
     ///
     /// # Panics
-    /// When it does not end.
+    /// If the response does not end within [`WAIT_LIMIT`].
     pub async fn rest(mut self) -> (String, bool) {
         let mut bytes = Vec::new();
         let reading = async {
@@ -40,7 +42,7 @@ impl LazyReader {
             }
             true
         };
-        let is_whole = tokio::time::timeout(WAIT_LIMIT, reading).await.expect("the stream ends");
-        (String::from_utf8_lossy(&bytes).into_owned(), is_whole)
+        let is_complete = tokio::time::timeout(WAIT_LIMIT, reading).await.expect("the stream ends");
+        (String::from_utf8_lossy(&bytes).into_owned(), is_complete)
     }
 }

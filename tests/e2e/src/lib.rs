@@ -1,7 +1,7 @@
-//! Real clusters for tests: processes of `holdfast-node` on loopback addresses and directories of their own.
+//! The end-to-end test harness. It runs real Holdfast processes, and provides clients and mock servers for them.
 //!
-//! Each node gets an address of 127.0.0.0/8 that no other node of this machine's test runs has, so that tests run side
-//! by side without asking for ports. Nothing outlives a test: a node ends when its standard input closes.
+//! Each node gets a temporary directory and a random address in 127.0.0.0/8, so that concurrent tests can all use the default ports.
+//! No process outlives its test: a node exits when its standard input closes.
 
 mod axe;
 mod broker;
@@ -60,22 +60,24 @@ pub use sync::Sync;
 use std::future::Future;
 use std::time::Duration;
 
-/// How long a test waits for something that must come about: a bound on liveness, not a measure of speed.
+/// The timeout for anything that must eventually happen. It bounds liveness and is not a performance target.
 pub const WAIT_LIMIT: Duration = Duration::from_secs(60);
 
-/// Waits until `condition` gives a value.
+/// Polls `condition` until it returns `Some`, and returns that value.
 ///
 /// # Panics
-/// When it has given none within [`WAIT_LIMIT`]; `what` tells what was waited for.
+/// After [`WAIT_LIMIT`], with a message that contains `what`.
 pub async fn eventually<T, F: Future<Output = Option<T>>>(what: &str, mut condition: impl FnMut() -> F) -> T {
     let waiting = async {
         loop {
             if let Some(value) = condition().await {
                 return value;
             }
-            // Between two looks at the condition; no test counts on how long it is.
+            // No test depends on the length of this polling interval.
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     };
-    tokio::time::timeout(WAIT_LIMIT, waiting).await.unwrap_or_else(|_| panic!("waited in vain: {what}"))
+    tokio::time::timeout(WAIT_LIMIT, waiting)
+        .await
+        .unwrap_or_else(|_| panic!("timed out waiting for: {what}"))
 }

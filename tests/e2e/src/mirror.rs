@@ -1,19 +1,19 @@
-//! A store that keeps its balances by what it is sent, as a real one would, and complains of every hole.
+//! A model of a store's system that maintains its balances from webhook messages, and panics on any gap in the sequence.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
 
-/// What a store has learned.
+/// The state that a store has built from the messages that it received.
 #[derive(Debug, Default)]
 pub struct Mirror {
     /// The rows by item.
     pub rows: BTreeMap<String, Value>,
-    /// The sequences that came as movements.
+    /// The sequence numbers of the movements received.
     pub seen: BTreeSet<u64>,
-    /// The reasons of the resets.
+    /// The reason of each reset received, in order.
     pub resets: Vec<String>,
-    /// The sequence up to which it has everything; none while a reset is under way.
+    /// The sequence number up to which the mirror is complete; `None` until a reset has finished.
     pub at: Option<u64>,
 }
 
@@ -29,23 +29,23 @@ fn seq(cursor: &Value) -> u64 {
 }
 
 impl Mirror {
-    /// Takes a message of a webhook.
+    /// Applies a webhook message.
     ///
     /// # Panics
-    /// When it leaves a hole, or is not in order.
+    /// If the message leaves a gap or its movements are out of order.
     pub fn take(&mut self, body: &Value) {
         let data = &body["data"];
         match body["type"].as_str() {
             Some("stock.movements") => self.take_movements(data),
             Some("stock.reset") => self.take_reset(data),
-            other => panic!("a message of type {other:?}"),
+            other => panic!("unexpected message type {other:?}"),
         }
     }
 
     fn take_movements(&mut self, data: &Value) {
         let (after, upto) = (seq(&data["after"]), seq(&data["cursor"]));
-        let at = self.at.expect("a store gets a whole reset before any movement");
-        assert!(after <= at, "a hole: movements after {after}, but the store is at {at}");
+        let at = self.at.expect("a complete reset precedes the first movement");
+        assert!(after <= at, "gap: received movements after {after}, but the store is at {at}");
         let mut last = after;
         for movement in data["movements"].as_array().expect("movements") {
             let seq = movement["seq"].as_u64().expect("a sequence");
@@ -54,11 +54,11 @@ impl Mirror {
             self.take_movement(movement);
         }
         assert_eq!(last, upto);
-        // A repeat after a crash says again what the store has.
+        // A redelivery after a crash may end before the mirror's position, which must not move backwards.
         self.at = Some(at.max(upto));
     }
 
-    /// Takes one movement: one that is not newer than its row is passed over.
+    /// Applies one movement, unless its row already reflects it or a later one.
     pub fn take_movement(&mut self, movement: &Value) {
         let seq = movement["seq"].as_u64().expect("a sequence");
         self.seen.insert(seq);
@@ -71,10 +71,10 @@ impl Mirror {
         }
     }
 
-    /// Takes a part of a reset.
+    /// Applies one part of a reset, which replaces all rows.
     ///
     /// # Panics
-    /// When it does not follow the part before.
+    /// If the message is malformed.
     pub fn take_reset(&mut self, data: &Value) {
         if data["part"] == 1 {
             self.rows.clear();
@@ -89,7 +89,7 @@ impl Mirror {
         }
     }
 
-    /// Its balances.
+    /// Returns the balances of every row, by item.
     #[must_use]
     pub fn balances(&self) -> BTreeMap<String, Value> {
         self.rows.iter().map(|(item, row)| (item.clone(), balances(row))).collect()

@@ -8,7 +8,7 @@ use crate::{Certificates, Cluster, Service};
 pub struct OrderService(Service);
 
 impl OrderService {
-    /// Starts the service of a cluster with more flags, and waits until it is ready.
+    /// Starts an order service for `cluster` with extra flags, and waits until it is ready.
     pub async fn start(cluster: &Cluster, flags: &[&str]) -> Self {
         let mut service = Self::prepare(cluster, flags);
         service.run();
@@ -16,7 +16,7 @@ impl OrderService {
         service
     }
 
-    /// A service that does not run yet.
+    /// Configures the service without starting it.
     #[must_use]
     pub fn prepare(cluster: &Cluster, flags: &[&str]) -> Self {
         Self(Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags))
@@ -28,7 +28,7 @@ impl OrderService {
         Self(Service::for_endpoints(("holdfast-order", 8081, "--log-dir"), endpoints, flags))
     }
 
-    /// Starts the service on the machine of the cluster's first node, over TLS.
+    /// Starts the service with TLS. It listens on the host of the cluster's first node, for which the certificates are valid.
     pub async fn start_secure(cluster: &Cluster, certificates: &Certificates, flags: &[&str]) -> Self {
         let mut service = Service::prepare(("holdfast-order", 8081, "--log-dir"), cluster, flags);
         service.secure(&cluster.nodes[0].host(), certificates);

@@ -1,4 +1,4 @@
-//! A store's end of a webhook: a real HTTP server that checks signatures and can misbehave.
+//! A mock webhook endpoint: an HTTP server that verifies signatures and can inject failures.
 
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -17,142 +17,139 @@ use serde_json::Value;
 use sha2::Sha256;
 use tokio::task::JoinHandle;
 
-use crate::stranger::Stranger;
+use crate::stranger::MockServer;
 
-/// A signature is not older than this, in seconds.
+/// The largest accepted difference between a message's signed timestamp and the current time.
 const TOLERANCE_SECONDS: u64 = 300;
 
-/// How long a slow receiver works on a message: nothing counts on it.
-const SLOWNESS: Duration = Duration::from_millis(300);
+/// How long a slow receiver takes to process a message. No test depends on the exact value.
+const SLOW_PROCESSING_TIME: Duration = Duration::from_millis(300);
 
-/// What a receiver does with messages.
+/// How a receiver responds to messages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Behaviour {
-    /// It takes them.
+    /// Accepts each message with a 204.
     Take,
-    /// It works on each for a while, and has taken it only at the end; one whose sender hangs up before that is not taken.
+    /// Accepts each message after a delay. The message is not recorded if the sender disconnects during the delay.
     TakeSlowly,
-    /// It answers with this status, and does not take them.
+    /// Rejects each message with this status code.
     HttpResponse(u16),
-    /// It never answers.
+    /// Never responds.
     Hang,
-    /// It takes them, and hangs up in the middle of its answer.
+    /// Accepts each message, but closes the connection in the middle of the response body.
     CloseHalfWay,
 }
 
-/// A message as it came.
+/// A webhook message that the receiver has recorded.
 #[derive(Debug, Clone)]
 pub struct Received {
-    /// `webhook-id`.
+    /// The `webhook-id` header.
     pub id: String,
-    /// What it says.
+    /// The body, parsed as JSON.
     pub body: Value,
-    /// The same as it came.
+    /// The raw body.
     pub text: String,
-    /// How many signatures it has.
+    /// The number of signatures in the `webhook-signature` header.
     pub signatures: usize,
-    /// What the receiver did with it.
+    /// How the receiver responded to this message.
     pub behaviour: Behaviour,
 }
 
 #[derive(Default)]
-struct Seen {
+struct RequestLog {
     received: Vec<Received>,
-    faults: Vec<String>,
+    verification_errors: Vec<String>,
 }
 
 struct Inner {
     behaviour: Mutex<Behaviour>,
     secret: Mutex<String>,
-    seen: Mutex<Seen>,
+    log: Mutex<RequestLog>,
 }
 
 /// A receiver that listens until it is stopped or dropped.
 pub struct Receiver {
-    at: Stranger,
+    server: MockServer,
     inner: Arc<Inner>,
     serving: Option<JoinHandle<()>>,
 }
 
 impl Receiver {
-    /// Starts one that takes what comes.
+    /// Starts a receiver that accepts every message.
     pub async fn start() -> Self {
-        Self::start_at(Stranger::new(8090, false)).await
+        Self::start_at(MockServer::new(8090, false)).await
     }
 
-    /// The same over TLS.
+    /// Like [`Self::start`], but with TLS.
     pub async fn start_secure() -> Self {
-        Self::start_at(Stranger::new(8090, true)).await
+        Self::start_at(MockServer::new(8090, true)).await
     }
 
-    async fn start_at(at: Stranger) -> Self {
-        let inner = Inner {
-            behaviour: Mutex::new(Behaviour::Take),
-            secret: Mutex::default(),
-            seen: Mutex::default(),
-        };
-        let mut receiver = Self { at, inner: Arc::new(inner), serving: None };
+    async fn start_at(server: MockServer) -> Self {
+        let inner =
+            Inner { behaviour: Mutex::new(Behaviour::Take), secret: Mutex::default(), log: Mutex::default() };
+        let mut receiver = Self { server, inner: Arc::new(inner), serving: None };
         receiver.listen().await;
         receiver
     }
 
-    /// Listens again.
+    /// Resumes listening after [`Self::stop`].
     ///
     /// # Panics
-    /// When it listens already, or cannot.
+    /// If the receiver is already listening, or its address cannot be bound.
     pub async fn listen(&mut self) {
-        assert!(self.serving.is_none(), "it listens already");
-        let app = Router::new().route("/hook", post(take)).with_state(self.inner.clone());
-        self.serving = Some(self.at.serve(app).await);
+        assert!(self.serving.is_none(), "the receiver is already listening");
+        let app = Router::new().route("/hook", post(handle_webhook)).with_state(self.inner.clone());
+        self.serving = Some(self.server.serve(app).await);
     }
 
     /// Stops listening; connections are refused.
     pub async fn stop(&mut self) {
         if let Some(serving) = self.serving.take() {
             serving.abort();
-            // Its end is what was asked for.
+            // The task returns a cancellation error, which is expected after the abort.
             let _ = serving.await;
         }
     }
 
-    /// Where it takes messages.
+    /// The URL to which webhooks are posted.
     #[must_use]
     pub fn url(&self) -> String {
-        self.at.url("/hook")
+        self.server.url("/hook")
     }
 
-    /// The file with the authority that knows it, where it speaks TLS.
+    /// The path of the CA certificate of a receiver that uses TLS.
     #[must_use]
     pub fn ca(&self) -> String {
-        self.at.ca()
+        self.server.ca()
     }
 
-    /// A new secret.
+    /// Generates a random signing secret.
     #[must_use]
     pub fn secret() -> String {
         let bytes: Vec<u8> = (0..32).map(|_| fastrand::u8(..)).collect();
         format!("whsec_{}", STANDARD.encode(bytes))
     }
 
-    /// The secret that it checks signatures with, from now on.
+    /// Sets the secret with which signatures are verified.
     pub fn know(&self, secret: &str) {
         secret.clone_into(&mut self.inner.secret.lock().unwrap());
     }
 
-    /// What it does from now on.
+    /// Sets how the receiver responds to later messages.
     pub fn behave(&self, behaviour: Behaviour) {
         *self.inner.behaviour.lock().unwrap() = behaviour;
     }
 
-    /// All that has come, in order.
+    /// Returns all recorded messages, in order of arrival.
     ///
     /// # Panics
-    /// When something that came was not signed as it should have been.
+    /// If any message failed verification.
     #[must_use]
     pub fn received(&self) -> Vec<Received> {
-        let seen = self.inner.seen.lock().unwrap();
-        assert_eq!(seen.faults, [] as [String; 0]);
-        seen.received.clone()
+        let log = self.inner.log.lock().unwrap();
+        assert_eq!(log.verification_errors, [] as [String; 0]);
+        log.received.clone()
     }
 }
 
@@ -164,17 +161,17 @@ impl Drop for Receiver {
     }
 }
 
-async fn take(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) -> Response {
+async fn handle_webhook(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) -> Response {
     let behaviour = *inner.behaviour.lock().unwrap();
     let secret = inner.secret.lock().unwrap().clone();
     if behaviour == Behaviour::TakeSlowly {
-        tokio::time::sleep(SLOWNESS).await;
+        tokio::time::sleep(SLOW_PROCESSING_TIME).await;
     }
     {
-        let mut seen = inner.seen.lock().unwrap();
+        let mut log = inner.log.lock().unwrap();
         match check(&secret, &headers, &body, behaviour) {
-            Ok(received) => seen.received.push(received),
-            Err(fault) => seen.faults.push(fault),
+            Ok(received) => log.received.push(received),
+            Err(fault) => log.verification_errors.push(fault),
         }
     }
     match behaviour {
@@ -188,21 +185,21 @@ async fn take(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) 
     }
 }
 
-/// Checks a message as Standard Webhooks says a receiver should.
+/// Verifies a message's timestamp and signature according to the Standard Webhooks specification.
 fn check(secret: &str, headers: &HeaderMap, body: &[u8], behaviour: Behaviour) -> Result<Received, String> {
     let header = |name: &str| {
         let value = headers.get(name).and_then(|value| value.to_str().ok());
-        value.ok_or_else(|| format!("there is no {name}"))
+        value.ok_or_else(|| format!("the {name} header is missing"))
     };
     let (id, timestamp, signature) =
         (header("webhook-id")?, header("webhook-timestamp")?, header("webhook-signature")?);
     let sent: u64 = timestamp.parse().map_err(|_| format!("webhook-timestamp {timestamp}"))?;
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
     if now.abs_diff(sent) > TOLERANCE_SECONDS {
-        return Err(format!("it was sent at {sent}, and now is {now}"));
+        return Err(format!("the timestamp {sent} is too far from the current time {now}"));
     }
     let key = STANDARD.decode(secret.trim_start_matches("whsec_")).map_err(|error| error.to_string())?;
-    let mut mac = Hmac::<Sha256>::new_from_slice(&key).expect("any key will do");
+    let mut mac = Hmac::<Sha256>::new_from_slice(&key).expect("HMAC accepts a key of any length");
     mac.update(format!("{id}.{timestamp}.").as_bytes());
     mac.update(body);
     let expected = format!("v1,{}", STANDARD.encode(mac.finalize().into_bytes()));

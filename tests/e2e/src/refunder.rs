@@ -1,4 +1,4 @@
-//! Who gives money back: a real HTTP server that does so once for each key, and can refuse, or take its time.
+//! A mock payment provider: an HTTP server that records refund requests by idempotency key, and can fail or stall them.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -12,66 +12,66 @@ use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::stranger::Stranger;
+use crate::stranger::MockServer;
 
-/// What is shared with the server.
+/// The state shared with the request handler.
 struct Inner {
-    /// What it answers with; none while it does not answer.
+    /// The status code to respond with; `None` while responses are stalled.
     status: watch::Sender<Option<u16>>,
-    /// What was asked for, by key, each time that it was.
-    asked: Mutex<BTreeMap<String, Vec<Value>>>,
+    /// The body of every request, including retries, by idempotency key.
+    requests: Mutex<BTreeMap<String, Vec<Value>>>,
 }
 
-/// A receiver of refunds that listens until it is dropped.
+/// A refund endpoint that listens until it is dropped.
 pub struct Refunder {
-    /// Where refunds are posted.
+    /// The URL to which refunds are posted.
     pub url: String,
-    at: Stranger,
+    server: MockServer,
     inner: Arc<Inner>,
     serving: JoinHandle<()>,
 }
 
 impl Refunder {
-    /// Starts one that answers with a status.
+    /// Starts a server that responds with `status`.
     pub async fn start(status: u16) -> Self {
-        Self::start_at(Stranger::new(8091, false), status).await
+        Self::start_at(MockServer::new(8091, false), status).await
     }
 
-    /// The same over TLS.
+    /// Like [`Self::start`], but with TLS.
     pub async fn start_secure(status: u16) -> Self {
-        Self::start_at(Stranger::new(8091, true), status).await
+        Self::start_at(MockServer::new(8091, true), status).await
     }
 
-    async fn start_at(at: Stranger, status: u16) -> Self {
-        let inner = Arc::new(Inner { status: watch::Sender::new(Some(status)), asked: Mutex::default() });
-        let app = Router::new().route("/refunds", post(take)).with_state(inner.clone());
-        let serving = at.serve(app).await;
-        Self { url: at.url("/refunds"), at, inner, serving }
+    async fn start_at(server: MockServer, status: u16) -> Self {
+        let inner = Arc::new(Inner { status: watch::Sender::new(Some(status)), requests: Mutex::default() });
+        let app = Router::new().route("/refunds", post(handle_refund)).with_state(inner.clone());
+        let serving = server.serve(app).await;
+        Self { url: server.url("/refunds"), server, inner, serving }
     }
 
-    /// The file with the authority that knows it, where it speaks TLS.
+    /// The path of the CA certificate of a server that uses TLS.
     #[must_use]
     pub fn ca(&self) -> String {
-        self.at.ca()
+        self.server.ca()
     }
 
-    /// Answers with another status from now on, those too who have waited for one.
+    /// Sets the status code for later requests, and for those that are stalled.
     pub fn answer(&self, status: u16) {
         self.inner.status.send_replace(Some(status));
     }
 
-    /// Notes what it is asked for, and does not answer until it is told what.
+    /// Stalls responses until [`Self::answer`] is called. Requests are still recorded.
     pub fn hesitate(&self) {
         self.inner.status.send_replace(None);
     }
 
-    /// What it was asked for, by key.
+    /// Returns the body of every request so far, by idempotency key.
     ///
     /// # Panics
     /// When the server has panicked.
     #[must_use]
     pub fn asked(&self) -> BTreeMap<String, Vec<Value>> {
-        self.inner.asked.lock().unwrap().clone()
+        self.inner.requests.lock().unwrap().clone()
     }
 }
 
@@ -81,11 +81,11 @@ impl Drop for Refunder {
     }
 }
 
-async fn take(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) -> StatusCode {
+async fn handle_refund(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) -> StatusCode {
     let key = headers.get("idempotency-key").and_then(|value| value.to_str().ok()).unwrap_or_default();
     let body = serde_json::from_slice(&body).unwrap_or_default();
-    inner.asked.lock().unwrap().entry(key.to_owned()).or_default().push(body);
+    inner.requests.lock().unwrap().entry(key.to_owned()).or_default().push(body);
     let mut status = inner.status.subscribe();
-    let status = *status.wait_for(Option::is_some).await.expect("it is there as long as the server");
-    StatusCode::from_u16(status.expect("it was waited for")).expect("a status")
+    let status = *status.wait_for(Option::is_some).await.expect("the sender outlives the handler");
+    StatusCode::from_u16(status.expect("the status is set")).expect("a status")
 }

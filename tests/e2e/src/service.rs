@@ -1,4 +1,4 @@
-//! One process of a service around a cluster.
+//! Process management shared by the order and sync services.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -9,11 +9,11 @@ use tokio::process::{Child, Command};
 use crate::node::{own_address, peak_memory_bytes};
 use crate::{Certificates, Cluster, Http, WAIT_LIMIT, binary, eventually};
 
-/// A service of a cluster: its address and directory, and its process while it runs.
+/// An order or sync service: its address, directory and, while it runs, its process.
 pub struct Service {
-    /// Where clients reach it.
+    /// The address of the service's HTTP API.
     pub address: String,
-    /// What it writes to: its data, or its logs alone when it keeps none.
+    /// The data directory, or the log directory of a stateless service.
     pub dir: PathBuf,
     program: &'static str,
     /// Overrides the executable of this build.
@@ -22,17 +22,17 @@ pub struct Service {
     dir_flag: &'static str,
     endpoints: String,
     flags: Vec<String>,
-    /// The authority that its clients trust, where it speaks TLS.
+    /// The CA that the service's HTTP clients trust, if the service uses TLS.
     ca: Option<PathBuf>,
     child: Option<Child>,
     _base: TempDir,
 }
 
 impl Service {
-    /// A service that does not run yet.
+    /// Configures a service without starting it.
     ///
     /// # Panics
-    /// When there is no room for a directory.
+    /// If the temporary directory cannot be created.
     #[must_use]
     pub(crate) fn prepare(
         kind: (&'static str, u16, &'static str),
@@ -68,7 +68,7 @@ impl Service {
         self.executable = Some(bin.join(self.program));
     }
 
-    /// A client of it.
+    /// Returns an HTTP client of this service.
     #[must_use]
     pub fn http(&self) -> Http {
         match &self.ca {
@@ -77,7 +77,7 @@ impl Service {
         }
     }
 
-    /// Lets it speak TLS by these certificates from its next start on, on the machine that they are for.
+    /// Enables TLS from the next start on, and moves the service to `host`, for which the certificates must be valid.
     pub(crate) fn secure(&mut self, host: &str, certificates: &Certificates) {
         let port = self.address.rsplit_once(':').expect("an address has a port").1.to_owned();
         self.address = format!("{host}:{port}");
@@ -85,21 +85,21 @@ impl Service {
         self.ca = Some(certificates.ca());
     }
 
-    /// The most memory that its process has had at once, in bytes.
+    /// Returns the peak resident memory of the service's process.
     ///
     /// # Panics
-    /// When it does not run, or the system does not tell.
+    /// If the service is not running, or /proc does not report it.
     #[must_use]
     pub fn peak_memory_bytes(&self) -> u64 {
         peak_memory_bytes(self.child.as_ref().and_then(Child::id).expect("the service runs"))
     }
 
-    /// Starts its process.
+    /// Starts the service without waiting for it to become ready.
     ///
     /// # Panics
-    /// When it runs already or cannot be started.
+    /// If the service is already running or cannot be spawned.
     pub fn run(&mut self) {
-        assert!(self.child.is_none(), "the service runs already");
+        assert!(self.child.is_none(), "the service is already running");
         let output = std::fs::File::options().create(true).append(true).open(self.output_path());
         let file_setting = format!("{}_CONFIG", self.program.to_uppercase().replace('-', "_"));
         let child = Command::new(self.executable.clone().unwrap_or_else(|| binary(self.program)))
@@ -110,14 +110,14 @@ impl Service {
             .env_remove(file_setting)
             .stdin(Stdio::piped())
             .stdout(Stdio::null())
-            .stderr(output.expect("a file for what the service writes"))
+            .stderr(output.expect("the service's log file opens"))
             .kill_on_drop(true)
             .spawn()
             .expect("the service starts");
         self.child = Some(child);
     }
 
-    /// Waits until it is ready.
+    /// Waits until `/readyz` responds with 200.
     pub async fn ready(&self) {
         let http = self.http();
         eventually(&format!("{} is ready", self.program), || async {
@@ -126,7 +126,7 @@ impl Service {
         .await;
     }
 
-    /// What it has written so far.
+    /// Returns what the service has written to standard error, across all its starts.
     #[must_use]
     pub fn output(&self) -> String {
         std::fs::read_to_string(self.output_path()).unwrap_or_default()
@@ -136,51 +136,51 @@ impl Service {
         self.dir.with_extension("output")
     }
 
-    /// Ends it at once, as `kill -9` does.
+    /// Kills the service with SIGKILL.
     ///
     /// # Panics
-    /// When it does not run.
+    /// If the service is not running.
     pub async fn kill(&mut self) {
         let mut child = self.child.take().expect("the service runs");
-        child.kill().await.expect("a process of one's own can be killed");
+        child.kill().await.expect("the child process is killed");
     }
 
-    /// Asks it to stop and waits until it has; returns its exit code.
+    /// Sends SIGTERM, waits until the service exits, and returns its exit code.
     ///
     /// # Panics
-    /// When it does not run, does not end in time, or was ended by a signal.
+    /// If the service is not running, does not exit within [`WAIT_LIMIT`], or is terminated by a signal.
     pub async fn stop(&mut self) -> i32 {
         self.signal("TERM").await;
         self.wait().await
     }
 
-    /// Sends it a signal by name, such as STOP.
+    /// Sends the service a signal by name, such as STOP.
     ///
     /// # Panics
-    /// When it does not run.
+    /// If the service is not running.
     pub async fn signal(&self, name: &str) {
         let pid = self.child.as_ref().and_then(Child::id).expect("the service runs");
         let sent = Command::new("kill").args([format!("-{name}"), pid.to_string()]).status().await;
         assert!(sent.expect("kill runs").success(), "kill -{name} {pid}");
     }
 
-    /// Waits until its process ends; returns its exit code.
+    /// Waits until the service exits, and returns its exit code.
     ///
     /// # Panics
-    /// When it was not started, does not end in time, or was ended by a signal.
+    /// If the service was not started, does not exit within [`WAIT_LIMIT`], or is terminated by a signal.
     pub async fn wait(&mut self) -> i32 {
         let mut child = self.child.take().expect("the service was started");
-        // Its standard input stays open: it must end for a reason of its own.
+        // Standard input is kept open, because closing it would itself make the service exit.
         let stdin = child.stdin.take();
         let status = tokio::time::timeout(WAIT_LIMIT, child.wait()).await;
         drop(stdin);
-        let status = status.unwrap_or_else(|_| panic!("the service does not end: {}", self.output()));
-        status.expect("a child can be waited for").code().expect("it was not ended by a signal")
+        let status = status.unwrap_or_else(|_| panic!("the service did not exit: {}", self.output()));
+        status.expect("a child can be waited for").code().expect("the process was not killed by a signal")
     }
 }
 
 impl Drop for Service {
-    /// A test that failed shows what the service wrote, which ends with it.
+    /// Prints the service's log if the test failed, because the log file is about to be deleted.
     fn drop(&mut self) {
         if std::thread::panicking() {
             eprintln!("{} wrote:\n{}", self.program, self.output());

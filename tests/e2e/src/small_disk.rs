@@ -1,4 +1,4 @@
-//! A disk that is soon full: a small file system in memory, which only those processes see that are started inside.
+//! A small tmpfs in a private mount namespace, for tests of a full disk.
 
 use std::path::{Path, PathBuf};
 use std::process::{Output, Stdio};
@@ -8,24 +8,25 @@ use tokio::process::{Child, Command};
 
 use crate::{Requirement, skip};
 
-/// Mounts on `$1` what holds `$2` MiB, says so, and keeps it until its standard input closes. Not every kernel limits it.
+/// A script that mounts a tmpfs of `$2` MiB at `$1`, prints `mounted`, and keeps the namespace alive until its standard input closes.
+/// It verifies the size, because some kernels ignore the limit.
 const KEEPER: &str = r#"mount -t tmpfs -o size="$2"m holdfast-test "$1" || exit 1
 size=$(stat -f -c '%b * %S' "$1")
 [ $(($size)) -gt 0 ] && [ $(($size)) -le $(($2 << 20)) ] || { echo "its size is $size" >&2; exit 1; }
 echo mounted && read -r _"#;
 
-/// A small file system in a mount namespace of its own. It goes with the processes inside.
+/// A size-limited file system in its own mount namespace. It disappears when the last process in the namespace exits.
 pub struct SmallDisk {
     keeper: Child,
     dir: PathBuf,
 }
 
 impl SmallDisk {
-    /// Mounts one of `mib` MiB at `dir`. None, and a line that says why, when this user may not mount, or the machine
-    /// has no namespaces.
+    /// Mounts a file system of `mib` MiB at `dir`. Reports a skip and returns `None` if the user may not mount or namespaces are
+    /// unavailable.
     ///
     /// # Panics
-    /// When there is no room for a directory.
+    /// If `dir` cannot be created.
     pub async fn mount(dir: &Path, mib: u32) -> Option<Self> {
         std::fs::create_dir_all(dir).expect("a directory to mount at");
         let keeper = Command::new("unshare")
@@ -45,10 +46,10 @@ impl SmallDisk {
             Ok(keeper) => keeper,
             Err(error) => return skipped(&format!("unshare: {error}")),
         };
-        let stdout = keeper.stdout.take().expect("its output is a pipe");
-        let mut said = String::new();
-        let told = BufReader::new(stdout).read_line(&mut said).await;
-        if told.is_ok() && said.trim() == "mounted" {
+        let stdout = keeper.stdout.take().expect("stdout is piped");
+        let mut line = String::new();
+        let read = BufReader::new(stdout).read_line(&mut line).await;
+        if read.is_ok() && line.trim() == "mounted" {
             return Some(Self { keeper, dir: dir.to_owned() });
         }
         drop(keeper.stdin.take());
@@ -58,20 +59,20 @@ impl SmallDisk {
         }
     }
 
-    /// What a command line begins with that is to run inside.
+    /// The command prefix that runs a program in the disk's mount namespace.
     ///
     /// # Panics
-    /// When the keeper has ended, which it does not before this is dropped.
+    /// If the process that holds the namespace has exited.
     #[must_use]
     pub fn inside(&self) -> Vec<String> {
         let keeper = self.keeper.id().expect("the keeper runs");
         vec!["nsenter".to_owned(), format!("--mount=/proc/{keeper}/ns/mnt"), "--".to_owned()]
     }
 
-    /// Makes it hold `mib` MiB from now on.
+    /// Changes the size of the file system to `mib` MiB.
     ///
     /// # Panics
-    /// When that cannot be done.
+    /// If the remount fails.
     pub async fn resize(&self, mib: u32) {
         let inside = self.inside();
         let status = Command::new(&inside[0])
@@ -80,6 +81,6 @@ impl SmallDisk {
             .arg(&self.dir)
             .status()
             .await;
-        assert!(status.expect("nsenter runs").success(), "{} cannot be made larger", self.dir.display());
+        assert!(status.expect("nsenter runs").success(), "{} cannot be resized", self.dir.display());
     }
 }

@@ -1,57 +1,57 @@
-//! A stream of a node, read line by line.
+//! Reads a node's streaming response, such as the change feed, line by line.
 
 use serde_json::Value;
 
 use crate::WAIT_LIMIT;
 
-/// The content type of lines.
+/// The media type of newline-delimited JSON.
 const NDJSON: &str = "application/x-ndjson";
 
-/// An open stream.
+/// An open streaming response.
 pub struct Stream {
     response: reqwest::Response,
     buffer: Vec<u8>,
 }
 
 impl Stream {
-    /// Opens a stream of lines at the node at `address`; none when it does not answer with 200.
+    /// Opens an NDJSON stream from the node at `address`. Returns `None` unless the node responds with 200.
     pub async fn try_open(address: &str, path: &str) -> Option<Self> {
         Self::try_open_with(address, path, &[("accept", NDJSON)]).await
     }
 
-    /// Opens a stream with these headers; none when it does not answer with 200.
+    /// Opens a stream with these request headers. Returns `None` unless the node responds with 200.
     ///
     /// # Panics
-    /// When a client cannot be made, or the node neither answers nor hangs up.
+    /// If the client cannot be built, or the request times out.
     pub async fn try_open_with(address: &str, path: &str, headers: &[(&str, &str)]) -> Option<Self> {
         let client = reqwest::Client::builder().no_proxy().build().expect("a plain client");
         let mut request = client.get(format!("http://{address}{path}"));
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let answer = tokio::time::timeout(WAIT_LIMIT, request.send()).await;
-        let response = answer.expect("the node answers or hangs up").ok()?;
+        let result = tokio::time::timeout(WAIT_LIMIT, request.send()).await;
+        let response = result.expect("the request does not time out").ok()?;
         (response.status() == 200).then_some(Self { response, buffer: Vec::new() })
     }
 
-    /// Opens a stream of lines.
+    /// Opens an NDJSON stream.
     ///
     /// # Panics
-    /// When the node does not give one.
+    /// If the node does not respond with 200.
     pub async fn open(address: &str, path: &str) -> Self {
         Self::try_open(address, path).await.expect("a stream")
     }
 
-    /// A header of the answer, empty when it is not there.
+    /// Returns a response header's value, or an empty string if the header is absent.
     #[must_use]
     pub fn header(&self, name: &str) -> &str {
         self.response.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or_default()
     }
 
-    /// The next line, with its end; none when the stream has ended or broken off.
+    /// Returns the next line with its newline, or `None` if the stream has ended or the connection was lost.
     ///
     /// # Panics
-    /// When nothing comes.
+    /// If no data arrives within [`WAIT_LIMIT`].
     pub async fn line(&mut self) -> Option<String> {
         loop {
             if let Some(end) = self.buffer.iter().position(|&byte| byte == b'\n') {
@@ -59,26 +59,26 @@ impl Stream {
                 return Some(String::from_utf8(line).expect("a line is UTF-8"));
             }
             let chunk = tokio::time::timeout(WAIT_LIMIT, self.response.chunk()).await;
-            self.buffer.extend_from_slice(&chunk.expect("something comes").ok()??);
+            self.buffer.extend_from_slice(&chunk.expect("data arrives in time").ok()??);
         }
     }
 
-    /// The next line as JSON.
+    /// Returns the next line, parsed as JSON.
     ///
     /// # Panics
-    /// When it is none.
+    /// If the line is not JSON.
     pub async fn json(&mut self) -> Option<Value> {
         self.line().await.map(|line| serde_json::from_str(&line).expect("a line is JSON"))
     }
 
-    /// The next `count` records, whatever bookmarks come in between.
+    /// Returns the next `count` records, skipping bookmarks.
     ///
     /// # Panics
-    /// When the stream ends before.
+    /// If the stream ends first.
     pub async fn records(&mut self, count: usize) -> Vec<Value> {
         let mut records = Vec::new();
         while records.len() < count {
-            let line = self.json().await.expect("the stream goes on");
+            let line = self.json().await.expect("the stream has more records");
             if line["record"].is_object() {
                 records.push(line);
             }
@@ -86,10 +86,10 @@ impl Stream {
         records
     }
 
-    /// The problem that it ends with.
+    /// Reads to the end of the stream, and returns the error in its last line.
     ///
     /// # Panics
-    /// When it ends with none.
+    /// If the last line is not an error.
     pub async fn last_words(&mut self) -> Value {
         let mut last = Value::Null;
         while let Some(line) = self.json().await {
@@ -100,7 +100,7 @@ impl Stream {
     }
 }
 
-/// The sequences of lines with records.
+/// Returns the sequence numbers of the records among `lines`.
 #[must_use]
 pub fn seqs(lines: &[Value]) -> Vec<u64> {
     lines.iter().filter_map(|line| line["record"]["seq"].as_u64()).collect()

@@ -8,7 +8,7 @@ use crate::{Certificates, Cluster, Service};
 pub struct Sync(Service);
 
 impl Sync {
-    /// Starts the service of a cluster with more flags, and waits until it is ready.
+    /// Starts a sync service for `cluster` with extra flags, and waits until it is ready.
     pub async fn start(cluster: &Cluster, flags: &[&str]) -> Self {
         let mut sync = Self::prepare(cluster, flags);
         sync.run();
@@ -16,13 +16,13 @@ impl Sync {
         sync
     }
 
-    /// A service that does not run yet.
+    /// Configures the service without starting it.
     #[must_use]
     pub fn prepare(cluster: &Cluster, flags: &[&str]) -> Self {
         Self(Service::prepare(("holdfast-sync", 8083, "--dir"), cluster, flags))
     }
 
-    /// The directories of its views, whatever became of them.
+    /// Returns the names of all `view-*` directories in the data directory, including those no longer in use.
     #[must_use]
     pub fn views(&self) -> Vec<String> {
         let entries = std::fs::read_dir(&self.dir).into_iter().flatten().flatten();
@@ -36,7 +36,7 @@ impl Sync {
         Self(Service::for_endpoints(("holdfast-sync", 8083, "--dir"), endpoints, flags))
     }
 
-    /// Starts the service on the machine of the cluster's first node, over TLS.
+    /// Starts the service with TLS. It listens on the host of the cluster's first node, for which the certificates are valid.
     pub async fn start_secure(cluster: &Cluster, certificates: &Certificates, flags: &[&str]) -> Self {
         let mut service = Service::prepare(("holdfast-sync", 8083, "--dir"), cluster, flags);
         service.secure(&cluster.nodes[0].host(), certificates);

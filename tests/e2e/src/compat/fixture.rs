@@ -20,7 +20,7 @@ pub const SNAPSHOT_STORE: &str = "EARLY";
 /// The store whose history is only in the log tail and the incremental backup.
 pub const TAIL_STORE: &str = "LATE";
 
-/// Two ways to the final state: by replaying the log tail, and from a snapshot of that state.
+/// Two backup chains that reach the final state: one replays the log tail, and the other has a snapshot of that state.
 pub const BACKUP_CHAINS: [&[&str]; 2] = [&["full.backup", "incremental.backup"], &["final.backup"]];
 
 /// Response fields that depend on the time of the request. Only whether they are null is recorded.
@@ -28,7 +28,7 @@ const CLOCK_FIELDS: [&str; 3] = ["expiresAt", "expiresInMs", "lagMs"];
 
 /// A fixture, unpacked into a temporary directory.
 pub struct Fixture {
-    /// What the release responded.
+    /// The responses recorded from the release.
     pub expected: Value,
     dir: TempDir,
 }
@@ -217,7 +217,7 @@ async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
     expected["afterRetries"] = json!({"audit": audit, "changedContents": contents});
 }
 
-/// Compacts everything applied so far, so that neither a restart nor a backup can do without a snapshot.
+/// Compacts the log up to the applied index, so that a restart or a backup must use a snapshot.
 async fn compact_log(node: &Http) {
     let index = async |name: &str| node.get("/cluster").await.body[name].as_u64().expect("an index");
     let applied = index("appliedIndex").await;

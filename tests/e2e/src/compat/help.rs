@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::{Command, Output};
 
-/// What the `-h` of one command says.
+/// The parsed `-h` output of one command.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct Help {
     subcommands: Vec<String>,
@@ -14,7 +14,7 @@ struct Help {
     required: usize,
 }
 
-/// The command lines of programs.
+/// The command-line interface of one or more programs.
 #[derive(Default)]
 pub struct CommandLines {
     /// One line for each command, flag, environment variable and possible value.

@@ -1,6 +1,6 @@
 //! The requests from which a fixture is recorded. They reach every command and action of the model.
 //!
-//! This file has those of model versions 1 and 2, and the helpers. The modules have those of later versions.
+//! This file has the shared helpers and the requests of model versions 1 and 2. The submodules have those of later versions.
 
 mod archive;
 mod facts;
@@ -35,7 +35,7 @@ pub struct History {
     pub retries: Vec<Value>,
 }
 
-/// The time so many minutes ago, in RFC 3339.
+/// Returns the time `minutes` ago, in RFC 3339 format.
 fn minutes_ago(minutes: i64) -> String {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
     rfc3339(UtcMillis(i64::try_from(now.as_millis()).expect("the time fits") - minutes * 60_000))
@@ -142,7 +142,7 @@ impl History {
         self.reads.push(format!("/movements?after={}&limit=10000", first_seq - 1));
     }
 
-    /// Widens the windows after which keys, events and ended records are forgotten.
+    /// Sets the retention windows for idempotency keys, events and ended records to a year.
     pub async fn widen_windows(&self) {
         self.set_windows(YEAR_MS).await;
     }
@@ -176,7 +176,7 @@ impl History {
         let policy = json!({"safetyStock": 2, "backorderLimit": 5});
         self.keyed(Method::PUT, &self.row("POLICY/policy"), policy).await;
 
-        // A key on an event, a time in the future, and a row that ends up oversold.
+        // This sale covers three cases: an event with an idempotency key, a future timestamp, and an oversold row.
         self.create("OVERSOLD", 1).await;
         let sale = json!({"qty": 3, "eventId": "future", "occurredAt": "2999-01-01T08:00:00Z"});
         self.keyed(Method::POST, &self.row("OVERSOLD/sale"), sale).await;
@@ -185,7 +185,7 @@ impl History {
         self.keyed(Method::POST, &self.row("REMOVED/retire"), json!({})).await;
         self.keyed(Method::DELETE, &self.row("REMOVED"), json!({})).await;
 
-        // A refusal is remembered under its key as well.
+        // A refusal is also stored under its idempotency key.
         self.refused(&self.row("B/adjust"), json!({"delta": -1000, "reason": "typo"}), "below_zero").await;
     }
 
@@ -204,7 +204,7 @@ impl History {
         self.post(&format!("{hold}/confirm"), json!({})).await;
         self.hold(json!({"lines": [self.line("POLICY", 500)], "allowPartial": true})).await;
 
-        // The routes of a single line, with a hold id that the node derives.
+        // These routes take a single line, and the node derives the hold id.
         let hold =
             self.keyed(Method::POST, &self.row("B/reserve"), json!({"qty": 4})).await["holdId"].clone();
         self.reads.push(format!("/holds/{}", hold.as_str().expect("a hold id")));

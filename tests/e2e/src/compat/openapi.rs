@@ -237,7 +237,9 @@ fn parameters<'a>(document: &'a Value, item: &'a Value, method: &str) -> Vec<&'a
 
 fn resolve<'a>(document: &'a Value, value: &'a Value) -> &'a Value {
     let Some(reference) = value["$ref"].as_str() else { return value };
-    document.pointer(reference.trim_start_matches('#')).unwrap_or_else(|| panic!("{reference} leads nowhere"))
+    document
+        .pointer(reference.trim_start_matches('#'))
+        .unwrap_or_else(|| panic!("{reference} cannot be resolved"))
 }
 
 fn members(value: &Value) -> impl Iterator<Item = (&String, &Value)> {

@@ -93,7 +93,7 @@ impl Surface {
         changes
     }
 
-    /// Adds what only running services show.
+    /// Adds the parts of the surface that need running services: OpenAPI documents, metrics, settings and JSON output.
     async fn add_running(&mut self, bin: &Path, work: &Path) {
         let mut cluster = Cluster::prepare(3, &[]);
         for index in 0..3 {

@@ -1,4 +1,4 @@
-//! An order, a store event and an idempotency key that the release wrote, and that must keep their one effect in the archive.
+//! Checks that an order, a store event and an idempotency key written by the released build still deduplicate retries once archived.
 
 use holdfast_e2e::compat::{archive_everything, metric};
 use holdfast_e2e::{Cluster, Http};
@@ -12,13 +12,13 @@ const ORDERED: u64 = 3;
 const SOLD: u64 = 5;
 const FOUND: u64 = 11;
 
-/// The order, the event and the key.
+/// The number of archived records: the order, the event and the key.
 const RECORDS: u64 = 3;
 
 /// Requests that the released nodes have applied.
 pub struct ReleasedWrites {
     order: String,
-    /// The path, idempotency key and body of each.
+    /// The path, idempotency key and body of each request.
     requests: [(String, Option<&'static str>, Value); 4],
 }
 
@@ -41,7 +41,7 @@ impl ReleasedWrites {
         writes
     }
 
-    /// Archives everything. Every node must then find the order, and the leader must recognise each retry by its archive.
+    /// Archives all ended records. Every node must then find the order, and the leader must deduplicate each retry from the archive.
     pub async fn check(&self, cluster: &mut Cluster) {
         let leader = cluster.leader_http().await;
         archive_everything(&leader).await;
@@ -60,7 +60,7 @@ impl ReleasedWrites {
         assert!(new_hits >= RECORDS, "only {new_hits} of {RECORDS} records were found in the archive");
     }
 
-    /// Sends every request, and checks that each has had one effect.
+    /// Sends every request, and checks that each has taken effect exactly once.
     async fn send(&self, leader: &Http, is_retry: bool) {
         for (path, key, body) in &self.requests {
             let headers = Vec::from_iter(key.map(|key| ("Idempotency-Key", key)));

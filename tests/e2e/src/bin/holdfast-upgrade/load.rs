@@ -17,7 +17,7 @@ const CUSTOMERS: usize = 4;
 
 const OPENING: u64 = 1_000_000;
 
-/// Events are dated this far back, so that the cluster never takes their time for one in the future.
+/// Events are backdated by this much, so that the cluster never sees a timestamp in the future.
 const EVENT_AGE: Duration = Duration::from_secs(5);
 
 /// A row of the store S1 and its expected stock on hand.

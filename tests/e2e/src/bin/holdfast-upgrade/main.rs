@@ -102,7 +102,7 @@ async fn upgrade(released: PathBuf) -> String {
     ledger.check_migrated(&rollout.cluster).await;
     rollout.exercise().await;
 
-    step("the release's order, event and key are archived, and keep their one effect");
+    step("the release's order, event and key are archived, and still deduplicate retries");
     released_writes.check(&mut rollout.cluster).await;
 
     step("a deferred order works, and the released CLI changes a row with committed and blocked units");

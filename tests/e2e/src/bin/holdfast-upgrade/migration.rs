@@ -1,16 +1,16 @@
-//! The ledger across the raise of the model version, which moves that of 42a3f96 from sled to segment files.
+//! Checks that raising the model version migrates a sled ledger to segment files without changing the feed.
 
 use holdfast_e2e::{Cluster, Http, Node, eventually};
 use serde_json::Value;
 
 use crate::release::Release;
 
-/// The files by which a directory is a sled database.
+/// The files that identify a directory as a sled database.
 const SLED_FILES: [&str; 2] = ["db", "conf"];
 
 const PAGE_RECORDS: usize = 1000;
 
-/// The feed as it was before the raise.
+/// The feed as it was before the model version was raised.
 pub struct EarlierLedger(Vec<Value>);
 
 impl EarlierLedger {
@@ -21,7 +21,7 @@ impl EarlierLedger {
             assert_eq!(
                 sled_files(node),
                 expected,
-                "node {} has left the ledger format of the release",
+                "node {} no longer uses the released ledger format",
                 node.id
             );
         }
@@ -33,9 +33,14 @@ impl EarlierLedger {
     /// Waits until no node has sled files, and checks that each still serves the same feed.
     pub async fn check_migrated(&self, cluster: &Cluster) {
         for node in &cluster.nodes {
-            eventually("the ledger has left sled", || async { (sled_files(node) == 0).then_some(()) }).await;
+            eventually("the sled files are removed", || async { (sled_files(node) == 0).then_some(()) })
+                .await;
             let records = feed(&node.http()).await;
-            assert!(records.starts_with(&self.0), "the raise changed the feed of node {}", node.id);
+            assert!(
+                records.starts_with(&self.0),
+                "raising the model version changed the feed of node {}",
+                node.id
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What the release that the upgrade starts from supports.
+//! The capabilities of the release from which the upgrade starts.
 
 use holdfast_e2e::Http;
 use holdfast_model::ARCHIVE_VERSION;
@@ -20,7 +20,7 @@ impl Release {
         Self { model_version: version.max(API_KEY_VERSION) }
     }
 
-    /// Whether it has the archive, and with it deferred orders and a ledger in segment files. All three were released together.
+    /// Whether the release has the archive, deferred orders and a ledger in segment files. All three were released together.
     pub const fn has_archive(self) -> bool {
         self.model_version >= ARCHIVE_VERSION
     }

@@ -41,7 +41,7 @@ impl ReleasedCli {
         self.released.text(&["cluster", "raise-model-version"]).await;
     }
 
-    /// Runs each command once, in stores of its own. Nothing else may write meanwhile.
+    /// Runs each command once, in stores that are new for this round. No other client may write meanwhile.
     pub async fn exercise(&mut self, order_address: &str, sync_address: &str) {
         self.rounds += 1;
         let (cli, store) = (&self.released, format!("ROUND-{}", self.rounds));
@@ -68,7 +68,7 @@ impl ReleasedCli {
         let movements = cli.text(&["export", "movements"]).await;
         assert_eq!(compared["seq"], movements.lines().count() - 1);
 
-        // Verifying replays the backup, so it takes a node that knows the rules of the cluster.
+        // Verification replays the backup, so it uses this build, which supports every model version that the cluster may be at.
         let backup = format!("{store}.backup");
         cli.json(&["backup", &backup]).await;
         assert_eq!(self.current.json(&["backup", "verify", &backup]).await["seq"], compared["seq"]);

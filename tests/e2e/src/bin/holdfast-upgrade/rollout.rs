@@ -13,10 +13,10 @@ use crate::release::Release;
 use crate::released_cli::ReleasedCli;
 use crate::shop::Shop;
 
-/// How often a leadership transfer is requested at most: it fails while the target lags.
+/// The maximum number of leadership transfer attempts. A transfer fails while the target lags.
 const TRANSFER_ATTEMPTS: u32 = 50;
 
-/// How much of each node's output a failure shows.
+/// The number of lines of each node's log that are printed on failure.
 const OUTPUT_LINES: usize = 20;
 
 /// Which `holdfast-node` a member runs.
@@ -29,7 +29,7 @@ pub enum Build {
 /// How a restarted node catches up.
 #[derive(Clone, Copy, PartialEq)]
 pub enum CatchUp {
-    /// The others still have the entries that it lacks.
+    /// The other nodes still have the log entries that the restarted node lacks.
     Log,
     /// The others have compacted their logs, so the leader sends a snapshot.
     Snapshot,
@@ -150,7 +150,7 @@ impl Rollout {
         format!("{load}, {rounds} rounds of CLI commands, {last_seq} ledger records, model version {version}")
     }
 
-    /// All members agree, pass their audit, and have the balances that the clients expect.
+    /// Checks that all members agree, pass their audit, and have the balances that the clients expect.
     async fn check(&mut self) {
         self.cluster.equal_digests().await;
         self.cluster.audit().await;

@@ -92,7 +92,7 @@ impl Shop {
         .await;
     }
 
-    /// The order has been archived by now. Its id must still be known.
+    /// Retries the placement of an order that has been archived by now, which must be deduplicated, and then returns a unit.
     async fn take_back(&self, order: &str) {
         assert_eq!(self.place(order).await["status"], "FULFILLED");
         self.act(order, "returns", json!({"returnId": "r1", "lines": lines(RETURNED)})).await;

@@ -13,7 +13,7 @@ use crate::eventually;
 /// The store whose ended records are already archived when the snapshot is taken.
 const ARCHIVED_STORE: &str = "OLD";
 
-/// The least that the windows for keys, events and ended records can be set to.
+/// The minimum retention window for idempotency keys, events and ended records.
 const SHORTEST_WINDOW: Duration = Duration::from_secs(60);
 
 impl History {
@@ -39,8 +39,8 @@ impl History {
         self.keyed(Method::PUT, "/config", limits).await;
     }
 
-    /// Brings the archived records back, archives them again with all that ended since, and trims the oldest record.
-    /// The ledger must have been trimmed past its first record.
+    /// Retries every request to load its archived record into memory, archives all ended records again, and waits until the oldest is
+    /// trimmed. The ledger must already be trimmed past its first record.
     pub async fn archive_again(&mut self) {
         for request in &self.retries {
             retry(&self.node, request).await;

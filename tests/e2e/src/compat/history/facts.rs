@@ -7,7 +7,7 @@ use serde_json::json;
 use super::{History, LONG_TTL_SECONDS, minutes_ago};
 
 impl History {
-    /// Facts with a time but no event id. The count arrives late, so the leader attaches a look-up to it.
+    /// Reports stock changes with a timestamp but no event id. The count arrives late, so the leader attaches a ledger look-up to it.
     pub(super) async fn timed_facts(&mut self) {
         self.create("TIMED", 20).await;
         let facts = [

@@ -60,7 +60,7 @@ impl History {
         }
     }
 
-    /// Both refunds stay due.
+    /// Two orders use the same refund id, and both refunds stay due.
     async fn refund_id_shared_by_two_orders(&mut self) {
         for _ in 0..2 {
             let order = self.paid_order("DEFECTS", 2).await;

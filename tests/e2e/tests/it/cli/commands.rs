@@ -1,4 +1,4 @@
-//! The `holdfast` command and the node's messages, as a person or a script meets them.
+//! Tests the `holdfast` command's exit codes and output, and the node's startup errors.
 
 use std::process::Output;
 
@@ -24,7 +24,7 @@ fn baskets() -> String {
 }
 
 #[tokio::test]
-async fn real_baskets_are_sold_and_every_unit_is_accounted_for_through_a_leader_kill() {
+async fn replay_accounts_for_every_unit_across_a_leader_kill() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
     let dir = tempfile::tempdir().unwrap();
@@ -50,7 +50,7 @@ async fn real_baskets_are_sold_and_every_unit_is_accounted_for_through_a_leader_
     ];
     let replay = holdfast(&cluster, &args);
     tokio::pin!(replay);
-    let half_is_sold = holdfast_e2e::eventually("half is sold", || {
+    let half_is_sold = holdfast_e2e::eventually("half of the baskets are replayed", || {
         let half = half.clone();
         async move { half.exists().then_some(()) }
     });
@@ -62,21 +62,21 @@ async fn real_baskets_are_sold_and_every_unit_is_accounted_for_through_a_leader_
         }
     };
     assert!(output.status.success(), "{}", text(&output));
-    let told: Value = serde_json::from_slice(&output.stdout).unwrap();
-    assert_eq!(told["baskets"], 600, "each was played twice");
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(report["baskets"], 600, "each basket is replayed twice");
     cluster.start_node(leader);
     cluster.equal_digests().await;
     let audit = holdfast(&cluster, &["audit"]).await;
     assert!(audit.status.success(), "{}", text(&audit));
     let rejected = std::fs::read_to_string(&rejects).unwrap();
-    assert_eq!(rejected.lines().count(), 199, "a header and the 198 lines of which nothing was sold");
+    assert_eq!(rejected.lines().count(), 199, "a header and the 198 lines that sold no units");
 }
 
 #[tokio::test]
-async fn the_command_tells_by_its_exit_code_what_came_of_it() {
+async fn exit_codes_distinguish_success_refusal_bad_usage_and_unavailability() {
     let mut cluster = Cluster::start(3).await;
     cluster.leader().await;
-    let code = |output: &Output| output.status.code().expect("it was not ended by a signal");
+    let code = |output: &Output| output.status.code().expect("the process was not killed by a signal");
     let created = holdfast(&cluster, &["sku", "create", "S1", "A", "5"]).await;
     assert_eq!(code(&created), 0, "{}", text(&created));
     let reserved = holdfast(&cluster, &["-o", "json", "reserve", "S1/A=2", "--ttl", "60"]).await;
@@ -99,30 +99,31 @@ async fn the_command_tells_by_its_exit_code_what_came_of_it() {
 }
 
 #[tokio::test]
-async fn a_change_whose_outcome_is_unknown_can_be_repeated_under_its_key() {
+async fn a_write_with_an_unknown_outcome_prints_its_idempotency_key() {
     let node = TcpListener::bind("127.0.0.1:0").await.expect("a port");
     let address = node.local_addr().expect("an address").to_string();
-    let mut asked: Vec<u8> = Vec::with_capacity(1 << 20);
-    let hangs_up = async {
+    let mut requests: Vec<u8> = Vec::with_capacity(1 << 20);
+    let drop_connections = async {
         loop {
             let (mut caller, _) = node.accept().await.expect("a caller");
-            caller.read_buf(&mut asked).await.expect("a request");
+            caller.read_buf(&mut requests).await.expect("a request");
         }
     };
     let mut command = Command::new(binary("holdfast"));
     command.args(["--endpoints", &address, "--timeout", "1", "sku", "sale", "S1", "A", "1"]);
     let output = tokio::select! {
         output = command.kill_on_drop(true).output() => output.expect("the command runs"),
-        () = hangs_up => unreachable!("it hears whoever comes"),
+        () = drop_connections => unreachable!("the accept loop never ends"),
     };
-    let told = text(&output);
-    assert_eq!(output.status.code(), Some(4), "{told}");
-    let (_, key) = told.trim().rsplit_once("repeat it with the idempotency key ").expect("it names the key");
-    assert!(String::from_utf8_lossy(&asked).contains(key), "{key}");
+    let message = text(&output);
+    assert_eq!(output.status.code(), Some(4), "{message}");
+    let (_, key) =
+        message.trim().rsplit_once("repeat it with the idempotency key ").expect("the message names the key");
+    assert!(String::from_utf8_lossy(&requests).contains(key), "{key}");
 }
 
 #[tokio::test]
-async fn an_import_goes_on_where_it_stopped_and_tells_what_it_cannot_use() {
+async fn import_reports_rejected_lines_and_a_rerun_skips_existing_rows() {
     let mut cluster = Cluster::start(1).await;
     cluster.leader().await;
     let dir = tempfile::tempdir().unwrap();
@@ -131,21 +132,21 @@ async fn an_import_goes_on_where_it_stopped_and_tells_what_it_cannot_use() {
     let path = file.to_str().unwrap();
     let first = holdfast(&cluster, &["-o", "json", "import", path]).await;
     assert_eq!(first.status.code(), Some(1));
-    let told: Value = serde_json::from_slice(&first.stdout).unwrap();
-    assert_eq!((&told["created"], &told["rejected"]), (&2.into(), &2.into()));
+    let report: Value = serde_json::from_slice(&first.stdout).unwrap();
+    assert_eq!((&report["created"], &report["rejected"]), (&2.into(), &2.into()));
     let rejects = std::fs::read_to_string(dir.path().join("rows.rejects.csv")).unwrap();
     assert!(rejects.contains("3,") && rejects.contains("4,"), "{rejects}");
     std::fs::write(&file, "storeId,itemId,available\nS1,A,5\nS2,A,7\nS3,A,1\n").unwrap();
     let second = holdfast(&cluster, &["-o", "json", "import", path]).await;
-    let told: Value = serde_json::from_slice(&second.stdout).unwrap();
-    assert_eq!((&told["created"], &told["existed"]), (&1.into(), &2.into()));
+    let report: Value = serde_json::from_slice(&second.stdout).unwrap();
+    assert_eq!((&report["created"], &report["existed"]), (&1.into(), &2.into()));
 }
 
 #[tokio::test]
-async fn what_is_exported_is_whole_after_a_trim_and_comes_back_in_another_cluster() {
+async fn exports_are_complete_after_a_ledger_trim_and_import_into_another_cluster() {
     let mut cluster = Cluster::start(1).await;
     cluster.leader().await;
-    let done = async |args: &[&str]| {
+    let run = async |args: &[&str]| {
         let output = holdfast(&cluster, &[&["-o", "json"], args].concat()).await;
         assert!(output.status.success(), "{args:?}: {}", text(&output));
         String::from_utf8(output.stdout).unwrap()
@@ -153,55 +154,55 @@ async fn what_is_exported_is_whole_after_a_trim_and_comes_back_in_another_cluste
     let id =
         |hold: String| serde_json::from_str::<Value>(&hold).unwrap()["holdId"].as_str().unwrap().to_owned();
     for (store, item) in [("S1", "A"), ("S1", "B"), ("S2", "A")] {
-        done(&["sku", "create", store, item, "9"]).await;
+        run(&["sku", "create", store, item, "9"]).await;
     }
-    let first = id(done(&["reserve", "S1/A=3", "S2/A=2", "--owner", "somebody"]).await);
-    let second = id(done(&["reserve", "S1/A=4", "S1/B=1", "--ttl", "600"]).await);
-    let third = id(done(&["reserve", "S1/B=5"]).await);
-    done(&["confirm", &second, "S1/A=1"]).await;
-    done(&["release", &third]).await;
-    done(&["ledger", "trim", "7"]).await;
+    let first = id(run(&["reserve", "S1/A=3", "S2/A=2", "--owner", "somebody"]).await);
+    let second = id(run(&["reserve", "S1/A=4", "S1/B=1", "--ttl", "600"]).await);
+    let third = id(run(&["reserve", "S1/B=5"]).await);
+    run(&["confirm", &second, "S1/A=1"]).await;
+    run(&["release", &third]).await;
+    run(&["ledger", "trim", "7"]).await;
 
     let lines =
         |text: String| text.lines().map(|line| serde_json::from_str(line).unwrap()).collect::<Vec<Value>>();
-    let holds = lines(done(&["export", "holds", "--form", "jsonl"]).await);
-    let told = |hold: &Value| {
+    let holds = lines(run(&["export", "holds", "--form", "jsonl"]).await);
+    let summary = |hold: &Value| {
         let text = |name: &str| hold[name].as_str().unwrap_or_default().to_owned();
         (text("holdId"), text("storeId") + "/" + &text("itemId"), hold["reserved"].as_u64())
     };
     let open = [(&first, "S1/A", 3), (&first, "S2/A", 2), (&second, "S1/A", 3), (&second, "S1/B", 1)];
     let open = open.map(|(id, row, reserved)| (id.clone(), row.to_owned(), Some(reserved)));
-    assert_eq!(holds.iter().map(told).collect::<Vec<_>>(), open);
+    assert_eq!(holds.iter().map(summary).collect::<Vec<_>>(), open);
     assert_eq!((&holds[0]["owner"], holds[2]["expiresAt"].is_string()), (&"somebody".into(), true));
-    let of_store = lines(done(&["export", "holds", "--form", "jsonl", "--store", "S2"]).await);
+    let of_store = lines(run(&["export", "holds", "--form", "jsonl", "--store", "S2"]).await);
     assert_eq!(of_store, [holds[1].clone()]);
 
     let dir = tempfile::tempdir().unwrap();
-    let [rows, packed] =
+    let [rows, parquet] =
         ["rows.jsonl", "rows.parquet"].map(|name| dir.path().join(name).display().to_string());
-    done(&["export", "rows", "--form", "jsonl", "--to", &rows]).await;
-    done(&["export", "rows", "--form", "parquet", "--to", &packed]).await;
-    assert!(std::fs::read(packed).unwrap().ends_with(b"PAR1"));
+    run(&["export", "rows", "--form", "jsonl", "--to", &rows]).await;
+    run(&["export", "rows", "--form", "parquet", "--to", &parquet]).await;
+    assert!(std::fs::read(parquet).unwrap().ends_with(b"PAR1"));
     let mut other = Cluster::start(1).await;
     other.leader().await;
     let imported = holdfast(&other, &["-o", "json", "import", &rows]).await;
     assert!(text(&imported).contains("\"created\": 3"), "{}", text(&imported));
 
-    // One that fails leaves the one before as it was.
+    // A failed export leaves the existing file unchanged.
     let files = || std::fs::read_dir(dir.path()).unwrap().count();
     let (before, count) = (std::fs::read(&rows).unwrap(), files());
     cluster.nodes[0].kill().await;
     let failed = holdfast(&cluster, &["--timeout", "1", "export", "rows", "--to", &rows]).await;
     assert_eq!(failed.status.code(), Some(3), "{}", text(&failed));
     assert_eq!(std::fs::read(&rows).unwrap(), before);
-    assert_eq!(files(), count, "nothing is left beside it");
+    assert_eq!(files(), count, "no temporary file is left behind");
 }
 
 #[tokio::test]
-async fn a_directory_that_must_not_be_used_is_refused_in_one_line() {
+async fn a_node_refuses_a_data_directory_that_is_locked_or_belongs_to_another_member() {
     let mut cluster = Cluster::start(1).await;
     cluster.leader().await;
-    // In use by a running node.
+    // The directory is locked by a running node.
     let dir = cluster.nodes[0].dir.clone();
     let second = cluster.add_node(1);
     cluster.nodes[second].dir = dir;
@@ -209,7 +210,7 @@ async fn a_directory_that_must_not_be_used_is_refused_in_one_line() {
     cluster.nodes[second].start(&["--cluster", &listing]);
     assert_eq!(cluster.nodes[second].wait().await, 2);
     assert!(cluster.nodes[second].output().contains("in use by another process"));
-    // Another member's.
+    // The directory belongs to a member with another id.
     cluster.nodes[0].kill().await;
     cluster.nodes[second].id = 9;
     let listing = cluster.nodes[second].listing();
@@ -233,7 +234,7 @@ fn a_wrong_value_from_the_environment_names_the_variable() {
 }
 
 #[tokio::test]
-async fn the_survivor_of_a_lost_majority_becomes_a_cluster_of_its_own() {
+async fn recover_turns_the_survivor_of_a_lost_quorum_into_a_new_cluster() {
     let mut cluster = Cluster::start(3).await;
     let created = holdfast(&cluster, &["sku", "create", "S1", "A", "5"]).await;
     assert!(created.status.success(), "{}", text(&created));
@@ -249,18 +250,18 @@ async fn the_survivor_of_a_lost_majority_becomes_a_cluster_of_its_own() {
         command.args(args).arg(&node.dir).args(more);
         command.output().expect("the node's program runs")
     };
-    let asked = recover(&[]);
-    assert_eq!(asked.status.code(), Some(2));
-    assert!(text(&asked).contains("--accept-data-loss"));
-    let done = recover(&["--accept-data-loss"]);
-    assert!(done.status.success(), "{}", text(&done));
+    let refused = recover(&[]);
+    assert_eq!(refused.status.code(), Some(2));
+    assert!(text(&refused).contains("--accept-data-loss"));
+    let recovered = recover(&["--accept-data-loss"]);
+    assert!(recovered.status.success(), "{}", text(&recovered));
     cluster.start_node(2);
     assert_eq!(cluster.leader().await, 2);
     let http = cluster.http(2);
     assert_eq!(http.get("/inventory/S1/items/A").await.expect(200).body["available"], 5);
     assert_ne!(http.get("/cluster").await.expect(200).body["clusterId"], before);
     cluster.audit().await;
-    // A member of the old cluster is turned away: it never becomes ready, and changes nothing.
+    // The new cluster rejects a member of the old one: that member does not become ready, and the new cluster stays ready.
     cluster.start_node(0);
     let old = cluster.http(0);
     holdfast_e2e::eventually("the old member is up", || async {
@@ -298,7 +299,7 @@ async fn orders_are_handled_from_the_command_line() {
 }
 
 #[tokio::test]
-async fn top_looks_once_when_the_output_is_no_terminal() {
+async fn top_prints_once_when_stdout_is_not_a_terminal() {
     let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     let row = serde_json::json!({"storeId": "S1", "itemId": "A", "available": 1});
@@ -315,6 +316,6 @@ async fn top_looks_once_when_the_output_is_no_terminal() {
         assert!(shown.contains(part), "{part}: {shown}");
     }
     let json = holdfast(&cluster, &["top", "-o", "json"]).await;
-    let seen: Value = serde_json::from_slice(&json.stdout).expect("JSON");
-    assert_eq!((&seen["holds"]["total"], &seen["records"][0]["kind"]), (&1.into(), &"RESERVED".into()));
+    let report: Value = serde_json::from_slice(&json.stdout).expect("JSON");
+    assert_eq!((&report["holds"]["total"], &report["records"][0]["kind"]), (&1.into(), &"RESERVED".into()));
 }

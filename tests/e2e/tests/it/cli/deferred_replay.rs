@@ -1,4 +1,4 @@
-//! `holdfast replay --deferred` on a slice of the real week.
+//! Tests `holdfast replay --deferred` on a slice of the retail data set.
 
 use std::path::Path;
 use std::process::Output;
@@ -7,7 +7,7 @@ use holdfast_e2e::{Cluster, OrderService, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// Rates at which even a small slice has every kind of step.
+/// Rates at which even a small slice includes moves, cancellations and returns.
 const BUSY: [&str; 6] = ["--move-percent", "60", "--cancel-percent", "40", "--return-percent", "70"];
 
 /// Runs the replay in `dir`, where it writes its reject file.
@@ -29,7 +29,7 @@ fn text(output: &Output) -> String {
 /// An `--at-half` command that creates the file `half`, and keeps the replay from ending until the file `resume` exists.
 const PAUSE: &str = "touch half; while [ -e half ] && [ ! -e resume ]; do sleep 0.05; done";
 
-/// Runs a replay that has [`PAUSE`], with `action` at its half.
+/// Awaits a replay that was started with [`PAUSE`], and runs `action` at its halfway point.
 async fn with_pause(
     run: impl Future<Output = Output>,
     dir: &Path,
@@ -39,7 +39,7 @@ async fn with_pause(
     let half =
         eventually("half of the baskets are played", || async { dir.join("half").exists().then_some(()) });
     tokio::select! {
-        output = &mut run => panic!("the replay ended before its half: {}", text(&output)),
+        output = &mut run => panic!("the replay ended before its halfway point: {}", text(&output)),
         () = half => action.await,
     }
     std::fs::write(dir.join("resume"), "").unwrap();
@@ -107,7 +107,7 @@ async fn deferred_orders_can_be_replayed_through_the_order_service() {
 }
 
 #[tokio::test]
-async fn a_unit_that_the_shelves_never_had_fails_the_replay() {
+async fn an_unexplained_receipt_fails_the_replay() {
     let cluster = Cluster::start(1).await;
     let (node, dir) = (cluster.http(0), tempfile::tempdir().unwrap());
     let run = replay(&cluster, dir.path(), &["-o", "json", "--baskets", "20", "--at-half", PAUSE]);

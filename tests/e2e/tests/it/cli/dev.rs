@@ -14,7 +14,8 @@ use tempfile::TempDir;
 
 const PROGRAMS: [&str; 4] = ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync"];
 
-/// A base port whose cluster finds all its ports free. It is below the ephemeral range, so no outgoing connection takes one.
+/// Returns a base port for which all of a dev cluster's ports are free. It is below the ephemeral range, so no outgoing connection
+/// takes one.
 pub fn free_base_port() -> u16 {
     let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
     std::iter::repeat_with(|| fastrand::u16(10_000..19_000))
@@ -46,7 +47,7 @@ impl Install {
         self.home.path().join(name)
     }
 
-    /// A command in a shell whose settings are left over from a cluster that no longer exists.
+    /// Builds a command whose environment has stale settings from a cluster that no longer exists.
     fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.current_dir(self.home.path()).env_clear().env("PATH", self.prefix.path());
@@ -116,7 +117,7 @@ fn fails(command: &mut Command, code: i32, cause: &str) -> Output {
     output
 }
 
-/// The commands at the end of the output of `up`.
+/// Extracts the example commands that `dev up` prints at the end of its output.
 fn first_sale(printed: &str) -> &str {
     printed.split_once("make a first sale").unwrap().1.split_once('\n').unwrap().1
 }
@@ -131,7 +132,7 @@ fn states(report: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn from_an_empty_directory_to_a_sale_a_crash_a_restart_and_a_wipe() {
+fn a_dev_cluster_starts_sells_restarts_a_killed_node_and_is_wiped() {
     let install = Install::new(&PROGRAMS);
     let printed = install.run("up --base-port PORT");
     let dashboard = format!("https://localhost:{}/; sign in with the key in", install.port);

@@ -7,7 +7,8 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// Runs the CLI with a timeout longer than the test's patience. Returns its exit code, standard output and standard error.
+/// Runs the CLI with a `--timeout` above [`WAIT_LIMIT`], so that endless retries fail the test. Returns its exit code, standard output
+/// and standard error.
 async fn holdfast(endpoints: &str, line: &str) -> (i32, String, String) {
     let mut command = Command::new(binary("holdfast"));
     command
@@ -87,7 +88,7 @@ async fn services_and_commands_follow_the_membership() {
         let index = cluster.add_node(id);
         cluster.nodes[index].start(&["--join", &contact]);
         let http = cluster.http(0);
-        eventually("the new member votes", || async {
+        eventually("the new member is a voter", || async {
             (http.get("/cluster").await.body["members"][index]["voter"] == true).then_some(())
         })
         .await;

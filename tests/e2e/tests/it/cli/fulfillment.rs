@@ -22,7 +22,7 @@ macro_rules! body {
     };
 }
 
-/// A cluster with both kinds of client.
+/// A cluster with an SDK client and a CLI client.
 struct Shop {
     cluster: Cluster,
     client: Client,
@@ -239,7 +239,7 @@ async fn sdk_batches_are_atomic_on_request_and_their_replies_have_details() {
 }
 
 #[tokio::test]
-async fn the_cli_sources_lines_from_groups_and_tells_them_from_stores() {
+async fn the_cli_sources_lines_from_groups_and_distinguishes_groups_from_stores() {
     let shop = Shop::start(1, &[("@north", "TEE/M", 2), ("a/b", "TEE/M", 3)]).await;
     assert_eq!(shop.json("group set north a/b @north").await["storeIds"], json!(["a/b", "@north"]));
     shop.shows("group get north", 0, &["north a/b 1 north @north 2"]).await;
@@ -357,7 +357,7 @@ async fn the_cli_announces_lists_and_receives_incoming_stock() {
 }
 
 #[tokio::test]
-async fn the_cli_applies_a_batch_file_whole_or_in_part_and_once_per_key() {
+async fn the_cli_applies_a_batch_file_atomically_or_partially_and_once_per_key() {
     let shop = Shop::start(1, &[("S1", "A", 5)]).await;
     let receive = |item: &str| json!({"op": "receive", "storeId": "S1", "itemId": item, "qty": 2});
     std::fs::write(shop.dir.path().join("receipt.jsonl"), format!("{}\n{}\n", receive("A"), receive("B")))

@@ -15,7 +15,10 @@ fn closed_pipe() -> PipeWriter {
 
 /// Returns a process's exit code and what it wrote to a piped standard error.
 async fn finish(child: Child) -> (Option<i32>, String) {
-    let output = tokio::time::timeout(WAIT_LIMIT, child.wait_with_output()).await.expect("it ends").unwrap();
+    let output = tokio::time::timeout(WAIT_LIMIT, child.wait_with_output())
+        .await
+        .expect("the process exits in time")
+        .unwrap();
     (output.status.code(), String::from_utf8(output.stderr).unwrap())
 }
 

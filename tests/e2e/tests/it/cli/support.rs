@@ -1,4 +1,4 @@
-//! A one-node cluster with authentication, and helpers that run command lines against it, for the `cli_*` tests.
+//! A one-node cluster with authentication, and helpers with which the CLI tests run command lines against it.
 
 use holdfast_e2e::compat::current_bin;
 use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
@@ -56,7 +56,8 @@ impl Shell {
 
 /// Runs a command and checks its exit code. Returns all its output, with runs of whitespace reduced to one space.
 pub async fn output(command: &mut Command, code: i32) -> String {
-    let output = tokio::time::timeout(WAIT_LIMIT, command.output()).await.expect("it ends in time").unwrap();
+    let output =
+        tokio::time::timeout(WAIT_LIMIT, command.output()).await.expect("the command exits in time").unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{:?}: {text}", command.as_std().get_args());
     Vec::from_iter(text.split_whitespace()).join(" ")

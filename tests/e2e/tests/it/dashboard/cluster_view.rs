@@ -1,5 +1,5 @@
-//! The dashboard in a real browser: what it shows, by keyboard and on a telephone, and whether everybody can use it. Where
-//! there is no browser these tests say so in a line and pass. Pictures are left under `target/screenshots`.
+//! Tests the dashboard's cluster view in a real browser: content, keyboard use, phone layout and accessibility. The tests are skipped
+//! without a browser. Screenshots are saved under `target/screenshots`.
 
 use holdfast_e2e::{Behaviour, Browser, Cluster, Http, Receiver, Sync, axe_findings as findings};
 use serde_json::{Value, json};
@@ -7,15 +7,15 @@ use serde_json::{Value, json};
 const ENTER: &str = "\u{e007}";
 const TAB: &str = "\u{e004}";
 
-/// A cluster whose nodes know where the sync service is, with something of everything.
-struct Stage {
+/// A cluster with a sync service, and sample data for every panel of the dashboard.
+struct Fixture {
     cluster: Cluster,
     _sync: Sync,
     _receiver: Receiver,
 }
 
-impl Stage {
-    async fn set() -> Self {
+impl Fixture {
+    async fn start() -> Self {
         let mut cluster = Cluster::prepare(3, &[]);
         let mut sync = Sync::prepare(&cluster, &[]);
         let listing = cluster.listing();
@@ -31,7 +31,7 @@ impl Stage {
     }
 }
 
-/// Rows, holds with and without an end, orders, refusals, a dead letter, and a receiver that takes nothing.
+/// Creates rows, open and confirmed holds, an order, refusals, a dead letter, and a webhook subscription whose receiver fails.
 async fn fill(node: &Http, sync: &Http, receiver: &Receiver) {
     for (store, item, available) in [
         ("BERLIN-MITTE", "COFFEE-BEANS-1KG", 120),
@@ -43,10 +43,10 @@ async fn fill(node: &Http, sync: &Http, receiver: &Receiver) {
         node.post("/admin/newSKU", row).await.expect(201);
     }
     let path = "/inventory/BERLIN-MITTE/items/COFFEE-BEANS-1KG";
-    for (place, qty) in [3, 5, 2, 8, 1, 4, 6].into_iter().enumerate() {
-        let body = json!({"qty": qty, "ttlSeconds": 45 + 120 * place, "owner": format!("web-{place}")});
+    for (index, qty) in [3, 5, 2, 8, 1, 4, 6].into_iter().enumerate() {
+        let body = json!({"qty": qty, "ttlSeconds": 45 + 120 * index, "owner": format!("web-{index}")});
         let hold = node.post(&format!("{path}/reserve"), body).await.expect(201).body;
-        if place % 3 == 0 {
+        if index % 3 == 0 {
             let confirm = format!("/holds/{}/confirm", hold["holdId"].as_str().expect("an id"));
             node.post(&confirm, json!({})).await.expect(200);
         }
@@ -66,11 +66,11 @@ async fn fill(node: &Http, sync: &Http, receiver: &Receiver) {
     sync.post("/stores/HAMBURG-HAFEN/events", event).await.expect(207);
 }
 
-async fn is_filled(browser: &Browser) {
+async fn wait_for_all_panels(browser: &Browser) {
     for (what, script) in [
-        ("all nodes are well", "document.querySelector('#health').dataset.state === 'good'"),
+        ("all nodes are healthy", "document.querySelector('#health').dataset.state === 'good'"),
         ("three nodes are shown", "document.querySelectorAll('#nodes .node').length === 3"),
-        ("one of them leads", "document.querySelectorAll('#nodes [data-leads=true]').length === 1"),
+        ("one node is the leader", "document.querySelectorAll('#nodes [data-leads=true]').length === 1"),
         ("the feed is live", "document.querySelector('#feed-state').textContent === 'live'"),
         ("records are shown", "document.querySelectorAll('#feed tbody tr').length > 10"),
         ("holds are shown", "document.querySelectorAll('#due li').length > 2"),
@@ -79,66 +79,73 @@ async fn is_filled(browser: &Browser) {
             "stores are shown",
             "document.querySelector('#stores').innerText.includes('does not take messages')",
         ),
-        ("the letter is shown", "document.querySelector('#letters').innerText.includes('HAMBURG-HAFEN')"),
+        (
+            "the dead letter is shown",
+            "document.querySelector('#letters').innerText.includes('HAMBURG-HAFEN')",
+        ),
     ] {
         browser.until(what, script).await;
     }
 }
 
 #[tokio::test]
-async fn the_dashboard_shows_a_cluster_to_everybody() {
+async fn the_cluster_view_is_live_accessible_and_reports_node_failures() {
     let Some(browser) = Browser::start().await else { return };
-    let mut stage = Stage::set().await;
-    let follower = stage.cluster.follower().await;
-    let http = stage.cluster.http(follower);
-    let page = format!("http://{}/", stage.cluster.nodes[follower].http_address);
+    let mut fixture = Fixture::start().await;
+    let follower = fixture.cluster.follower().await;
+    let http = fixture.cluster.http(follower);
+    let page = format!("http://{}/", fixture.cluster.nodes[follower].http_address);
     browser.resize(1440, 1000, false).await;
     browser.open(&page).await;
-    is_filled(&browser).await;
+    wait_for_all_panels(&browser).await;
     look_up_by_keyboard(&browser).await;
 
-    // What happens is seen without asking for it.
+    // A new sale appears in the feed without a reload.
     let path = "/inventory/MUENCHEN-OST/items/FILTER-PAPER-100";
     http.post(&format!("{path}/sale"), json!({"qty": 77})).await.expect(200);
-    let is_it = "(line) => line.innerText.includes('77') && line.innerText.includes('FILTER-PAPER-100')";
+    let is_the_sale =
+        "(line) => line.innerText.includes('77') && line.innerText.includes('FILTER-PAPER-100')";
     let lines = "[...document.querySelectorAll('#feed tbody tr')]";
-    browser.until("the sale is shown", &format!("{lines}.some({is_it})")).await;
+    browser.until("the sale is shown", &format!("{lines}.some({is_the_sale})")).await;
 
     browser.picture("dashboard-light").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "light");
     browser.run("localStorage.setItem('holdfast-theme', 'dark');").await;
     browser.reload().await;
-    is_filled(&browser).await;
-    browser
-        .until("the row is looked up again, by the address", "document.querySelector('#row .balances')")
-        .await;
+    wait_for_all_panels(&browser).await;
+    browser.until("the row is restored from the URL", "document.querySelector('#row .balances')").await;
     browser.picture("dashboard-dark").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "dark");
     browser.resize(390, 844, true).await;
-    browser.until("nothing sticks out", "document.documentElement.scrollWidth <= innerWidth").await;
+    browser
+        .until("the page has no horizontal overflow", "document.documentElement.scrollWidth <= innerWidth")
+        .await;
     browser.picture("dashboard-narrow").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "narrow");
 
-    let elsewhere =
+    let cross_origin =
         "performance.getEntriesByType('resource').filter((one) => !one.name.startsWith(location.origin))";
-    assert_eq!(browser.run(&format!("return {elsewhere}.length;")).await, 0, "nobody else is asked");
+    assert_eq!(browser.run(&format!("return {cross_origin}.length;")).await, 0, "no cross-origin requests");
 
-    // Trouble is told.
+    // The page reports the failure of another node, and then of the node that serves it.
     browser.resize(1440, 1000, false).await;
     let other = (0..3).find(|&index| index != follower).expect("another node");
-    stage.cluster.nodes[other].kill().await;
+    fixture.cluster.nodes[other].kill().await;
     browser
         .until(
-            "a node is missed",
+            "the failed node is reported",
             "document.querySelector('#health-text').textContent === '2 of 3 nodes answer'",
         )
         .await;
     browser.picture("dashboard-node-lost").await;
-    stage.cluster.nodes[follower].kill().await;
-    let told = "document.querySelector('#health-text').textContent === 'This node does not answer'";
-    browser.until("so is this one", told).await;
+    fixture.cluster.nodes[follower].kill().await;
+    let is_unreachable = "document.querySelector('#health-text').textContent === 'This node does not answer'";
+    browser.until("the serving node is reported as unreachable", is_unreachable).await;
     browser
-        .until("the feed says so", "document.querySelector('#feed-state').textContent === 'reconnecting'")
+        .until(
+            "the feed is reconnecting",
+            "document.querySelector('#feed-state').textContent === 'reconnecting'",
+        )
         .await;
 }
 
@@ -151,7 +158,9 @@ async fn look_up_by_keyboard(browser: &Browser) {
     for text in ["BERLIN-MITTE / COFFEE-BEANS-1KG", "open holds", "Last movements"] {
         assert!(shown.contains(text), "{text}: {shown}");
     }
-    browser.until("its history is drawn", "document.querySelector('#row svg path.available')").await;
+    browser
+        .until("the row's history chart is drawn", "document.querySelector('#row svg path.available')")
+        .await;
     browser.run("document.activeElement.blur();").await;
     browser.press("/").await;
     browser.press(&format!("NOWHERE{TAB}{ENTER}")).await;
@@ -160,17 +169,19 @@ async fn look_up_by_keyboard(browser: &Browser) {
         .await;
     browser.run("document.querySelector('#due button.link').focus();").await;
     browser.press(ENTER).await;
-    browser.until("a row that is listed is shown", "document.querySelector('#row .balances')").await;
+    browser.until("the linked row is shown", "document.querySelector('#row .balances')").await;
 }
 
 #[tokio::test]
-async fn a_cluster_without_anything_in_it_says_so() {
+async fn an_empty_cluster_shows_a_placeholder_in_every_panel() {
     let Some(browser) = Browser::start().await else { return };
     let cluster = Cluster::start(1).await;
     browser.resize(1440, 1000, false).await;
     browser.open(&format!("http://{}/", cluster.nodes[0].http_address)).await;
-    browser.until("it is well", "document.querySelector('#health').dataset.state === 'good'").await;
-    for (place, text) in [
+    browser
+        .until("the cluster is healthy", "document.querySelector('#health').dataset.state === 'good'")
+        .await;
+    for (selector, text) in [
         ("#feed", "Nothing has happened yet"),
         ("#due", "No hold is about to expire"),
         ("#refused", "Nothing was refused"),
@@ -178,7 +189,9 @@ async fn a_cluster_without_anything_in_it_says_so() {
         ("#letters", "No dead letters"),
         ("#row", "No row is chosen"),
     ] {
-        browser.until(text, &format!("document.querySelector('{place}').innerText.includes('{text}')")).await;
+        browser
+            .until(text, &format!("document.querySelector('{selector}').innerText.includes('{text}')"))
+            .await;
     }
     browser.picture("dashboard-empty").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new());

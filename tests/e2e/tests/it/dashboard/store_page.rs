@@ -1,4 +1,4 @@
-//! Drives the dashboard's store view on a phone-sized screen, for the `dashboard_store` tests.
+//! A page object that drives the dashboard's store view on a phone-sized screen.
 
 use holdfast_e2e::{Browser, Cluster, Http};
 use serde_json::{Value, json};
@@ -24,7 +24,7 @@ pub fn line(store: &str, item: &str, qty: u64) -> Value {
 }
 
 impl StorePage {
-    /// None if this machine has no browser. Each row is a store, an item and its opening stock.
+    /// Returns `None` if this machine has no browser. Each row is a store, an item and its opening stock.
     pub async fn start(rows: &[(&str, &str, u64)]) -> Option<Self> {
         let browser = Browser::start().await?;
         browser.resize(PHONE_WIDTH, 720, true).await;
@@ -47,7 +47,7 @@ impl StorePage {
 
     /// Loads the page at `fragment`, signed in with `key`.
     pub async fn open(&self, key: &str, fragment: &str) {
-        // A document of the same origin that runs no script, in which the key can be stored.
+        // The stylesheet has the page's origin but runs no script, so the key can be stored before the page starts.
         self.browser.open(&self.url("dashboard/style.css")).await;
         self.browser.run(&format!("sessionStorage.setItem('holdfast-api-key', {});", json!(key))).await;
         self.browser.open(&self.url(fragment)).await;
@@ -105,7 +105,8 @@ impl StorePage {
         self.shows_item(code).await;
     }
 
-    /// Scans from a script. The page tells a scanner by its speed, which WebDriver's keys lack on a loaded machine.
+    /// Simulates a barcode scan from a script. The page recognises a scanner by its typing speed, which WebDriver cannot reach under
+    /// load.
     pub async fn scan_at_full_speed(&self, code: &str) {
         let script = format!(
             "const keys = [...{}, 'Enter'].map((key) => new KeyboardEvent('keydown', {{key, bubbles: true, cancelable: true}}));

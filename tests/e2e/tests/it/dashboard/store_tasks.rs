@@ -1,5 +1,5 @@
-//! Changing stock in the dashboard's store view, in a real browser. Each task is checked against the cluster's state. Without a
-//! browser these tests print a line and pass.
+//! Tests stock changes in the dashboard's store view, in a real browser. Each task is checked against the cluster's state. The tests
+//! are skipped without a browser.
 
 use holdfast_e2e::{ADMIN_KEY, Browser};
 use serde_json::{Value, json};
@@ -97,7 +97,7 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     assert_eq!(units(&page, &uncounted, "S1", "POT").await, json!([2, 1, 0]));
     assert_eq!(page.fields("/inventory/S1/items/POT", &["sellable"]).await, json!([7]));
 
-    // Somebody else fulfils the order while the sheet is open.
+    // Another client fulfils the order while the sheet is open.
     page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 picked").await;
     page.click("[aria-label='Fulfil uncounted']").await;
     page.admin
@@ -156,7 +156,7 @@ async fn count(page: &StorePage) {
         page.submit().await;
         page.shows("dialog .said", "Enter a whole number").await;
     }
-    // Too short to be told from typing, and still not saved by its Enter.
+    // This input is too short to be recognised as a scan, but its Enter key must still not save the count.
     page.fill("[name=counted]", "").await;
     browser.press(&format!("15{ENTER}")).await;
     browser.until("the focus moves on", "document.activeElement.type === 'submit'").await;
@@ -266,7 +266,7 @@ async fn announce_delivery(page: &StorePage, item: &str, qty: u64) -> String {
 async fn lose_race(page: &StorePage, path: &str, body: Value) {
     page.browser.run(DELAY_NEXT_WRITE).await;
     page.submit().await;
-    page.browser.until("the reread has passed", "window.sendWrite").await;
+    page.browser.until("the page is about to send its write", "window.sendWrite").await;
     page.admin.post_with_key(path, &uuid::Uuid::now_v7().to_string(), body).await.expect(200);
     page.browser.run("window.sendWrite();").await;
     page.shows("dialog .said", CHANGED).await;
@@ -282,7 +282,7 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     let key = page.create_key("floor", &["stock", "sell"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
 
-    // Each of these writes would still fit after the colleague's.
+    // Each of these writes would still be valid after the colleague's, so only its precondition can refuse it.
     page.click("[data-action=short-pick]").await;
     page.fill("[name=found-0]", "1").await;
     let first = json!({"fulfillmentId": "first", "lines": [line("S1", "TEA", 1)]});
@@ -416,7 +416,7 @@ async fn a_mistake_is_undone_and_both_views_show_the_reversal_with_its_sign() {
 }
 
 #[tokio::test]
-async fn below_model_version_7_only_the_reread_guards_and_the_version_is_not_raised() {
+async fn below_model_version_7_conflicts_are_detected_by_rereading_and_the_version_is_not_raised() {
     let Some(browser) = Browser::start().await else { return };
     let (_fixture, cluster) = upgraded_cluster().await;
     let page = StorePage { browser, admin: cluster.http(0), cluster };

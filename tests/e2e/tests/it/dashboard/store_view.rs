@@ -1,5 +1,5 @@
-//! Finding things in the dashboard's store view, in a real browser: who gets which view, search, scans, the item, live updates and
-//! accessibility. Without a browser these tests print a line and pass.
+//! Tests navigation in the dashboard's store view, in a real browser: the view for each role, search, scans, the item screen, live
+//! updates and accessibility. The tests are skipped without a browser.
 
 use holdfast_api::path_segment;
 use holdfast_e2e::{ADMIN_KEY, axe_findings};
@@ -14,7 +14,7 @@ const ROWS: &str = "#store-rows li";
 const MARKUP: &str = "<img src=x onerror=\"window.hasRun=true\">";
 
 #[tokio::test]
-async fn each_key_gets_its_view_and_the_address_keeps_the_place() {
+async fn the_view_follows_the_key_scope_and_the_url_keeps_the_current_screen() {
     let rows = [("S1", "TEA", 5), ("S2", "TEA", 7), ("S2", "MUG", 1), ("S3", "TEA", 9)];
     let Some(page) = StorePage::start(&rows).await else { return };
     let browser = &page.browser;
@@ -22,7 +22,7 @@ async fn each_key_gets_its_view_and_the_address_keeps_the_place() {
 
     let reader = page.create_key("reader", &["read"], &["S1"]).await;
     browser.open(&page.url("")).await;
-    browser.until("a key is asked for", "document.activeElement.name === 'key'").await;
+    browser.until("the key field has the focus", "document.activeElement.name === 'key'").await;
     browser.press(&format!("{reader}{ENTER}")).await;
     page.has(ROWS, 1).await;
     page.scan("TEA").await;
@@ -85,7 +85,7 @@ async fn search_pages_and_filters_and_a_scan_opens_its_item() {
     page.admin.post("/inventory/S1/items/TEAPOT/sale", json!({"qty": 1})).await.expect(200);
     let key = page.create_key("floor", &["stock"], &["S1"]).await;
 
-    // More rows than one request returns.
+    // The store has more rows than one request returns.
     page.open(&key, "#view=store&store=S1&shown=1000").await;
     page.has(ROWS, 1000).await;
     page.click(".s-more").await;
@@ -108,7 +108,7 @@ async fn search_pages_and_filters_and_a_scan_opens_its_item() {
     page.shows(".s-chips [aria-current]", "Oversold").await;
     assert_eq!(browser.run(&format!("return {}.value;", element("#store-search"))).await, "TE");
 
-    // The last of its matches, a prefix of a thousand others, and a scan while a button has the focus.
+    // Scan the last of many similar codes, then a code that is a prefix of a thousand others, then one while a button has the focus.
     page.scan(&codes[1029]).await;
     page.scan("5012345").await;
     browser.run(&format!("{}.focus();", element("[data-action=count]"))).await;
@@ -155,7 +155,7 @@ async fn late_responses_are_dropped(page: &StorePage) {
 }
 
 #[tokio::test]
-async fn the_item_adds_up_and_stays_live_across_a_restart() {
+async fn the_item_screen_shows_a_consistent_balance_and_stays_live_across_a_restart() {
     let Some(mut page) = StorePage::start(&[("S1", "TEA", 100), ("S2", "TEA", 9)]).await else { return };
     let admin = page.admin.clone();
     let tastings =
@@ -211,7 +211,7 @@ async fn the_item_adds_up_and_stays_live_across_a_restart() {
 /// Checks what is on screen with axe in both themes, and its width and touch targets.
 async fn audit(page: &StorePage, name: &str) {
     let browser = &page.browser;
-    browser.until("nothing moves", "document.getAnimations().length === 0").await;
+    browser.until("all animations have finished", "document.getAnimations().length === 0").await;
     for theme in ["light", "dark"] {
         browser.run(&format!("document.documentElement.dataset.theme = '{theme}';")).await;
         assert_eq!(axe_findings(browser).await, Vec::<Value>::new(), "{name}, {theme}");

@@ -15,7 +15,7 @@ async fn wait_for_row(browser: &Browser, store: &str, item: &str) {
 }
 
 #[tokio::test]
-async fn ids_stay_text_in_the_page_its_address_and_its_requests() {
+async fn unicode_ids_are_preserved_in_the_page_its_url_and_its_requests() {
     let Some(browser) = Browser::start().await else { return };
     let cluster = Cluster::start(1).await;
     let node = cluster.http(0);
@@ -42,13 +42,13 @@ async fn ids_stay_text_in_the_page_its_address_and_its_requests() {
     browser.run("document.querySelector('#row .found button').click();").await;
     browser.until("the dialog opens", "document.querySelector('dialog[open]')").await;
     browser.press(&format!("-3{TAB}broken{ENTER}")).await;
-    let said = "document.querySelector('dialog .said').textContent";
-    browser.until("the change is reviewed", &format!("{said}.includes('Take away 3')")).await;
+    let message = "document.querySelector('dialog .said').textContent";
+    browser.until("the change is reviewed", &format!("{message}.includes('Take away 3')")).await;
     browser.press(ENTER).await;
-    browser.until("the change is made", &format!("{said}.includes('Done')")).await;
+    browser.until("the change is made", &format!("{message}.includes('Done')")).await;
     assert_eq!(node.get("/inventory/a/items/b%2Fc").await.expect(200).body["available"], 7);
 
-    // The address spells the IDs in NFD, and the hold's line has them in NFC.
+    // The URL has the IDs in Unicode form NFD, and the hold's line has them in NFC.
     node.post("/inventory/K%C3%B6ln/items/K%C3%B6ln/reserve", json!({"qty": 4})).await.expect(201);
     browser.open(&format!("{page}#store=Ko%CC%88ln&item=Ko%CC%88ln")).await;
     wait_for_row(&browser, "Köln", "Köln").await;

@@ -4,7 +4,7 @@ use holdfast_e2e::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, put, row};
-use crate::operations::backup::{Shop, done};
+use crate::operations::backup::{Shop, run_offline};
 
 fn new_order() -> Value {
     json!({"orderId": new_id("O"), "lines": [line("S1", "lamp", 1)]})
@@ -67,7 +67,7 @@ async fn archived_orders_are_retried_and_returned_after_a_restore() {
     shop.back_up("next", &["--since", &full]).await;
 
     let archived = leader.get("/archive").await.expect(200).body["last"].clone();
-    let checked = done(&["backup", "verify", &full, &next]).await;
+    let checked = run_offline(&["backup", "verify", &full, &next]).await;
     assert_fields(&checked, json!({"archivedRecords": archived, "violations": []}));
 
     let (mut latest, _) = shop.restore("latest", &["full", "next"], &[]).await;

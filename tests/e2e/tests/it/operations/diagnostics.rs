@@ -152,7 +152,7 @@ async fn plain_http_to_a_tls_port_is_told_to_use_https() {
         let refused = Http::new(address).get("/livez").await.expect_problem(400, "malformed");
         assert!(refused.text.contains("https://") && refused.text.contains("--ca"), "{}", refused.text);
 
-        // The response survives although the server has no use for the body.
+        // The client must receive the whole response, even though the server does not process the large body.
         let mut request = b"POST /batch HTTP/1.1\r\nhost: h\r\ncontent-length: 1000000\r\n\r\n".to_vec();
         request.resize(request.len() + 1_000_000, b' ');
         let mut stream = TcpStream::connect(address.as_str()).await.unwrap();
@@ -221,7 +221,7 @@ async fn only_a_stored_backup_resets_the_backup_age_which_survives_a_restart() {
     let completed = sample(&first, &[BACKUP_TIME]).await;
     assert!(completed >= Some(started), "{completed:?}");
 
-    // A client that sends no confirmation, such as curl, counts once it has been sent everything.
+    // For a client that sends no confirmation, such as curl, the backup counts as successful once it has been sent completely.
     assert_eq!(sample(&second, &[BACKUP_TIME]).await, Some(0));
     second.get("/cluster/backup").await.expect(200);
     assert!(sample(&second, &[BACKUP_TIME]).await >= Some(started));
@@ -250,19 +250,21 @@ async fn restore_warns_of_an_earlier_record_and_of_revoked_keys() {
     cli.text(&["backup", "full"]).await;
 
     let restore = "restore full --cluster 1=127.0.0.1:1/127.0.0.1:2";
-    let asked = before + 1;
-    let early = format!("stopped at record {before}, earlier than the requested record {asked}");
+    let requested = before + 1;
+    let early = format!("stopped at record {before}, earlier than the requested record {requested}");
     for program in ["holdfast", "holdfast-node"] {
-        let finished = run(dir.path(), &format!("{program} {restore} --into {program} --seq {asked}")).await;
+        let finished =
+            run(dir.path(), &format!("{program} {restore} --into {program} --seq {requested}")).await;
         assert_eq!(finished.code, 0, "{}", finished.stderr);
         for part in [early.as_str(), "are valid again", "till-4"] {
             assert!(finished.stderr.contains(part), "{part:?} is not in {}", finished.stderr);
         }
     }
 
-    let finished = run(dir.path(), &format!("holdfast -o json {restore} --into json --seq {asked}")).await;
+    let finished =
+        run(dir.path(), &format!("holdfast -o json {restore} --into json --seq {requested}")).await;
     let report: Value = serde_json::from_str(&finished.stdout).unwrap();
-    assert_eq!((&report["seq"], &report["requestedSeq"]), (&json!(before), &json!(asked)));
+    assert_eq!((&report["seq"], &report["requestedSeq"]), (&json!(before), &json!(requested)));
     assert_eq!(report["apiKeys"], json!(["till-4"]));
     assert!(report["warnings"][0].as_str().unwrap().contains(&early), "{report}");
 

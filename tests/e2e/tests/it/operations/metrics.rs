@@ -1,5 +1,4 @@
-//! The numbers of all processes, and the rules that watch them, by Prometheus's own tool. Without it these tests say so in a
-//! line and pass.
+//! Checks the Prometheus metrics of every process and the alert rules with promtool. Without promtool, those checks are skipped.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
@@ -7,14 +6,14 @@ use std::process::{Command, Output, Stdio};
 use holdfast_e2e::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
 use serde_json::json;
 
-/// What `scripts/promtool` ends with when there is no tool to be had.
+/// The exit code of `scripts/promtool` when promtool cannot be installed.
 const MISSING: i32 = 3;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Where the tool is; none when it cannot be had.
+/// Returns the path of promtool. Reports a skip and returns `None` if it is unavailable.
 fn promtool() -> Option<PathBuf> {
     let output = Command::new(root().join("scripts/promtool")).output().expect("the script runs");
     if output.status.code() == Some(MISSING) {
@@ -26,11 +25,11 @@ fn promtool() -> Option<PathBuf> {
 }
 
 fn expect_success(output: &Output) {
-    let said = [&output.stdout[..], &output.stderr].concat();
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&said));
+    let printed = [&output.stdout[..], &output.stderr].concat();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&printed));
 }
 
-/// Checks numbers as Prometheus reads them, and how they are named.
+/// Checks the exposition format and the naming conventions with `promtool check metrics`.
 fn check_metrics(tool: &Path, text: &str) {
     let mut child = Command::new(tool)
         .args(["check", "metrics"])
@@ -39,26 +38,27 @@ fn check_metrics(tool: &Path, text: &str) {
         .stderr(Stdio::piped())
         .spawn()
         .expect("the tool runs");
-    std::io::Write::write_all(&mut child.stdin.take().expect("it reads"), text.as_bytes()).expect("it reads");
-    expect_success(&child.wait_with_output().expect("it ends"));
+    std::io::Write::write_all(&mut child.stdin.take().expect("stdin is piped"), text.as_bytes())
+        .expect("promtool reads its input");
+    expect_success(&child.wait_with_output().expect("promtool exits"));
 }
 
-async fn numbers(http: &Http) -> String {
+async fn scrape(http: &Http) -> String {
     http.get("/metrics").await.expect(200).text
 }
 
-/// A number, by its name and labels.
-fn number(text: &str, name: &str) -> f64 {
+/// Returns the value of the series `name`, which includes its labels.
+fn sample(text: &str, name: &str) -> f64 {
     let line = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
     line.unwrap_or_else(|| panic!("{name} in {text}")).parse().expect("a number")
 }
 
 #[tokio::test]
-async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
+async fn every_process_exports_valid_prometheus_metrics() {
     let tool = promtool();
     let mut cluster = Cluster::start(3).await;
     let order = OrderService::start(&cluster, &[]).await;
-    // Nobody listens there; how that goes is told all the same.
+    // No broker listens at this address, but the sink's metrics are exported anyway.
     let sync = Sync::start(&cluster, &["--sink", "nats://127.0.0.1:9/holdfast"]).await;
     let leader = cluster.leader_http().await;
     let row = json!({"storeId": "S1", "itemId": "A", "available": 5});
@@ -71,7 +71,7 @@ async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
     leader.post(path, json!({"qty": 9})).await.expect_problem(409, "insufficient_stock");
     leader.post(path, json!({"qty": "x"})).await.expect_problem(400, "malformed");
 
-    let text = numbers(&leader).await;
+    let text = scrape(&leader).await;
     for (name, expected) in [
         ("holdfast_leader", 1.0),
         ("holdfast_leader_known", 1.0),
@@ -83,7 +83,7 @@ async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
         ("holdfast_problems_total{code=\"malformed\"}", 1.0),
         ("holdfast_feed_lag_records", 0.0),
     ] {
-        assert_eq!(number(&text, name).to_string(), expected.to_string(), "{name}");
+        assert_eq!(sample(&text, name).to_string(), expected.to_string(), "{name}");
     }
     for name in [
         "holdfast_term",
@@ -102,47 +102,48 @@ async fn every_process_tells_its_numbers_as_prometheus_wants_them() {
         "holdfast_recent_history_bytes",
         "holdfast_table_limit{table=\"groups\"}",
     ] {
-        assert!(number(&text, name) > 0.0, "{name}: {text}");
+        assert!(sample(&text, name) > 0.0, "{name}: {text}");
     }
     assert!(text.contains("holdfast_peer_round_trip_seconds_bucket{peer="), "{text}");
-    // What is true of the cluster all members tell alike, once they have applied it.
+    // Metrics of the replicated state are the same on a follower once it has applied the entries.
     let follower = cluster.follower_http().await;
-    eventually("a follower tells of the refusal too", || async {
-        let text = numbers(&follower).await;
+    eventually("a follower counts the refusal too", || async {
+        let text = scrape(&follower).await;
         text.contains("holdfast_refusals_total{code=\"insufficient_stock\"} 1\n").then_some(())
     })
     .await;
 
-    let of_order = numbers(&order.http()).await;
-    let of_sync = numbers(&sync.http()).await;
-    assert!(number(&of_sync, "holdfast_sync_lag_seconds") < 60.0);
-    assert!(number(&of_order, "process_open_fds") > 0.0);
+    let order_metrics = scrape(&order.http()).await;
+    let sync_metrics = scrape(&sync.http()).await;
+    assert!(sample(&sync_metrics, "holdfast_sync_lag_seconds") < 60.0);
+    assert!(sample(&order_metrics, "process_open_fds") > 0.0);
     if let Some(tool) = tool {
-        for text in [&text, &numbers(&follower).await, &of_order, &of_sync] {
+        for text in [&text, &scrape(&follower).await, &order_metrics, &sync_metrics] {
             check_metrics(&tool, text);
         }
-        watched(&text, &of_order, &of_sync);
+        assert_referenced_metrics_exist(&text, &order_metrics, &sync_metrics);
     }
 }
 
-/// Every number that a rule or a panel asks for is told by some process.
-fn watched(node: &str, order: &str, sync: &str) {
+/// Asserts that every metric used by an alert rule or a Grafana panel is exported by some process.
+fn assert_referenced_metrics_exist(node: &str, order: &str, sync: &str) {
     for file in ["alerts.yml", "grafana.json"] {
-        let page = std::fs::read_to_string(root().join("docs/operating").join(file)).expect("it can be read");
+        let page =
+            std::fs::read_to_string(root().join("docs/operating").join(file)).expect("the file is readable");
         let names = page.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let names = names.filter(|name| name.starts_with("holdfast_") || name.starts_with("process_"));
         for name in names {
-            // Without TLS the certificate metric is declared but has no samples. `operators` checks those.
+            // Without TLS the certificate metric is declared but has no samples. The `diagnostics` tests check its samples.
             let (sample, declared) = (format!("\n{name}"), format!("# TYPE {name} "));
-            let told =
+            let is_exported =
                 [node, order, sync].iter().any(|text| text.contains(&sample) || text.contains(&declared));
-            assert!(told || node.starts_with(name), "{file} asks for {name}");
+            assert!(is_exported || node.starts_with(name), "{file} uses {name}, which no process exports");
         }
     }
 }
 
 #[test]
-fn the_rules_are_right_and_fire_when_they_should() {
+fn alert_rules_are_valid_and_pass_their_unit_tests() {
     let Some(tool) = promtool() else { return };
     let operations = root().join("docs/operating");
     let run = |args: &[&str]| {
@@ -153,8 +154,8 @@ fn the_rules_are_right_and_fire_when_they_should() {
 }
 
 #[test]
-fn every_alert_is_explained_to_whoever_it_wakes() {
-    let read = |path: &str| std::fs::read_to_string(root().join(path)).expect("it can be read");
+fn every_alert_has_a_runbook_entry() {
+    let read = |path: &str| std::fs::read_to_string(root().join(path)).expect("the file is readable");
     let (rules, runbook) = (read("docs/operating/alerts.yml"), read("docs/operating/monitoring.md"));
     let alerts: Vec<&str> =
         rules.lines().filter_map(|line| line.trim_start().strip_prefix("- alert: ")).collect();

@@ -37,7 +37,7 @@ fn documented(start: &str) -> String {
     line.unwrap_or_else(|| panic!("docs/install.md has no `{start}`")).to_owned()
 }
 
-/// Scripts that run the real programs, which take seconds to compress when they are unoptimised.
+/// Creates shell scripts that exec the real programs. They are packed instead, because unoptimised binaries take seconds to compress.
 fn launchers() -> TempDir {
     let dir = TempDir::with_prefix("holdfast bin ").unwrap();
     for program in PROGRAMS {
@@ -57,7 +57,7 @@ fn package(bin: &Path, out: &Path) -> Command {
 
 /// Checks that `words` and every subcommand that its help lists have a manual page, and returns their number.
 fn check_manual_pages(man: &Path, words: &[&str]) -> usize {
-    // In section 1, `holdfast order` has this name.
+    // The page of `holdfast-order` is in section 8, because that of the subcommand `holdfast order` has the same name in section 1.
     let (name, section) = (words.join("-"), if words == ["holdfast-order"] { 8 } else { 1 });
     let page = read(&man.join(format!("man{section}/{name}.{section}")));
     assert!(page.contains(&format!(".TH {name} {section} ")), "{words:?}: {page}");

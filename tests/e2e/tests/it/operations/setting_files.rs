@@ -13,7 +13,7 @@ const DAEMONS: [&str; 3] = ["holdfast-node", "holdfast-order", "holdfast-sync"];
 struct Sandbox {
     work: TempDir,
     home: PathBuf,
-    /// Never started. It provides an address that no other test uses.
+    /// This cluster is never started. It provides an address that no other test uses.
     cluster: Cluster,
 }
 

@@ -1,4 +1,4 @@
-//! One trace for an order, from the service that took it to the webhook that tells a store of it.
+//! Checks that an order produces one trace, from the order service through the cluster to the store's webhook.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use holdfast_e2e::{Cluster, Collector, OrderService, Receiver, Span, Sync, event
 use serde_json::json;
 use uuid::Uuid;
 
-/// Whose spans the trace of an order has, and what they are called.
+/// The service and name of each span that an order's trace must contain.
 const EXPECTED: [(&str, &str); 5] = [
     ("holdfast-order", "POST /orders"),
     ("holdfast-order", "POST /orders/{orderId}/payment"),
@@ -36,7 +36,7 @@ async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
     let webhook = json!({"url": receiver.url(), "secret": secret});
     sync.http().post("/stores/S1/subscriptions", webhook).await.expect(201);
 
-    // The cluster makes the id of an order that has a key and none of its own.
+    // With an idempotency key and no order id, the cluster derives the id.
     for key in [None, Some("a key")] {
         let order = json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]});
         let placed = match key {
@@ -50,18 +50,18 @@ async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
         let has = |spans: &[Span], (service, name): &(&str, &str)| {
             spans.iter().any(|span| span.service == *service && span.name == *name)
         };
-        let spans = eventually("the whole trace has come", || async {
+        let spans = eventually("the collector has the complete trace", || async {
             let mut spans = collector.spans();
             spans.retain(|span| span.trace == uuid(&id).as_bytes());
-            // What the cluster did to place it is only known to be about it when its id was known before.
+            // The node's span for the placement joins the order's trace only if the order id was known before the request.
             let expected = EXPECTED.iter().filter(|(_, name)| key.is_none() || *name != "POST /orders");
             expected.clone().all(|expected| has(&spans, expected)).then_some(spans)
         })
         .await;
         let ids: BTreeSet<&[u8]> = spans.iter().map(|span| &span.id[..]).collect();
-        let first: Vec<&Span> = spans.iter().filter(|span| span.parent.is_empty()).collect();
-        assert_eq!(first.iter().map(|span| span.name.as_str()).collect::<Vec<_>>(), ["POST /orders"]);
-        let is_within = |span: &&Span| !span.parent.is_empty() && !ids.contains(&span.parent[..]);
-        assert_eq!(spans.iter().find(is_within), None, "{spans:?}");
+        let roots: Vec<&Span> = spans.iter().filter(|span| span.parent.is_empty()).collect();
+        assert_eq!(roots.iter().map(|span| span.name.as_str()).collect::<Vec<_>>(), ["POST /orders"]);
+        let is_orphan = |span: &&Span| !span.parent.is_empty() && !ids.contains(&span.parent[..]);
+        assert_eq!(spans.iter().find(is_orphan), None, "{spans:?}");
     }
 }
