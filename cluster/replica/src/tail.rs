@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_comes_after_a_hole_does_not_follow() {
+    fn the_dense_prefix_ends_at_the_first_gap_or_the_upper_bound() {
         for (found, after, upto, expected) in [
             (&[5, 6, 7][..], 4, 9, 3),
             (&[5, 6, 7], 4, 6, 2),

@@ -17,7 +17,7 @@ use crate::types::ClusterId;
 const MEMORY_BYTES: u64 = 16 << 20;
 
 /// The index of the last entry in the full backup's snapshot.
-const SAVED: u64 = 3;
+const SNAPSHOT_INDEX: u64 = 3;
 
 /// Builds a full backup and an incremental one based on it.
 fn pair() -> [Vec<u8>; 2] {
@@ -41,15 +41,15 @@ pub(super) fn backup(base: Option<u64>, ledger_start: Seq, end: u64) -> Vec<u8> 
         archive_start: Seq(1),
         end: point(end),
     };
-    let first = base.unwrap_or(SAVED) + 1;
+    let first = base.unwrap_or(SNAPSHOT_INDEX) + 1;
     let mut items: Vec<Item> = (first..=end)
         .map(|index| Item::Entry { index, bytes: codec::encode(&entry(index)).into() })
         .collect();
     let mut counts = Counts { entries: items.len() as u64, ..Counts::default() };
     if base.is_none() {
-        let saved = inventory(SAVED).0.freeze();
+        let saved = inventory(SNAPSHOT_INDEX).0.freeze();
         let (seq, digest) = (saved.last_seq(), saved.digest());
-        items.push(Item::State(Box::new(StateHead { index: Some(SAVED), seq, digest })));
+        items.push(Item::State(Box::new(StateHead { index: Some(SNAPSHOT_INDEX), seq, digest })));
         let chunks: Vec<Item> = saved.chunks().map(|chunk| Item::Chunk(chunk.into())).collect();
         counts.chunks = chunks.len() as u64;
         items.extend(chunks);
@@ -72,21 +72,21 @@ fn read(files: &[Vec<u8>; 2]) -> Option<u128> {
     for (path, bytes) in paths.iter().zip(files) {
         std::fs::write(path, bytes).unwrap();
     }
-    let (found, taken) = peak_bytes(|| {
+    let (found, peak) = peak_bytes(|| {
         let chain = Chain::open(&paths).ok()?;
         let checked = chain.verify().ok().filter(|checked| checked.violations.is_empty())?;
         Some(checked.end.digest)
     });
-    assert!(taken < MEMORY_BYTES, "{taken} bytes of memory");
+    assert!(peak < MEMORY_BYTES, "{peak} bytes of memory");
     found
 }
 
-fn is_refused_or_the_same(files: &[Vec<u8>; 2]) -> bool {
+fn is_rejected_or_unchanged(files: &[Vec<u8>; 2]) -> bool {
     read(files).is_none_or(|digest| digest == inventory(12).0.digest().total())
 }
 
 #[test]
-fn whole_backups_are_read() {
+fn intact_backups_verify() {
     assert_eq!(read(&pair()), Some(inventory(12).0.digest().total()));
 }
 
@@ -94,18 +94,18 @@ proptest! {
     #![proptest_config(cases(4))]
 
     #[test]
-    fn a_damaged_backup_is_refused(edits in edits(), bytes in anything(), place in 0..2_usize) {
+    fn a_corrupt_backup_is_rejected(edits in edits(), bytes in anything(), place in 0..2_usize) {
         for bytes in [damaged(&pair()[place], &edits), bytes] {
             let mut files = pair();
             files[place] = bytes;
-            prop_assert!(is_refused_or_the_same(&files));
+            prop_assert!(is_rejected_or_unchanged(&files));
         }
     }
 
     /// A backup with an altered record must be rejected or yield the original state, even if its checksums are valid: its writer
     /// may have been buggy or malicious.
     #[test]
-    fn a_backup_that_says_something_else_is_refused_whatever_its_checksums(
+    fn an_altered_record_with_a_valid_checksum_is_rejected_or_harmless(
         edits in edits(),
         place in 0..2_usize,
         record in any::<Index>(),
@@ -117,6 +117,6 @@ proptest! {
         records[at] = damaged(&records[at], &edits);
         files[place].truncate(head);
         files[place].extend(join(&records));
-        prop_assert!(is_refused_or_the_same(&files));
+        prop_assert!(is_rejected_or_unchanged(&files));
     }
 }

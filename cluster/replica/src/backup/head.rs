@@ -167,22 +167,22 @@ mod tests {
     }
 
     #[test]
-    fn a_head_comes_back_as_it_was_and_a_flipped_bit_is_seen() {
+    fn a_header_round_trips_and_a_bit_flip_is_detected() {
         for base in [None, Some(Point { index: 1, seq: Seq(2), digest: u128::MAX, archived: Seq(3) })] {
             let line = head(base).to_string();
             assert!(line.len() < MAX_LINE_BYTES);
             assert_eq!(Head::parse(&format!("{line}\n")), Ok(head(base)));
-            for place in 0..line.len() {
+            for offset in 0..line.len() {
                 let mut bytes = line.clone().into_bytes();
-                bytes[place] ^= 1;
-                let damaged = String::from_utf8(bytes).expect("it stays ASCII");
-                assert!(Head::parse(&damaged).is_err(), "{damaged}");
+                bytes[offset] ^= 1;
+                let corrupt = String::from_utf8(bytes).expect("flipping the lowest bit keeps the line ASCII");
+                assert!(Head::parse(&corrupt).is_err(), "{corrupt}");
             }
         }
     }
 
     #[test]
-    fn a_cluster_without_an_archive_keeps_the_first_format() {
+    fn a_cluster_without_an_archive_writes_format_1() {
         let end = Point { archived: Seq(0), ..head(None).end };
         let head = Head { archive_start: Seq(1), end, ..head(None) };
         let line = head.to_string();
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_format_is_told_from_damage() {
+    fn a_newer_format_is_reported_as_unknown_rather_than_corrupt() {
         let error = Head::parse("holdfast-backup 3 cluster=x").unwrap_err();
         assert!(error.to_string().contains("not known to this release"), "{error}");
         assert!(Head::parse("").is_err());

@@ -200,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_trimmed_backup_is_whole_and_a_cluster_of_a_moment_before_the_trim_keeps_its_own_ledger() {
+    fn a_trimmed_backup_verifies_and_restores_to_points_before_and_after_the_trim() {
         let dir = TempDir::new().unwrap();
         let (path, end) = (dir.path().join("full"), 8);
         fs::write(&path, backup(None, Seq(7), end)).unwrap();

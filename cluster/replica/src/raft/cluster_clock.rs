@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_new_leader_goes_on_from_the_last_stamp_of_the_old_one() {
+    async fn a_follower_adopts_the_leaders_timestamp_even_if_its_own_clock_is_ahead() {
         let early = TestClock::starting_at(ClusterTime(0));
         // The other member is the leader, and its clock is behind because it started later.
         advance(ms(5000)).await;
@@ -130,8 +130,12 @@ mod tests {
         early.observe(stamp, false);
         leader.observe(stamp, true);
         advance(ms(700)).await;
-        assert_eq!(early.now(), ClusterTime(1700), "no leap, but for what the entry took to come");
-        assert_eq!(leader.now(), ClusterTime(1703), "its own stamp does not hold it up");
+        assert_eq!(
+            early.now(),
+            ClusterTime(1700),
+            "the follower lags the leader only by the replication delay"
+        );
+        assert_eq!(leader.now(), ClusterTime(1703), "the leader's own timestamp does not set its clock back");
     }
 
     #[tokio::test(start_paused = true)]
@@ -155,7 +159,7 @@ mod tests {
         assert_eq!(comparable, [true, false, true]);
         assert_eq!([&restarted, &behind, &leading].map(|clock| clock.now().0), [8500, 400, 500]);
         restarted.observe(ClusterTime(600), false);
-        assert_eq!(restarted.now(), ClusterTime(600), "it still follows a leader that is behind");
+        assert_eq!(restarted.now(), ClusterTime(600), "the clock still follows a leader that is behind");
     }
 
     #[tokio::test(start_paused = true)]
@@ -165,12 +169,12 @@ mod tests {
         advance(ms(1)).await;
         assert!(!restarted.would_repeat_stamp());
         restarted.observe(restarted.stamp(), true);
-        assert!(!restarted.would_repeat_stamp(), "it may repeat its own stamps");
+        assert!(!restarted.would_repeat_stamp(), "a leader may repeat its own timestamps");
     }
 
     /// An older release repeats its predecessor's last stamp if it becomes leader within the same millisecond.
     #[tokio::test(start_paused = true)]
-    async fn the_same_stamp_of_another_sets_the_clock_too() {
+    async fn a_repeated_stamp_from_another_leader_resets_the_clock() {
         let clock = TestClock::starting_at(ClusterTime(0));
         clock.observe(ClusterTime(500), false);
         advance(ms(5000)).await;

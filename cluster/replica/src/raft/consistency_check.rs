@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_minority_stops_and_without_a_majority_all_do() {
+    fn a_digest_mismatch_stops_the_minority_or_every_member_if_there_is_no_majority() {
         let cases = [
             (&[Some(7), Some(7)][..], Verdict::Consistent),
             (&[None, None], Verdict::Consistent),

@@ -207,7 +207,7 @@ mod tests {
 
     use super::*;
 
-    /// Requests that take about so many bytes: here they share one body.
+    /// Builds requests whose accounted size is about `bytes`. They share one body, so the test allocates far less.
     fn large(bytes: usize) -> Vec<Request> {
         const BODY: usize = 4 << 20;
         let action = LetterAction::Keep {
@@ -224,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_are_not_handed_over_after_their_deadline_or_once_their_caller_is_gone() {
+    fn commands_are_not_proposed_after_their_deadline_or_after_the_caller_is_dropped() {
         let queue = Queue::new(10);
         let tick = vec![Request { command: Command::Tick, key: None, actor: None }];
         let ticket = queue.push(tick, 1, ClusterTime(5)).unwrap();
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_of_too_many_bytes_are_refused_and_an_entry_takes_only_so_many() {
+    fn the_queue_and_each_entry_are_limited_in_bytes() {
         const LARGE: usize = 40 << 20;
         let queue = Queue::new(10_000);
         let push = |requests: Vec<Request>| {
@@ -249,18 +249,18 @@ mod tests {
         assert_eq!(tickets.len(), MAX_QUEUED_BYTES / LARGE);
         // Cancelled commands free their queue capacity.
         assert!(tickets.pop().unwrap().cancel());
-        tickets.push(push(large(LARGE)).expect("there is room"));
+        tickets.push(push(large(LARGE)).expect("the queue has capacity"));
         let mut entries = 0;
         while queue.len() > 0 {
-            assert_eq!(queue.take(10_000).len(), 1, "two do not fit into an entry");
+            assert_eq!(queue.take(10_000).len(), 1, "two large submissions do not fit in one entry");
             entries += 1;
         }
         assert_eq!(entries, tickets.len());
         let _waiting =
-            push(large(2 * MAX_QUEUED_BYTES)).expect("one call enters an empty queue, however large it is");
+            push(large(2 * MAX_QUEUED_BYTES)).expect("an empty queue accepts a submission of any size");
         let small = || vec![Request { command: Command::Tick, key: None, actor: None }];
         assert!(push(small()).is_err());
         assert_eq!(queue.take(10_000).len(), 1);
-        push(small()).expect("there is room");
+        push(small()).expect("the queue has capacity");
     }
 }

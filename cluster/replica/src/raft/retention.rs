@@ -109,7 +109,7 @@ fn first_to_keep(
 mod tests {
     use super::*;
 
-    /// Records 1 to 100, of which record `n` is `1010 - 10 n` milliseconds old.
+    /// Returns the first record that a trim keeps, out of records 1 to 100. Record `n` is `1010 - 10 * n` milliseconds old.
     fn first_kept(max_age_ms: u64) -> Option<u64> {
         first_to_keep(Seq(1), Seq(100), max_age_ms, |seq| Ok(1010 - 10 * seq.0)).unwrap().map(|seq| seq.0)
     }

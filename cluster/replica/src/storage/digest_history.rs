@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_digests_are_remembered() {
+    fn only_the_most_recent_digests_are_kept() {
         let mut recent = DigestHistory::default();
         for index in 0..2 * CAPACITY as u64 {
             recent.record(index, u128::from(index));

@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_refused_most_is_found_among_more_rows_than_are_counted() {
+    fn the_most_refused_row_is_reported_when_there_are_more_rows_than_counters() {
         let meters = Meters::default();
         for round in 0..4 {
             meters.applied(50, &short_of(std::iter::repeat_n(7, 50)));

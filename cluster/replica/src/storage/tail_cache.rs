@@ -68,7 +68,7 @@ mod tests {
 
     use super::*;
 
-    /// The records of a series of entries that each create the given number of rows.
+    /// Yields the ledger records of one log entry per element of `sizes`. Each entry creates that many rows.
     fn entries(sizes: &[usize]) -> impl Iterator<Item = Vec<Record>> {
         let (mut inventory, mut row) = (Inventory::new(), 0..);
         sizes.iter().map(move |&size| {
@@ -83,57 +83,57 @@ mod tests {
         })
     }
 
-    fn of_entries(sizes: &[usize]) -> TailCache {
-        let mut fresh = TailCache::default();
-        entries(sizes).for_each(|records| fresh.add(records));
-        fresh
+    fn cache_with(sizes: &[usize]) -> TailCache {
+        let mut cache = TailCache::default();
+        entries(sizes).for_each(|records| cache.add(records));
+        cache
     }
 
     const NONE: [u64; 0] = [];
 
-    fn seqs(fresh: &TailCache, after: u64, limit: usize) -> Vec<u64> {
-        fresh.after(Seq(after), limit).iter().map(|record| record.seq().0).collect()
+    fn seqs(cache: &TailCache, after: u64, limit: usize) -> Vec<u64> {
+        cache.after(Seq(after), limit).iter().map(|record| record.seq().0).collect()
     }
 
     #[test]
-    fn what_follows_is_given_whatever_entry_it_is_of() {
-        let fresh = of_entries(&[2, 0, 3, 1]);
-        assert_eq!(seqs(&fresh, 0, 10), [1, 2, 3, 4, 5, 6]);
-        assert_eq!(seqs(&fresh, 1, 3), [2, 3, 4]);
-        assert_eq!(seqs(&fresh, 2, 1), [3]);
-        assert_eq!(seqs(&fresh, 5, 10), [6]);
-        assert_eq!(seqs(&fresh, 6, 10), NONE);
-        assert_eq!(seqs(&fresh, 9, 10), NONE);
+    fn a_read_returns_consecutive_records_across_entry_boundaries() {
+        let cache = cache_with(&[2, 0, 3, 1]);
+        assert_eq!(seqs(&cache, 0, 10), [1, 2, 3, 4, 5, 6]);
+        assert_eq!(seqs(&cache, 1, 3), [2, 3, 4]);
+        assert_eq!(seqs(&cache, 2, 1), [3]);
+        assert_eq!(seqs(&cache, 5, 10), [6]);
+        assert_eq!(seqs(&cache, 6, 10), NONE);
+        assert_eq!(seqs(&cache, 9, 10), NONE);
         assert_eq!(seqs(&TailCache::default(), 0, 10), NONE);
     }
 
     #[test]
-    fn nothing_is_kept_for_nobody() {
+    fn caching_stops_without_readers_and_resumes_after_a_read() {
         let idle_entries = u64::from(MAX_IDLE_ENTRIES);
         let mut entries = entries(&[1; MAX_IDLE_ENTRIES as usize + 2]);
-        let mut fresh = TailCache::default();
-        let mut add_next = |fresh: &mut TailCache| {
+        let mut cache = TailCache::default();
+        let mut add_next = |cache: &mut TailCache| {
             let records = entries.next().unwrap();
-            if fresh.has_readers() {
-                fresh.add(records);
+            if cache.has_readers() {
+                cache.add(records);
             }
         };
-        (0..MAX_IDLE_ENTRIES).for_each(|_| add_next(&mut fresh));
-        assert_eq!(fresh.entries.len(), MAX_IDLE_ENTRIES as usize);
-        add_next(&mut fresh);
-        assert_eq!(seqs(&fresh, idle_entries, 10), NONE, "nobody had asked");
-        add_next(&mut fresh);
-        assert_eq!(seqs(&fresh, idle_entries + 1, 10), [idle_entries + 2], "somebody has");
+        (0..MAX_IDLE_ENTRIES).for_each(|_| add_next(&mut cache));
+        assert_eq!(cache.entries.len(), MAX_IDLE_ENTRIES as usize);
+        add_next(&mut cache);
+        assert_eq!(seqs(&cache, idle_entries, 10), NONE, "an idle cache stores nothing");
+        add_next(&mut cache);
+        assert_eq!(seqs(&cache, idle_entries + 1, 10), [idle_entries + 2], "a read resumes caching");
     }
 
     #[test]
-    fn the_oldest_go_but_never_the_last_entry() {
-        let few = of_entries(&[1, MAX_RECORDS - 1, 1]);
-        assert_eq!(seqs(&few, 0, 10), NONE, "the first has gone");
+    fn the_oldest_entries_are_evicted_but_the_newest_is_always_kept() {
+        let few = cache_with(&[1, MAX_RECORDS - 1, 1]);
+        assert_eq!(seqs(&few, 0, 10), NONE, "the first entry was evicted");
         assert_eq!(seqs(&few, 1, 2), [2, 3]);
         let last = MAX_RECORDS as u64 + 1;
         assert_eq!(seqs(&few, last - 1, 10), [last]);
-        let many = of_entries(&[1, 2 * MAX_RECORDS]);
+        let many = cache_with(&[1, 2 * MAX_RECORDS]);
         assert_eq!(seqs(&many, 0, 1), NONE);
         assert_eq!(seqs(&many, 1, usize::MAX).len(), 2 * MAX_RECORDS);
     }

@@ -1,4 +1,4 @@
-//! The archive of a survivor that is forced into a new cluster.
+//! Tests how `force_new_cluster` rebuilds the archive of the surviving member.
 
 use holdfast_model::{
     ARCHIVE_VERSION, ArchiveId, Command, ConfigChange, Entry, Inventory, Key, Request, Seq, Setting,
@@ -8,10 +8,10 @@ use super::entry;
 use super::recover::{recover, with_log};
 use crate::storage::archive::Archive;
 
-/// The keys of one entry. Two entries fill the index's first write buffer, so that the index has files.
+/// The number of idempotency keys per log entry. Two entries fill the index's first write buffer, so that the index has files.
 const KEYS: u64 = 600;
 
-/// A log in which entry `n` stores the keys up to `n * KEYS`, and archives those of the entry before it.
+/// Builds a log in which entry `n` stores the idempotency keys up to `n * KEYS` and archives those of the previous entry.
 fn log(last: u64) -> Vec<Entry> {
     let changes = vec![ConfigChange { setting: Setting::RecentHistoryBytes, value: 0 }];
     let setup = [Command::RaiseModelVersion { to: ARCHIVE_VERSION }, Command::Configure { changes }];
@@ -44,14 +44,14 @@ fn assert_has_keys(archive: &Archive, last: u64) {
 }
 
 #[tokio::test]
-async fn a_forced_cluster_archives_what_its_log_evicts() {
+async fn a_forced_cluster_archives_the_records_that_log_replay_evicts() {
     let dir = with_log(log(3)).await;
     recover(&dir).unwrap();
     assert_has_keys(&Archive::open(dir.path()).unwrap().0, 2 * KEYS);
 }
 
 #[tokio::test]
-async fn a_forced_cluster_forgets_the_archived_records_of_entries_that_its_log_has_lost() {
+async fn a_forced_cluster_drops_archived_records_of_entries_missing_from_its_log() {
     let dir = with_log(log(2)).await;
     let (archive, _) = Archive::open(dir.path()).unwrap();
     let mut inventory = Inventory::new();

@@ -1,4 +1,4 @@
-//! Snapshots and identity on real files.
+//! Tests snapshots, the identity file and the directory lock on the real file system.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ fn write(snapshots: &Snapshots<FileDisk>, rows: u64) -> String {
 }
 
 #[test]
-fn a_snapshot_is_read_back_and_the_last_two_are_kept() {
+fn a_snapshot_round_trips_and_the_last_two_are_kept() {
     let dir = TempDir::new().unwrap();
     let kept = snapshots(&dir);
     assert_eq!(kept.purge_floor(), None);
@@ -32,24 +32,24 @@ fn a_snapshot_is_read_back_and_the_last_two_are_kept() {
         write(&kept, rows);
     }
     assert_eq!(kept.purge_floor(), Some(LogIdRecord { term: 1, index: 20 }));
-    let again = snapshots(&dir);
-    let (head, found) = again.load_newest().unwrap().unwrap();
+    let reopened = snapshots(&dir);
+    let (head, found) = reopened.load_newest().unwrap().unwrap();
     assert_eq!(found.digest(), inventory(3000).0.digest());
     assert_eq!(head.seq, Seq(3000));
-    assert_eq!(again.purge_floor(), Some(LogIdRecord { term: 1, index: 20 }));
+    assert_eq!(reopened.purge_floor(), Some(LogIdRecord { term: 1, index: 20 }));
     assert_eq!(std::fs::read_dir(dir.path()).unwrap().count(), 2);
 }
 
 #[test]
-fn a_damaged_newest_snapshot_is_set_aside_and_the_older_one_is_used() {
+fn a_corrupt_newest_snapshot_is_set_aside_and_the_older_one_is_loaded() {
     let dir = TempDir::new().unwrap();
     let kept = snapshots(&dir);
     write(&kept, 10);
     let name = write(&kept, 20);
     let bytes = std::fs::read(dir.path().join(&name)).unwrap();
-    let places = (0..bytes.len()).step_by((bytes.len() / 50).max(1));
+    let offsets = (0..bytes.len()).step_by((bytes.len() / 50).max(1));
     let mut broken: Vec<Vec<u8>> = Vec::new();
-    for at in places {
+    for at in offsets {
         broken.push(bytes[..at].to_vec());
         let mut flipped = bytes.clone();
         flipped[at] ^= 1;
@@ -64,18 +64,18 @@ fn a_damaged_newest_snapshot_is_set_aside_and_the_older_one_is_used() {
 }
 
 #[test]
-fn a_snapshot_is_received_in_parts_and_checked() {
+fn a_snapshot_is_received_in_parts_and_verified() {
     let (from, to) = (TempDir::new().unwrap(), TempDir::new().unwrap());
     let (source, target) = (snapshots(&from), snapshots(&to));
     let name = write(&source, 500);
     let bytes = source.open_to_send(&name).unwrap().part(0, 16 << 20).unwrap();
     let mut incoming = target.receive(&name).unwrap();
     incoming.append(&name, 0, &bytes[..1000]).unwrap();
-    assert!(incoming.append(&name, 999, &bytes[999..]).is_err(), "a part that does not follow");
+    assert!(incoming.append(&name, 999, &bytes[999..]).is_err(), "a part at the wrong offset is rejected");
     incoming.append(&name, 1000, &bytes[1000..]).unwrap();
     let file = incoming.finish().unwrap();
     assert_eq!(target.load(&file.name).unwrap().1.digest(), inventory(500).0.digest());
-    // Cut off half-way it leaves nothing that counts.
+    // An incomplete transfer is rejected and leaves no file behind.
     let mut incoming = target.receive(&name).unwrap();
     incoming.append(&name, 0, &bytes[..1000]).unwrap();
     assert!(incoming.finish().is_err());
@@ -85,15 +85,15 @@ fn a_snapshot_is_received_in_parts_and_checked() {
 }
 
 #[test]
-fn an_identity_stays_and_is_never_guessed() {
+fn an_identity_persists_and_a_mismatched_corrupt_or_missing_one_is_rejected() {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     let message = |id| Identity::open_or_create(disk.clone(), id, 9).err().unwrap().to_string();
     let identity = Identity::open_or_create(disk.clone(), 1, 77).unwrap();
     identity.found(ClusterId(5)).unwrap();
     assert!(identity.found(ClusterId(6)).is_err());
-    let again = Identity::open_or_create(disk.clone(), 1, 88).unwrap();
-    assert_eq!((again.cluster(), again.incarnation()), (Some(ClusterId(5)), 77));
+    let reopened = Identity::open_or_create(disk.clone(), 1, 88).unwrap();
+    assert_eq!((reopened.cluster(), reopened.incarnation()), (Some(ClusterId(5)), 77));
     assert!(message(2).contains("member 1's") && message(2).contains("started as 2"));
     let file = dir.path().join("identity");
     let mut bytes = std::fs::read(&file).unwrap();
@@ -106,7 +106,7 @@ fn an_identity_stays_and_is_never_guessed() {
 }
 
 #[test]
-fn a_directory_is_held_by_one_at_a_time() {
+fn the_directory_lock_is_exclusive() {
     let dir = TempDir::new().unwrap();
     let lock = DirLock::acquire(dir.path()).unwrap();
     assert!(DirLock::acquire(dir.path()).unwrap_err().to_string().contains("in use by another process"));

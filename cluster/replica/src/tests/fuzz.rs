@@ -1,4 +1,7 @@
-//! What peers send and what lies on disk, damaged or made up: refused, at a known cost.
+//! Fuzz tests for peer messages, identity files and snapshots: corrupt or arbitrary input must not cause a panic or unbounded
+//! memory use.
+
+use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_fuzz::{anything, cases, damaged, edits, peak_bytes, within};
@@ -6,7 +9,6 @@ use holdfast_model::{Seq, codec};
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 use serde::Serialize;
-use std::time::Duration;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -23,10 +25,10 @@ use crate::transport::message::{
 };
 use crate::types::{Blob, ClusterId, LogIdRecord, Member, MembershipRecord, PayloadRecord, Peer, VoteRecord};
 
-/// Memory for each byte of a message.
+/// The bytes of memory that decoding may allocate per byte of a message.
 const FACTOR: u64 = 32;
 
-/// Loading a snapshot takes a window on the file, and a state of some rows, in bytes.
+/// The memory limit for loading a snapshot, in bytes. Loading needs a read buffer and a small inventory.
 const SNAPSHOT_BYTES: u64 = 8 << 20;
 
 const ID: Option<LogIdRecord> = Some(LogIdRecord { term: 7, index: 300 });
@@ -43,7 +45,7 @@ fn membership() -> MembershipRecord {
     MembershipRecord { log_id: ID, voters: vec![[1, 2, 3].into(), [1, 2].into()], peers }
 }
 
-fn asks() -> Vec<Vec<u8>> {
+fn requests() -> Vec<Vec<u8>> {
     let blob = || Blob(Bytes::from_static(b"some bytes"));
     let entry = |payload| EntryRecord { log_id: ID.unwrap(), payload, bytes: blob() };
     let entries = vec![
@@ -52,7 +54,7 @@ fn asks() -> Vec<Vec<u8>> {
         entry(PayloadRecord::Membership(membership())),
     ];
     let vote = || VoteRequestRecord { vote: VOTE, last: ID, leadership_transfer: true };
-    let asks = [
+    let requests = [
         PeerRequest::Probe { founders: vec![peer().member; 3] },
         PeerRequest::Join,
         PeerRequest::Append(Append { vote: VOTE, prev: ID, entries, commit: ID }),
@@ -74,17 +76,17 @@ fn asks() -> Vec<Vec<u8>> {
     ];
     let envelope =
         |ask| Envelope { cluster: Some(ClusterId(5)), from: peer(), to: 1, to_incarnation: 9, ask };
-    asks.into_iter().map(|ask| codec::encode(&envelope(ask))).collect()
+    requests.into_iter().map(|ask| codec::encode(&envelope(ask))).collect()
 }
 
-fn answers() -> Vec<Vec<u8>> {
+fn responses() -> Vec<Vec<u8>> {
     let probe = ProbeResponse {
         me: peer(),
         cluster: Some(ClusterId(5)),
         membership: Some(membership()),
         founders: vec![peer().member],
     };
-    let answers = [
+    let responses = [
         PeerResponse::Probe(probe),
         PeerResponse::NotLeader(Some(peer().member)),
         PeerResponse::Append(AppendResponse::Partial(ID)),
@@ -98,10 +100,10 @@ fn answers() -> Vec<Vec<u8>> {
         PeerResponse::ModelVersion(9),
         PeerResponse::LedgerGap(Some((Seq(1), Seq(9)))),
     ];
-    answers.iter().map(codec::encode).collect()
+    responses.iter().map(codec::encode).collect()
 }
 
-fn read_as_message(bytes: &[u8]) {
+fn decode_message(bytes: &[u8]) {
     drop(within(FACTOR, bytes, codec::decode::<Envelope>));
     drop(within(FACTOR, bytes, codec::decode::<PeerResponse>));
 }
@@ -110,20 +112,21 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn a_damaged_message_is_refused_or_read(whole in select([asks(), answers()].concat()), edits in edits()) {
-        read_as_message(&damaged(&whole, &edits));
+    fn decoding_a_corrupt_message_uses_bounded_memory(intact in select([requests(), responses()].concat()), edits in edits()) {
+        decode_message(&damaged(&intact, &edits));
     }
 
     #[test]
-    fn any_bytes_are_refused_or_read(bytes in anything()) {
-        read_as_message(&bytes);
-        read_as_message(&[&[codec::FORMAT], &bytes[..]].concat());
+    fn decoding_arbitrary_bytes_uses_bounded_memory(bytes in anything()) {
+        decode_message(&bytes);
+        decode_message(&[&[codec::FORMAT], &bytes[..]].concat());
     }
 }
 
-/// A message of which a list of tiny elements makes up nearly all: `count` is written over its length.
-fn long_list(whole: &impl Serialize, length_at_end: usize, element: &[u8], count: u32) -> Vec<u8> {
-    let mut bytes = codec::encode(whole);
+/// Encodes `message` with one of its empty lists replaced by `count` copies of `element`. The list's length prefix is
+/// `length_at_end` bytes from the end of the encoding, and any fields after it are dropped.
+fn long_list(message: &impl Serialize, length_at_end: usize, element: &[u8], count: u32) -> Vec<u8> {
+    let mut bytes = codec::encode(message);
     bytes.truncate(bytes.len() - length_at_end);
     bytes.push(252);
     bytes.extend_from_slice(&count.to_le_bytes());
@@ -131,9 +134,9 @@ fn long_list(whole: &impl Serialize, length_at_end: usize, element: &[u8], count
     bytes
 }
 
-/// A few bytes can stand for a large element: no list is read further than one of that kind can be.
+/// A few encoded bytes can decode to a large element, so the decoder must reject a list that exceeds the limit for its type.
 #[test]
-fn lists_that_are_too_long_are_not_read_to_their_end() {
+fn oversized_lists_are_rejected_before_they_are_fully_decoded() {
     let envelope = |ask| Envelope { cluster: None, from: peer(), to: 0, to_incarnation: 0, ask };
     let probe = envelope(PeerRequest::Probe { founders: Vec::new() });
     let append =
@@ -141,7 +144,7 @@ fn lists_that_are_too_long_are_not_read_to_their_end() {
     let count = 1 << 20;
     for bytes in [
         long_list(&probe, 1, &[0, 0, 0], count),
-        // The entries stand before what is committed.
+        // The entry list is the second-to-last field: the commit index follows it.
         long_list(&append, 2, &[0, 0, 0, 0], count),
         long_list(&PeerResponse::LedgerBlocks(Vec::new()), 1, &[0, 0], count),
     ] {
@@ -165,32 +168,32 @@ proptest! {
     #![proptest_config(cases(4))]
 
     #[test]
-    fn a_damaged_identity_is_refused(edits in edits(), bytes in anything()) {
+    fn a_corrupt_identity_is_rejected(edits in edits(), bytes in anything()) {
         let dir = TempDir::new().unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         Identity::open_or_create(disk.clone(), 1, 77).unwrap().found(ClusterId(5)).unwrap();
         let file = dir.path().join("identity");
-        let whole = std::fs::read(&file).unwrap();
-        for bytes in [damaged(&whole, &edits), bytes] {
+        let intact = std::fs::read(&file).unwrap();
+        for bytes in [damaged(&intact, &edits), bytes] {
             std::fs::write(&file, &bytes).unwrap();
             let opened = Identity::open(disk.clone(), 1);
-            prop_assert!(opened.is_err() || bytes == whole);
+            prop_assert!(opened.is_err() || bytes == intact);
         }
     }
 
     #[test]
-    fn a_damaged_snapshot_is_refused(edits in edits()) {
-        let (dir, name, whole) = snapshot();
-        let bytes = damaged(&whole, &edits);
+    fn a_corrupt_snapshot_is_rejected(edits in edits()) {
+        let (dir, name, intact) = snapshot();
+        let bytes = damaged(&intact, &edits);
         std::fs::write(dir.path().join(&name), &bytes).unwrap();
-        prop_assert!(load(&dir, &name).is_none() || bytes == whole);
+        prop_assert!(load(&dir, &name).is_none() || bytes == intact);
     }
 
-    /// A member that errs can send a snapshot whose checksums are right.
+    /// A faulty peer can send a snapshot whose contents are wrong but whose checksums are valid.
     #[test]
-    fn a_snapshot_that_says_something_else_is_refused_whatever_its_checksums(edits in edits(), record in any::<Index>()) {
-        let (dir, name, whole) = snapshot();
-        let mut records = split(&whole);
+    fn an_altered_snapshot_record_with_a_valid_checksum_is_rejected_or_harmless(edits in edits(), record in any::<Index>()) {
+        let (dir, name, intact) = snapshot();
+        let mut records = split(&intact);
         let at = record.index(records.len());
         records[at] = damaged(&records[at], &edits);
         std::fs::write(dir.path().join(&name), join(&records)).unwrap();
@@ -199,7 +202,7 @@ proptest! {
     }
 }
 
-/// A snapshot of a few rows: where it lies, and what is in it.
+/// Writes a snapshot of 40 rows, and returns its directory, file name and contents.
 fn snapshot() -> (TempDir, String, Vec<u8>) {
     let dir = TempDir::new().unwrap();
     let frozen = inventory(40).0.freeze();
@@ -211,15 +214,15 @@ fn snapshot() -> (TempDir, String, Vec<u8>) {
     (dir, name, bytes)
 }
 
-/// The digest of the state that a snapshot gives; none when it is refused.
+/// Returns the digest of the state loaded from a snapshot, or `None` if the snapshot is rejected.
 fn load(dir: &TempDir, name: &str) -> Option<holdfast_model::Digest> {
     let snapshots = Snapshots::open(FileDisk::open(dir.path()).unwrap()).unwrap();
-    let (loaded, taken) = peak_bytes(|| snapshots.load(name));
-    assert!(taken < SNAPSHOT_BYTES, "{taken} bytes of memory");
+    let (loaded, peak) = peak_bytes(|| snapshots.load(name));
+    assert!(peak < SNAPSHOT_BYTES, "{peak} bytes of memory");
     loaded.ok().map(|(_, inventory)| inventory.digest())
 }
 
-/// The records of a file, each behind its length and checksum.
+/// Splits a file into its records, dropping the length and checksum that precede each one.
 pub(crate) fn split(mut bytes: &[u8]) -> Vec<Vec<u8>> {
     let mut records = Vec::new();
     while let Some((length, rest)) = bytes.split_first_chunk() {
@@ -231,7 +234,7 @@ pub(crate) fn split(mut bytes: &[u8]) -> Vec<Vec<u8>> {
     records
 }
 
-/// The same with checksums that are right.
+/// The inverse of [`split`]: prefixes each record with its length and a valid checksum.
 pub(crate) fn join(records: &[Vec<u8>]) -> Vec<u8> {
     let mut bytes = Vec::new();
     for record in records {
@@ -242,24 +245,24 @@ pub(crate) fn join(records: &[Vec<u8>]) -> Vec<u8> {
     bytes
 }
 
-/// Says `bytes` to a port for peers; then a real peer is answered there.
-async fn say_to_peers(bytes: &[u8]) {
+/// Sends `bytes` to a peer listener, then asserts that the listener still serves a well-formed request.
+async fn send_to_peer_port(bytes: &[u8]) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
     let echo = |message: Bytes| async move { message };
     let serving = tokio::spawn(tcp::serve(listener, None, echo, std::future::pending()));
     let mut stream = TcpStream::connect(&address).await.unwrap();
-    // It may hang up before it has heard everything.
+    // The server may close the connection before it has read all the bytes.
     let _ = stream.write_all(bytes).await;
     let _ = stream.shutdown().await;
-    let mut answer = Vec::new();
-    let _ = stream.read_to_end(&mut answer).await;
-    assert!(answer.len() <= bytes.len(), "no more is answered than was asked");
-    let asked = Bytes::from_static(b"a message");
-    let patience = Duration::from_secs(60);
+    let mut response = Vec::new();
+    let _ = stream.read_to_end(&mut response).await;
+    assert!(response.len() <= bytes.len(), "the response must not be longer than the request");
+    let request = Bytes::from_static(b"a message");
+    let timeout = Duration::from_secs(60);
     let network = TcpNetwork::new(AddressOverrides::new(), None);
-    let answered = network.call(&address, Channel::Control, asked.clone(), patience).await;
-    assert_eq!(answered.unwrap(), asked);
+    let result = network.call(&address, Channel::Control, request.clone(), timeout).await;
+    assert_eq!(result.unwrap(), request);
     assert!(!serving.is_finished());
     serving.abort();
 }
@@ -268,10 +271,10 @@ proptest! {
     #![proptest_config(cases(4))]
 
     #[test]
-    fn whatever_is_said_to_the_port_for_peers_it_goes_on(edits in edits(), bytes in anything(), is_damaged in any::<bool>()) {
+    fn the_peer_listener_survives_arbitrary_input(edits in edits(), bytes in anything(), is_damaged in any::<bool>()) {
         let frame = [b"HOLDFAST\x01\x02".as_slice(), &9_u32.to_le_bytes(), b"a message", &2_u32.to_le_bytes(), b"ab"];
         let bytes = if is_damaged { damaged(&frame.concat(), &edits) } else { bytes };
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
-        runtime.block_on(say_to_peers(&bytes));
+        runtime.block_on(send_to_peer_port(&bytes));
     }
 }

@@ -1,4 +1,4 @@
-//! The ledger on real files: what it gives, what it lacks, and what becomes of one that is damaged.
+//! Tests the ledger on real files: reads, trims, gaps and recovery from corruption.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -30,7 +30,7 @@ fn filled(dir: &TempDir, count: u64) -> Ledger {
     ledger
 }
 
-/// Like `filled`, in the format of earlier releases.
+/// Like `filled`, but stores the ledger in sled, the format of earlier releases.
 fn filled_in_sled(dir: &TempDir, count: u64) -> Ledger {
     drop(SledLocation::new(&dir.path().join("ledger")).open().unwrap());
     filled(dir, count)
@@ -47,7 +47,7 @@ fn seqs(records: &[Record]) -> Vec<u64> {
 }
 
 #[test]
-fn the_ledger_gives_ranges_and_survives_a_reopening_and_a_replay() {
+fn the_ledger_serves_ranges_after_a_reopen_a_replay_and_a_trim() {
     let dir = TempDir::new().unwrap();
     let ledger = filled(&dir, 20);
     assert_eq!(seqs(&ledger.movements(Seq(5), 4).unwrap()), [6, 7, 8, 9]);
@@ -85,7 +85,7 @@ fn the_largest_order_event_survives_a_reopening() {
         actor: None,
         reason: None,
         reference: None,
-        // Only the model can construct a detail.
+        // Only the model crate can construct an event's detail, so the test decodes one from its fields.
         detail: Some(codec::decode(&codec::encode(&detail)).unwrap()),
     });
     let dir = TempDir::new().unwrap();
@@ -96,7 +96,7 @@ fn the_largest_order_event_survives_a_reopening() {
     assert!(filled(&dir, 0).movements(Seq(20), 10).unwrap() == [event]);
 }
 
-/// What is done to a database of blocks.
+/// An operation on a block store.
 #[derive(Debug, Clone)]
 enum Step {
     Insert(u64, usize),
@@ -106,7 +106,7 @@ enum Step {
 
 fn steps() -> impl Strategy<Value = Vec<Step>> {
     const LARGE: usize = 5000;
-    // Most blocks come after all others.
+    // Most inserts are appends. A key above 1000 stands for `key - 1000` past the last block.
     let next = || (1..10_u64, 1..LARGE).prop_map(|(after, bytes)| Step::Insert(1000 + after, bytes));
     let any = (0..400_u64, 1..LARGE).prop_map(|(first, bytes)| Step::Insert(first, bytes));
     let remove = (0..400_u64, 0..100_u64).prop_map(|(first, count)| Step::Remove(first..=first + count));
@@ -117,7 +117,7 @@ proptest! {
     #![proptest_config(cases(16))]
 
     #[test]
-    fn blocks_are_found_one_by_one_however_they_are_grouped(steps in steps()) {
+    fn the_sled_store_matches_a_model_however_blocks_are_grouped(steps in steps()) {
         let dir = TempDir::new().unwrap();
         let open = || SledLocation::new(&dir.path().join("ledger")).open().unwrap();
         let (mut store, mut blocks) = (open(), BTreeMap::new());
@@ -153,8 +153,8 @@ proptest! {
 }
 
 #[test]
-fn a_ledger_of_the_release_before_is_read_and_stays_as_that_reads_it() {
-    // It writes blocks as they are, and may not have let go of the lock yet when the next one opens the database.
+fn a_ledger_of_the_previous_release_is_read_and_keeps_its_format() {
+    // The previous release stores blocks unpacked. Opening is retried because sled may not have released its lock yet.
     let blocks = |path: &std::path::Path| {
         let opened = (0..200).find_map(|_| {
             let db = sled::open(path);
@@ -181,88 +181,83 @@ fn a_ledger_of_the_release_before_is_read_and_stays_as_that_reads_it() {
 }
 
 #[test]
-fn a_large_entry_leaves_nothing_where_a_flush_does_not_reach() {
+fn a_large_entry_creates_no_unsynced_sled_blob_files() {
     let dir = TempDir::new().unwrap();
     let ledger = filled_in_sled(&dir, 0);
     let movements: Vec<_> = inventory(10_000).1.into_iter().flatten().collect();
     ledger.append(&movements).unwrap();
     ledger.flush().unwrap();
-    // sled keeps large pages in files of their own, and syncs none of them.
-    let apart = std::fs::read_dir(dir.path().join("ledger").join("blobs")).map_or(0, Iterator::count);
-    assert_eq!(apart, 0);
+    // sled stores large pages as separate blob files, which it never fsyncs.
+    let blob_files = std::fs::read_dir(dir.path().join("ledger").join("blobs")).map_or(0, Iterator::count);
+    assert_eq!(blob_files, 0);
     assert_eq!(ledger.movements(Seq(0), 20_000).unwrap(), movements);
     assert_eq!(ledger.history(Seq(9_999), 3).unwrap().len(), 1);
     assert_eq!(ledger.last_seq().unwrap(), Seq(10_000));
 }
 
 #[test]
-fn what_is_missing_is_told_and_filled() {
+fn a_gap_is_reported_survives_a_restart_and_is_filled() {
     let (dir, other) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let whole = filled(&other, 30);
+    let complete = filled(&other, 30);
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
     assert_eq!(ledger.gap(), Some((Seq(10), Seq(30))));
     assert!(matches!(ledger.movements(Seq(5), 10), Err(LedgerError::Rebuilding { .. })));
     assert_eq!(seqs(&ledger.movements(Seq(5), 5).unwrap()), [6, 7, 8, 9, 10]);
     drop(ledger);
-    // It knows after a restart, and goes on block by block.
+    // The gap survives a restart, and is then filled a few blocks at a time.
     let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
     let mut steps = 0;
     while let Some((after, upto)) = ledger.gap() {
-        ledger.fill(&whole.blocks(after, upto, 300).unwrap()).unwrap();
+        ledger.fill(&complete.blocks(after, upto, 300).unwrap()).unwrap();
         assert!(ledger.gap().is_none_or(|(next, _)| next > after));
         steps += 1;
     }
     assert!(steps > 1);
-    assert_eq!(ledger.movements(Seq(0), 100).unwrap(), whole.movements(Seq(0), 100).unwrap());
+    assert_eq!(ledger.movements(Seq(0), 100).unwrap(), complete.movements(Seq(0), 100).unwrap());
 }
 
 #[test]
-fn what_does_not_follow_is_refused_and_what_does_is_taken() {
+fn filling_a_gap_accepts_only_valid_contiguous_blocks() {
     let (dir, other) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let whole = filled(&other, 30);
+    let complete = filled(&other, 30);
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
-    let block = |seq: u64| whole.blocks(Seq(seq - 1), Seq(seq), 1).unwrap().remove(0);
+    let block = |seq: u64| complete.blocks(Seq(seq - 1), Seq(seq), 1).unwrap().remove(0);
     let empty = (Seq(11), Bytes::from(codec::encode(&Vec::<Record>::new())));
-    let nonsense = (Seq(11), Bytes::from_static(b"nonsense"));
-    let under_another_name = (Seq(11), block(12).1);
-    for blocks in [
-        vec![],
-        vec![block(12)],
-        vec![block(10)],
-        vec![empty],
-        vec![nonsense.clone()],
-        vec![under_another_name],
-    ] {
+    let garbage = (Seq(11), Bytes::from_static(b"nonsense"));
+    let wrong_key = (Seq(11), block(12).1);
+    for blocks in
+        [vec![], vec![block(12)], vec![block(10)], vec![empty], vec![garbage.clone()], vec![wrong_key]]
+    {
         assert!(ledger.fill(&blocks).is_err(), "{blocks:?}");
         assert_eq!(ledger.gap(), Some((Seq(10), Seq(30))));
     }
-    // A hole in what is sent, and damage, cost nothing of what comes before.
+    // If a peer's response skips a block or has a corrupt one, the valid blocks before that point are still accepted.
     ledger.fill(&[block(11), block(12), block(14)]).unwrap();
     assert_eq!(ledger.gap(), Some((Seq(12), Seq(30))));
-    ledger.fill(&[block(13), (Seq(14), nonsense.1)]).unwrap();
+    ledger.fill(&[block(13), (Seq(14), garbage.1)]).unwrap();
     assert_eq!(ledger.gap(), Some((Seq(13), Seq(30))));
     assert_eq!(seqs(&ledger.movements(Seq(10), 3).unwrap()), [11, 12, 13]);
 }
 
 #[test]
-fn a_trim_into_a_gap_leaves_one_that_can_be_filled() {
+fn a_trim_into_a_gap_leaves_a_smaller_gap_that_can_be_filled() {
     let (dir, other) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let whole = filled(&other, 30);
+    let complete = filled(&other, 30);
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
-    for ledger in [&whole, &ledger] {
+    for ledger in [&complete, &ledger] {
         ledger.trim(Seq(20)).unwrap();
     }
     assert_eq!((ledger.gap(), ledger.start()), (Some((Seq(19), Seq(30))), Seq(20)));
     assert!(matches!(ledger.movements(Seq(5), 1), Err(LedgerError::Compacted { oldest: Seq(20) })));
     assert!(matches!(ledger.at(Seq(5), Seq(5)), Err(LedgerError::Compacted { oldest: Seq(20) })));
-    ledger.fill(&whole.blocks(Seq(19), Seq(30), 1 << 20).unwrap()).unwrap();
+    ledger.fill(&complete.blocks(Seq(19), Seq(30), 1 << 20).unwrap()).unwrap();
     assert_eq!(ledger.gap(), None);
     assert_eq!(seqs(&ledger.movements(Seq(19), 2).unwrap()), [20, 21]);
 
-    // Beyond its end nothing of it needs to be fetched.
+    // A trim past the end of the gap leaves nothing to fetch.
     let dir = TempDir::new().unwrap();
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
@@ -273,19 +268,19 @@ fn a_trim_into_a_gap_leaves_one_that_can_be_filled() {
 }
 
 #[test]
-fn what_is_trimmed_is_dropped_afterwards_and_never_all_at_once() {
+fn trimmed_blocks_are_deleted_later_in_bounded_steps() {
     let dir = TempDir::new().unwrap();
     let ledger = filled_in_sled(&dir, 2_500);
     ledger.trim(Seq(2_401)).unwrap();
     assert!(matches!(ledger.movements(Seq(2_399), 1), Err(LedgerError::Compacted { oldest: Seq(2_401) })));
-    // Whoever applies entries waits for a trim, and for one such step at most.
+    // Applying log entries blocks on the deletion of trimmed blocks, so deletion runs in bounded steps.
     let steps: Vec<bool> = std::iter::repeat_with(|| ledger.drop_trimmed().unwrap()).take(4).collect();
     assert_eq!(steps, [true, true, false, false]);
     assert_eq!(seqs(&ledger.movements(Seq(2_400), 1_000).unwrap()), (2_401..=2_500).collect::<Vec<_>>());
 }
 
 #[test]
-fn a_snapshot_from_behind_a_trim_drops_what_came_before() {
+fn a_snapshot_from_a_trimmed_peer_drops_the_earlier_records() {
     let dir = TempDir::new().unwrap();
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(20)).unwrap();
@@ -298,7 +293,7 @@ fn a_snapshot_from_behind_a_trim_drops_what_came_before() {
     assert_eq!((ledger.gap(), ledger.start()), (Some((Seq(19), Seq(30))), Seq(20)));
 }
 
-/// A ledger with movements 1 to 10 and 31 to 40; those in between are missing.
+/// Creates a ledger with movements 1 to 10 and 31 to 40, and a gap between them.
 fn with_a_gap(dir: &TempDir) -> Ledger {
     let ledger = filled(dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
@@ -309,20 +304,20 @@ fn with_a_gap(dir: &TempDir) -> Ledger {
 }
 
 #[test]
-fn a_snapshot_of_what_came_after_a_gap_does_not_widen_it() {
+fn a_snapshot_widens_a_gap_only_if_it_is_past_the_end_of_the_ledger() {
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     for seq in [35, 40] {
         ledger.note_snapshot(Seq(seq), Seq(1)).unwrap();
         assert_eq!(ledger.gap(), Some((Seq(10), Seq(30))));
     }
-    // What is missing behind it as well is fetched along with it.
+    // A snapshot past the ledger's end extends the gap, so that both missing ranges are fetched together.
     ledger.note_snapshot(Seq(45), Seq(1)).unwrap();
     assert_eq!(ledger.gap(), Some((Seq(10), Seq(45))));
 }
 
 #[test]
-fn what_no_member_has_is_given_up_and_the_ledger_starts_after_it() {
+fn abandoning_a_gap_moves_the_ledger_start_past_it() {
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     assert_eq!(ledger.abandon_gap(None).unwrap(), Some((Seq(11), Seq(30))));
@@ -340,16 +335,16 @@ fn what_no_member_has_is_given_up_and_the_ledger_starts_after_it() {
 }
 
 #[test]
-fn only_what_no_member_has_is_given_up() {
+fn only_records_that_no_member_has_are_abandoned() {
     let (dir, other) = (TempDir::new().unwrap(), TempDir::new().unwrap());
-    let whole = filled(&other, 40);
+    let complete = filled(&other, 40);
     let ledger = with_a_gap(&dir);
     assert_eq!(ledger.abandon_gap(Some(Seq(21))).unwrap(), Some((Seq(11), Seq(20))));
     assert_eq!((ledger.gap(), ledger.start()), (Some((Seq(20), Seq(30))), Seq(21)));
-    ledger.fill(&whole.blocks(Seq(20), Seq(30), 1 << 20).unwrap()).unwrap();
-    assert_eq!(ledger.movements(Seq(20), 100).unwrap(), whole.movements(Seq(20), 100).unwrap());
+    ledger.fill(&complete.blocks(Seq(20), Seq(30), 1 << 20).unwrap()).unwrap();
+    assert_eq!(ledger.movements(Seq(20), 100).unwrap(), complete.movements(Seq(20), 100).unwrap());
 
-    // A gap that covers what is here loses nothing of that.
+    // The gap now spans records 31 to 40, which are stored locally. Abandoning its first missing range keeps them.
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     ledger.note_snapshot(Seq(45), Seq(1)).unwrap();
@@ -360,14 +355,14 @@ fn only_what_no_member_has_is_given_up() {
 }
 
 #[test]
-fn a_member_that_lacks_what_it_is_asked_for_says_what_it_has_after_it() {
+fn a_block_request_inside_a_gap_returns_the_blocks_after_the_gap() {
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     let firsts = |after, upto| {
         let blocks = ledger.blocks(Seq(after), Seq(upto), 1 << 20).unwrap();
         blocks.into_iter().map(|(first, _)| first.0).collect::<Vec<_>>()
     };
-    assert_eq!(firsts(7, 40), [8, 9, 10], "not beyond the gap");
+    assert_eq!(firsts(7, 40), [8, 9, 10], "the response stops at the gap");
     assert_eq!(firsts(10, 32), [31, 32]);
     assert_eq!(firsts(15, 32), [31, 32]);
     assert_eq!(firsts(15, 30), [0; 0]);
@@ -377,7 +372,7 @@ fn a_member_that_lacks_what_it_is_asked_for_says_what_it_has_after_it() {
 }
 
 #[test]
-fn a_ledger_that_will_not_open_is_set_aside() {
+fn a_ledger_that_fails_to_open_is_set_aside() {
     let dir = TempDir::new().unwrap();
     let ledger = filled_in_sled(&dir, 10);
     ledger.flush().unwrap();
@@ -403,20 +398,20 @@ fn a_ledger_that_is_in_use_is_not_set_aside() {
 }
 
 #[test]
-fn a_ledger_that_is_let_go_of_a_moment_later_is_waited_for() {
+fn opening_waits_for_a_lock_that_is_released_soon() {
     let dir = TempDir::new().unwrap();
     let held = filled(&dir, 10);
     held.flush().unwrap();
     let path = dir.path().join("ledger");
     let opening = std::thread::spawn(move || Ledger::open(&path).map(|(ledger, _)| ledger.last_seq()));
-    // What is tested is that it is still held by then; the other order would pass as well.
+    // The sleep lets the other thread find the ledger locked. If that thread starts late, the test still passes.
     std::thread::sleep(std::time::Duration::from_millis(100));
     drop(held);
     assert_eq!(opening.join().unwrap().unwrap().unwrap(), Seq(10));
 }
 
 #[test]
-fn a_ledger_that_opens_empty_after_damage_is_rebuilt() {
+fn a_ledger_that_opens_empty_after_corruption_is_rebuilt() {
     let dir = TempDir::new().unwrap();
     drop(filled_in_sled(&dir, 10));
     let db = dir.path().join("ledger").join("db");
@@ -427,14 +422,15 @@ fn a_ledger_that_opens_empty_after_damage_is_rebuilt() {
     assert_eq!(ledger.gap(), Some((Seq(0), Seq(10))));
 }
 
-/// sled cuts off what it cannot read: what is left must be the beginning, since the node asks the others for the rest.
+/// sled truncates its file where it finds corruption. The remaining records must be a prefix, because the node fetches the rest
+/// from its peers.
 #[test]
-fn a_ledger_of_which_bits_have_turned_gives_its_beginning_or_an_error() {
+fn a_ledger_with_bit_flips_returns_a_prefix_or_an_error() {
     let dir = TempDir::new().unwrap();
-    let whole = filled_in_sled(&dir, 1000);
-    whole.flush().unwrap();
-    let records = whole.movements(Seq(0), 1000).unwrap();
-    drop(whole);
+    let complete = filled_in_sled(&dir, 1000);
+    complete.flush().unwrap();
+    let records = complete.movements(Seq(0), 1000).unwrap();
+    drop(complete);
     let file = |name: &str| std::fs::read(dir.path().join("ledger").join(name)).unwrap();
     let (database, settings) = (file("db"), file("conf"));
     let mut shortened = 0;
@@ -442,11 +438,11 @@ fn a_ledger_of_which_bits_have_turned_gives_its_beginning_or_an_error() {
         let mut random = fastrand::Rng::with_seed(seed);
         let path = dir.path().join(seed.to_string());
         std::fs::create_dir(&path).unwrap();
-        let mut damaged = database.clone();
+        let mut corrupt = database.clone();
         for _ in 0..random.usize(1..20) {
-            damaged[random.usize(..database.len())] ^= 1 << random.u8(..8);
+            corrupt[random.usize(..database.len())] ^= 1 << random.u8(..8);
         }
-        std::fs::write(path.join("db"), damaged).unwrap();
+        std::fs::write(path.join("db"), corrupt).unwrap();
         std::fs::write(path.join("conf"), &settings).unwrap();
         let (ledger, _) = Ledger::open(&path).unwrap();
         if let Ok(found) = ledger.movements(Seq(0), 1000) {
@@ -454,18 +450,18 @@ fn a_ledger_of_which_bits_have_turned_gives_its_beginning_or_an_error() {
             shortened += u32::from(found.len() < 1000);
         }
     }
-    assert!(shortened > 0, "no damage was seen");
+    assert!(shortened > 0, "no bit flip truncated the ledger");
 }
 
 #[test]
-fn a_ledger_that_was_found_damaged_while_it_was_in_use_is_set_aside_at_the_next_start() {
+fn a_ledger_found_corrupt_at_runtime_is_set_aside_at_the_next_start() {
     let dir = TempDir::new().unwrap();
-    // Enough for several pages.
+    // This many records fill several sled pages.
     const MANY: usize = 12_000;
     let ledger = filled_in_sled(&dir, MANY as u64);
     ledger.flush().unwrap();
     let path = dir.path().join("ledger");
-    // sled reads a page when it needs it, once its memory has forgotten it.
+    // Reopening empties sled's page cache, so that the read below goes to the corrupted file.
     drop(ledger);
     let (ledger, _) = Ledger::open(&path).unwrap();
     let size = std::fs::metadata(path.join("db")).unwrap().len();
@@ -476,14 +472,14 @@ fn a_ledger_that_was_found_damaged_while_it_was_in_use_is_set_aside_at_the_next_
     assert!(aside.unwrap().contains("found damaged while it was in use"));
 }
 
-/// A database on a full disk.
-struct Full;
+/// A block store on a full disk: it is empty, and every write fails.
+struct FullStore;
 
 fn full<T>() -> io::Result<T> {
     Err(io::ErrorKind::StorageFull.into())
 }
 
-impl StoreLocation for Full {
+impl StoreLocation for FullStore {
     fn open(&self) -> io::Result<Arc<dyn Store>> {
         Ok(Arc::new(Self))
     }
@@ -493,7 +489,7 @@ impl StoreLocation for Full {
     }
 }
 
-impl Store for Full {
+impl Store for FullStore {
     fn first(&self) -> io::Result<Option<Seq>> {
         Ok(None)
     }
@@ -531,10 +527,10 @@ impl Store for Full {
     }
 }
 
-/// It is read until it has stopped.
+/// The member keeps serving reads until it has stopped, so its applied position must match its state.
 #[test]
-fn a_member_whose_ledger_fails_knows_how_far_its_state_is() {
-    let (ledger, _) = Ledger::open_at(&Full).unwrap();
+fn the_applied_position_matches_the_state_after_a_ledger_write_fails() {
+    let (ledger, _) = Ledger::open_at(&FullStore).unwrap();
     let dir = TempDir::new().unwrap();
     let state = state_with(ledger, &dir);
     let last = LogIdRecord { term: 1, index: 1 };
@@ -546,7 +542,7 @@ fn a_member_whose_ledger_fails_knows_how_far_its_state_is() {
 }
 
 #[test]
-fn a_large_entry_is_in_the_same_blocks_though_it_was_written_in_parts() {
+fn a_large_entry_yields_the_same_blocks_whether_written_at_once_or_in_parts() {
     const ROWS: u64 = 1000;
     let requests = (1..=ROWS).flat_map(|index| entry(index).requests).collect();
     let large = Entry { requests, ..Entry::default() };
@@ -560,5 +556,9 @@ fn a_large_entry_is_in_the_same_blocks_though_it_was_written_in_parts() {
     let blocks = |ledger: &Ledger| ledger.blocks(Seq(0), Seq(ROWS), usize::MAX).unwrap();
     assert!(blocks(&at_once).len() > 10);
     assert_eq!(blocks(&state.ledger), blocks(&at_once));
-    assert_eq!(state.look(|at| at.fresh.after(Seq(0), usize::MAX)), records, "for whoever follows closely");
+    assert_eq!(
+        state.look(|at| at.fresh.after(Seq(0), usize::MAX)),
+        records,
+        "the tail cache has every record"
+    );
 }

@@ -1,4 +1,4 @@
-//! The migration of a ledger from sled to segments, and directories that have both.
+//! Tests the migration of a ledger from sled to segments, and opening a directory that holds both formats.
 
 use std::fs;
 use std::ops::Range;
@@ -61,7 +61,7 @@ fn a_migration_survives_a_crash_after_any_step() {
             append(&ledger, &entries[written..written + 20]);
             written += 20;
         }
-        assert!(written >= 1300, "it takes several steps");
+        assert!(written >= 1300, "the migration takes several steps");
         drop(ledger);
         assert_has(&open(&dir), &entries, 10..written);
         assert_eq!(names(&dir), ["segments"]);
@@ -127,7 +127,7 @@ fn records_that_an_earlier_release_wrote_beside_segments_are_merged() {
 }
 
 #[test]
-fn segments_that_an_earlier_release_has_contradicted_are_set_aside() {
+fn segments_that_conflict_with_an_earlier_releases_records_are_set_aside() {
     let (dir, entries) = (TempDir::new().unwrap(), inventory(20).1);
     let ledger = open(dir.path());
     append(&ledger, &entries[..10]);

@@ -1,5 +1,5 @@
-//! Tests of what is on disk beside the log: snapshots, ledger, identity; the consensus library's own of all of it; and of
-//! connections between members.
+//! Tests that need the crate's internals: snapshots, the ledger, the archive, the identity file, peer connections, and openraft's
+//! storage conformance suite.
 
 mod archive;
 mod files;
@@ -13,7 +13,7 @@ mod tcp;
 
 use holdfast_model::{Command, Entry, Inventory, ItemId, Request, StoreId};
 
-/// An entry that makes a row named after its index.
+/// Builds an entry that creates one stock row, named after `index`.
 pub(crate) fn entry(index: u64) -> Entry {
     let command = Command::CreateSku {
         store: StoreId::new("S1").unwrap(),
@@ -23,7 +23,7 @@ pub(crate) fn entry(index: u64) -> Entry {
     Entry { requests: vec![Request { command, key: None, actor: None }], ..Entry::default() }
 }
 
-/// A state with `count` rows, and the records that tell how they were made.
+/// Returns an inventory with `count` rows, and the ledger records of the entry that created each row.
 pub(crate) fn inventory(count: u64) -> (Inventory, Vec<Vec<holdfast_model::Record>>) {
     let mut inventory = Inventory::new();
     let records = (1..=count).map(|index| inventory.apply(&entry(index)).records).collect();

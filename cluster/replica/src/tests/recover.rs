@@ -1,4 +1,4 @@
-//! A survivor becomes a cluster of its own, from what its files say.
+//! Tests `force_new_cluster`, which turns a surviving member's files into a new single-member cluster.
 
 use holdfast_model::{Entry, Seq, codec};
 use openraft::EntryPayload;
@@ -24,7 +24,7 @@ fn logged((index, entry): (u64, Entry)) -> EntryOf<Types<ProductionHost>> {
     RaftEntry::new(id, EntryPayload::Normal(proposal))
 }
 
-/// The directory of a member that has only a log.
+/// Creates a member's data directory with these log entries, but no snapshot or ledger.
 pub(super) async fn with_log(entries: Vec<Entry>) -> TempDir {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
@@ -38,7 +38,7 @@ pub(super) async fn with_log(entries: Vec<Entry>) -> TempDir {
     dir
 }
 
-/// The directory of a member with so many rows in its log and in its ledger, and no snapshot.
+/// Creates a member's data directory with `in_log` log entries, `in_ledger` ledger records and no snapshot.
 async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
     let dir = with_log((1..=in_log).map(entry).collect()).await;
     let (ledger, _) = Ledger::open(&dir.path().join(LEDGER_DIR)).unwrap();
@@ -55,7 +55,7 @@ pub(super) fn recover(dir: &TempDir) -> Result<String, StartError> {
 }
 
 #[tokio::test]
-async fn movements_of_entries_that_its_log_has_lost_are_gone_from_its_ledger() {
+async fn a_forced_cluster_drops_ledger_records_of_entries_missing_from_its_log() {
     let dir = survivor(3, 5).await;
     recover(&dir).unwrap();
     let (ledger, _) = Ledger::open(&dir.path().join(LEDGER_DIR)).unwrap();
@@ -63,7 +63,7 @@ async fn movements_of_entries_that_its_log_has_lost_are_gone_from_its_ledger() {
 }
 
 #[tokio::test]
-async fn it_does_not_begin_in_the_middle_of_its_log() {
+async fn forcing_a_cluster_fails_if_no_snapshot_covers_the_purged_log() {
     let dir = survivor(5, 5).await;
     let mut log = Log::<ProductionHost>::open(FileDisk::open(dir.path()).unwrap()).unwrap();
     log.purge(LogIdRecord { term: 1, index: 2 }.log_id::<ProductionHost>()).await.unwrap();

@@ -1,4 +1,4 @@
-//! The segment store on real files: against a model, through crashes, and with corruption.
+//! Tests the segment store on real files against an in-memory model, with crashes and corruption.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -54,7 +54,8 @@ fn flip(path: &Path, at: u64) {
     fs::write(path, bytes).unwrap();
 }
 
-/// Block `number` has three records and incompressible contents that depend only on the number.
+/// Returns the first sequence number and the contents of block `number`. The block spans three records, and its incompressible
+/// contents depend only on `number`.
 fn block(number: u64) -> (Seq, Bytes) {
     let mut random = fastrand::Rng::with_seed(number);
     let mut bytes = vec![0; if number % 17 == 3 { 40_000 } else { random.usize(1..5000) }];
@@ -115,7 +116,8 @@ fn the_store_agrees_with_a_model_through_crashes_and_bit_flips() {
             let (seq, action) = (Seq(random.u64(..3 * end + 5)), random.u8(..14));
             match action {
                 0..=5 => {
-                    // Appends, sometimes after a hole, or a run that replays and fills.
+                    // Inserts a run of blocks: at the end (sometimes after a hole), or at a random position as a replay or gap fill
+                    // does.
                     let first = if action < 4 { end + u64::from(action == 0) * 9 } else { seq.0 / 3 };
                     let numbers = first..first + random.u64(1..30);
                     end = end.max(numbers.end);
@@ -191,14 +193,14 @@ fn trimming_to_a_size_frees_disk_space() {
     (0..1500).for_each(|number| drop(insert(&*store, number)));
     store.flush().unwrap();
     let on_disk = || files(dir.path(), "seg").iter().map(|path| length(path)).sum::<u64>();
-    let whole = on_disk();
-    assert_eq!((store.size_bytes(), store.start_within(whole)), (whole, None));
-    let start = store.start_within(whole / 2).unwrap();
+    let total_bytes = on_disk();
+    assert_eq!((store.size_bytes(), store.start_within(total_bytes)), (total_bytes, None));
+    let start = store.start_within(total_bytes / 2).unwrap();
     store.remove_before(start).unwrap().unwrap();
     store.reclaim().unwrap();
-    assert!((whole / 4..=whole / 2).contains(&on_disk()), "{} of {whole}", on_disk());
+    assert!((total_bytes / 4..=total_bytes / 2).contains(&on_disk()), "{} of {total_bytes}", on_disk());
     assert_eq!((store.size_bytes(), store.first().unwrap()), (on_disk(), Some(start)));
-    assert_eq!(store.start_within(whole / 2), None);
+    assert_eq!(store.start_within(total_bytes / 2), None);
     assert!(store.start_within(0).is_some_and(|newest| newest < block(1499).0));
 }
 
@@ -237,27 +239,27 @@ fn ledger_in(dir: &Path, entries: &[Vec<Record>]) -> Ledger {
 }
 
 #[test]
-fn only_the_damaged_records_are_fetched_again() {
+fn only_the_corrupt_records_are_fetched_again() {
     let (root, entries) = (TempDir::new().unwrap(), inventory(3000).1);
     let peer = ledger_in(&root.path().join("peer"), &entries);
-    type Harm = fn(&Path);
-    let harms: [(Harm, u64); 3] = [
+    type Corruption = fn(&Path);
+    let corruptions: [(Corruption, u64); 3] = [
         (|path| flip(path, length(path) - 1), 500),
         (|path| truncate(path, length(path) - 1), 500),
         (|path| fs::remove_file(path).unwrap(), 1000),
     ];
-    for (number, (harm, most)) in harms.into_iter().enumerate() {
+    for (number, (corrupt, max_lost)) in corruptions.into_iter().enumerate() {
         for (segment, end) in [(0, 3000), (1, 2000)] {
             let dir = root.path().join(format!("{number}-{segment}"));
             drop(ledger_in(&dir, &entries));
-            harm(&files(&dir, "seg")[segment]);
+            corrupt(&files(&dir, "seg")[segment]);
             let (ledger, aside) = Ledger::open(&dir).unwrap();
             assert_eq!(aside, None);
             ledger.note_snapshot(Seq(3000), Seq(1)).unwrap();
             assert!(ledger.movements(Seq(0), 3000).is_err());
             ledger.reopen_damaged().unwrap();
             let (after, upto) = ledger.gap().unwrap();
-            assert!(upto == Seq(end) && upto.0 - after.0 <= most, "{after} to {upto}");
+            assert!(upto == Seq(end) && upto.0 - after.0 <= max_lost, "{after} to {upto}");
             assert!(matches!(ledger.movement(upto), Err(LedgerError::Rebuilding { .. })));
             ledger.fill(&peer.blocks(after, upto, usize::MAX).unwrap()).unwrap();
             assert!(ledger.movements(Seq(0), 3000).unwrap() == entries.concat());
@@ -265,7 +267,7 @@ fn only_the_damaged_records_are_fetched_again() {
             ledger.drop_trimmed().unwrap();
             assert_eq!(
                 (files(&dir, "seg").len(), files(&dir, "damaged").len()),
-                (0, usize::from(most < 1000))
+                (0, usize::from(max_lost < 1000))
             );
         }
     }

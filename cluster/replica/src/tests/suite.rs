@@ -1,4 +1,4 @@
-//! The consensus library's own tests of a store.
+//! Runs openraft's storage conformance suite against the log and the state machine.
 
 use std::sync::Arc;
 
@@ -18,7 +18,8 @@ use crate::storage::log::Log;
 use crate::storage::snapshot::Snapshots;
 use crate::types::{MembershipRecord, Types};
 
-/// Stores share one directory for snapshots: the suite hands a snapshot of one store to another, as a network would.
+/// Builds the stores under test. They share one snapshot directory, because the suite passes a snapshot from one store to another
+/// without transferring its file.
 struct Builder {
     shared: TempDir,
 }
@@ -48,6 +49,6 @@ impl StoreBuilder<Types<ProductionHost>, Log<ProductionHost>, Machine<Production
 }
 
 #[tokio::test]
-async fn log_and_state_machine_pass_the_library_s_own_suite() {
+async fn the_log_and_state_machine_pass_the_openraft_storage_suite() {
     Suite::test_all(Builder { shared: TempDir::new().unwrap() }).await.unwrap();
 }

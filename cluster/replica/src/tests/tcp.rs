@@ -1,4 +1,4 @@
-//! Calls that follow each other on one connection.
+//! Tests request pipelining and timeouts on TCP connections between peers.
 
 use std::future::{Future, pending};
 use std::time::Duration;
@@ -12,60 +12,64 @@ use tokio::time::timeout;
 use crate::host::network::{Channel, Network};
 use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 
-const PATIENCE: Duration = Duration::from_secs(60);
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Where a member answers as it is said.
-async fn member<PeerResponse>(answer: impl Fn(Bytes) -> PeerResponse + Clone + Send + 'static) -> String
+/// Starts a peer listener that responds with `handler`, and returns its address.
+async fn start_peer<ResponseFuture>(
+    handler: impl Fn(Bytes) -> ResponseFuture + Clone + Send + 'static,
+) -> String
 where
-    PeerResponse: Future<Output = Bytes> + Send + 'static,
+    ResponseFuture: Future<Output = Bytes> + Send + 'static,
 {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
-    tokio::spawn(tcp::serve(listener, None, answer, pending()));
+    tokio::spawn(tcp::serve(listener, None, handler, pending()));
     address
 }
 
 #[tokio::test]
-async fn entries_do_not_wait_until_others_are_answered() {
-    let all_are_there = std::sync::Arc::new(Barrier::new(3));
-    let address = member(move |message| {
-        let all_are_there = all_are_there.clone();
+async fn requests_on_the_entries_channel_are_pipelined() {
+    let barrier = std::sync::Arc::new(Barrier::new(3));
+    let address = start_peer(move |message| {
+        let barrier = barrier.clone();
         async move {
-            all_are_there.wait().await;
+            barrier.wait().await;
             message
         }
     })
     .await;
     let network = TcpNetwork::new(AddressOverrides::new(), None);
     let call = async |message| {
-        network.call(&address, Channel::Entries, Bytes::from_static(message), PATIENCE).await.unwrap()
+        network.call(&address, Channel::Entries, Bytes::from_static(message), TIMEOUT).await.unwrap()
     };
-    let answers = tokio::join!(call(b"one"), call(b"two"), call(b"three"));
-    assert_eq!(answers, ("one".into(), "two".into(), "three".into()));
+    let responses = tokio::join!(call(b"one"), call(b"two"), call(b"three"));
+    assert_eq!(responses, ("one".into(), "two".into(), "three".into()));
 }
 
 #[tokio::test]
-async fn after_a_call_that_was_given_up_nobody_gets_the_answer_of_another() {
+async fn responses_are_not_mismatched_after_a_call_times_out() {
     let address =
-        member(async |message: Bytes| if message == "never" { pending().await } else { message }).await;
+        start_peer(async |message: Bytes| if message == "never" { pending().await } else { message }).await;
     let network = TcpNetwork::new(AddressOverrides::new(), None);
     for channel in [Channel::Entries, Channel::Control] {
-        let call = async |message, patience| {
-            network.call(&address, channel, Bytes::from_static(message), patience).await
+        let call = async |message, call_timeout| {
+            network.call(&address, channel, Bytes::from_static(message), call_timeout).await
         };
-        let (given_up, behind) =
-            tokio::join!(call(b"never", Duration::from_millis(50)), call(b"behind", PATIENCE));
-        assert_eq!(given_up.unwrap_err().kind(), std::io::ErrorKind::TimedOut);
+        let (timed_out, behind) =
+            tokio::join!(call(b"never", Duration::from_millis(50)), call(b"behind", TIMEOUT));
+        assert_eq!(timed_out.unwrap_err().kind(), std::io::ErrorKind::TimedOut);
         match channel {
-            Channel::Entries => assert!(behind.is_err(), "it was on the same connection"),
+            Channel::Entries => {
+                assert!(behind.is_err(), "a request pipelined behind the timed-out one fails too")
+            }
             _ => assert_eq!(behind.unwrap(), "behind"),
         }
-        assert_eq!(call(b"later", PATIENCE).await.unwrap(), "later");
+        assert_eq!(call(b"later", TIMEOUT).await.unwrap(), "later");
     }
 }
 
 #[tokio::test]
-async fn connections_that_were_given_up_while_a_member_started_leave_room_for_the_next() {
+async fn connections_abandoned_during_startup_do_not_exhaust_the_connection_limit() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap();
     for _ in 0..tcp::MAX_CONNECTIONS {
@@ -73,24 +77,24 @@ async fn connections_that_were_given_up_while_a_member_started_leave_room_for_th
     }
     let network = TcpNetwork::new(AddressOverrides::new(), None);
     let (address, message) = (address.to_string(), Bytes::from_static(b"first"));
-    let call = network.call(&address, Channel::Entries, message, PATIENCE);
+    let call = network.call(&address, Channel::Entries, message, TIMEOUT);
     tokio::select! {
-        answer = call => assert_eq!(answer.unwrap(), "first"),
+        response = call => assert_eq!(response.unwrap(), "first"),
         () = tcp::serve(listener, None, async |message| message, pending()) => {}
     }
 }
 
-/// A peer that sends a long answer would hang in it, and keep it in memory.
+/// If the connection stayed open, a peer sending a large response would block on the write and keep the response in memory.
 #[tokio::test]
-async fn the_connection_of_a_call_that_was_given_up_is_closed() {
+async fn the_connection_of_a_timed_out_call_is_closed() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = listener.local_addr().unwrap().to_string();
     let network = TcpNetwork::new(AddressOverrides::new(), None);
     let call = network.call(&address, Channel::Bulk, Bytes::from_static(b"never"), Duration::from_millis(50));
-    let (answer, accepted) = tokio::join!(call, listener.accept());
-    assert!(answer.is_err());
+    let (response, accepted) = tokio::join!(call, listener.accept());
+    assert!(response.is_err());
     let (mut stream, _) = accepted.unwrap();
-    let closed = timeout(PATIENCE / 6, stream.read_to_end(&mut Vec::new())).await;
-    assert!(closed.is_ok(), "nobody will call again");
+    let closed = timeout(TIMEOUT / 6, stream.read_to_end(&mut Vec::new())).await;
+    assert!(closed.is_ok(), "the connection must close without waiting for another call");
     drop(network);
 }

@@ -104,7 +104,7 @@ mod tests {
 
     type Request = AppendEntriesRequest<Types<ProductionHost>>;
 
-    /// A request after entry `prev` that says that `commit` is committed, with so many entries.
+    /// Builds an `AppendEntries` request with `entries` blank entries after index `prev`, and commit index `commit`.
     fn request(prev: u64, commit: u64, entries: u64) -> Request {
         let id = |index| LogIdRecord { term: 1, index }.log_id::<ProductionHost>();
         let blank =
@@ -117,8 +117,8 @@ mod tests {
         }
     }
 
-    /// What is told of a request: where it begins, how far is committed, how many entries it has.
-    fn told(request: &Request) -> (u64, u64, usize) {
+    /// Returns a request's previous log index, commit index and number of entries.
+    fn summary(request: &Request) -> (u64, u64, usize) {
         let index = |id: &Option<openraft::alias::LogIdOf<Types<ProductionHost>>>| {
             id.as_ref().map_or(0, openraft::LogId::index)
         };
@@ -126,57 +126,57 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_commit_travels_with_the_entries_that_come_after_it() {
+    async fn a_commit_notice_is_merged_into_the_next_request_with_entries() {
         let requests = [request(1, 1, 1), request(2, 2, 0), request(2, 2, 3), request(5, 5, 0)];
         let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
-            .map(|request| told(&request))
+            .map(|request| summary(&request))
             .collect()
             .await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 3), (5, 5, 0)]);
     }
 
     #[tokio::test]
-    async fn of_several_commits_the_last_is_sent() {
+    async fn only_the_last_of_consecutive_commit_notices_is_sent() {
         let requests = [request(7, 5, 0), request(7, 6, 0), request(7, 7, 0)];
         let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
-            .map(|request| told(&request))
+            .map(|request| summary(&request))
             .collect()
             .await;
         assert_eq!(sent, [(7, 7, 0)]);
     }
 
     #[tokio::test]
-    async fn a_commit_of_a_heavy_entry_waits_for_no_other() {
+    async fn the_commit_notice_for_a_heavy_entry_is_sent_immediately() {
         let mut requests =
             [request(1, 1, 1), request(2, 2, 0), request(2, 2, 1), request(3, 3, 0), request(3, 3, 1)];
         let bytes = bytes::Bytes::from(vec![0; 1 << 20]);
         requests[0].entries[0].payload = EntryPayload::Normal(Proposal { bytes, entry: None });
         let sent: Vec<_> = coalesce_commits::<ProductionHost, _>(iter(requests))
-            .map(|request| told(&request))
+            .map(|request| summary(&request))
             .collect()
             .await;
         assert_eq!(sent, [(1, 1, 1), (2, 2, 0), (2, 2, 1), (3, 3, 1)]);
     }
 
     #[tokio::test]
-    async fn a_commit_that_nothing_follows_is_sent_all_the_same() {
+    async fn a_commit_notice_is_sent_if_no_request_follows() {
         let mut sent =
             coalesce_commits::<ProductionHost, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
-        assert_eq!(sent.next().await.as_ref().map(told), Some((7, 7, 0)));
+        assert_eq!(sent.next().await.as_ref().map(summary), Some((7, 7, 0)));
     }
 
     #[tokio::test]
-    async fn a_stream_ends_where_the_log_has_nothing_for_it() {
+    async fn the_stream_ends_when_the_next_entry_has_been_purged() {
         let requests = [request(3, 1, 2), request(5, 5, 0), request(5, 9, 0), request(5, 9, 4)];
-        let sent = async |cut: u64| {
-            let requests = to_send::<ProductionHost, _>(iter(requests.clone()), move |after| after < cut);
-            requests.map(|request| told(&request)).collect::<Vec<_>>().await
+        let sent = async |purged: u64| {
+            let requests = to_send::<ProductionHost, _>(iter(requests.clone()), move |after| after < purged);
+            requests.map(|request| summary(&request)).collect::<Vec<_>>().await
         };
         assert_eq!(sent(9).await, [(3, 1, 2), (5, 5, 0)]);
         assert_eq!(
             sent(5).await,
             [(3, 1, 2), (5, 9, 4)],
-            "what follows the last entry that was cut is there"
+            "the entries after the last purged one are still sent"
         );
     }
 }

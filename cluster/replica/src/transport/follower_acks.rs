@@ -95,13 +95,17 @@ mod tests {
     use crate::host::ProductionHost;
 
     #[test]
-    fn a_majority_of_each_set_must_have_answered_what_was_sent_since() {
+    fn leadership_is_confirmed_by_recent_acks_from_a_majority_of_each_voter_set() {
         let since = InstantOf::<Types<ProductionHost>>::now();
         let (before, after) = (since - Duration::from_millis(1), since + Duration::from_millis(1));
         let (followers, both) =
             (FollowerAcks::<ProductionHost>::default(), [[1, 2, 3], [1, 4, 5]].map(BTreeSet::from));
         let look = || (followers.look(1, &both[..1], since), followers.look(1, &both, since));
-        assert_eq!(followers.look(1, &[BTreeSet::from([1])], since), Some(true), "one who is alone");
+        assert_eq!(
+            followers.look(1, &[BTreeSet::from([1])], since),
+            Some(true),
+            "a single voter is its own quorum"
+        );
         followers.note(2, before, true);
         assert_eq!(look(), (None, None));
         followers.note(2, after, true);
@@ -112,6 +116,6 @@ mod tests {
         followers.note(2, before, true);
         assert_eq!(look(), (Some(true), Some(true)));
         followers.note(3, after, false);
-        assert_eq!(look(), (Some(false), Some(false)), "one follows another leader");
+        assert_eq!(look(), (Some(false), Some(false)), "a voter has reported a higher vote");
     }
 }

@@ -1,6 +1,6 @@
-//! A disk in memory that fails when it is told to, and whose crash loses what was not synced.
+//! An in-memory disk with fault injection. A simulated crash loses data that was not fsynced.
 
-#![allow(dead_code, reason = "the tests of the log and those of the rest use a part of it each")]
+#![allow(dead_code, reason = "the integration tests and the simulator each use only part of this module")]
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
@@ -11,36 +11,36 @@ use std::time::Duration;
 use holdfast_replica::host::disk::{Disk, DiskFile, Job, Lane};
 use parking_lot::Mutex;
 
-/// The disk. Clones are handles on the same one.
+/// An in-memory [`Disk`]. Clones share the same files.
 #[derive(Clone, Default)]
 pub struct MemoryDisk(Arc<Mutex<Inner>>);
 
 #[derive(Default)]
 struct Inner {
     names: BTreeMap<String, Arc<Mutex<Content>>>,
-    /// What a crash leaves of `names`, when nothing more than that gets through.
+    /// The directory as of its last fsync, which is what a crash leaves of `names` in the worst case.
     durable_names: BTreeMap<String, Arc<Mutex<Content>>>,
-    /// Changes of `names` since the directory was synced.
+    /// The directory changes since its last fsync.
     unsynced: Vec<Renaming>,
-    /// How many more changes go well; after that, all fail.
+    /// The number of mutating operations that succeed before all further ones fail.
     changes_left: Option<u64>,
-    /// How many more syncs of files go well; then one fails.
+    /// The number of file fsyncs that succeed before one injected failure.
     syncs_left: Option<u64>,
     are_removals_refused: bool,
     during_sync: Option<Job>,
     before_create: Option<Watcher>,
-    /// Bytes that still fit.
+    /// The free space in bytes, or `None` for unlimited.
     room: Option<usize>,
     syncs: u64,
     appends: u64,
     largest_read: usize,
-    /// Jobs wait here while the lanes are held.
+    /// The jobs queued while lanes are paused by `hold_lanes`.
     held: Option<VecDeque<Job>>,
-    /// All other work waits.
+    /// Whether `Disk::run` is blocked.
     is_stalled: bool,
 }
 
-/// Is told the names of files.
+/// A callback that receives the name of each file about to be created.
 type Watcher = Arc<dyn Fn(&str) + Send + Sync>;
 
 #[derive(Clone)]
@@ -50,109 +50,109 @@ enum Renaming {
     Removed(String),
 }
 
-/// The bytes of a file.
+/// A file's contents, and how much of them is durable.
 #[derive(Default)]
 struct Content {
     bytes: Vec<u8>,
     synced: usize,
-    /// Ranges that a failed sync left in the cache, clean and not on disk: no later sync writes them.
+    /// Byte ranges that a failed fsync marked clean in the page cache without writing them. No later fsync writes them.
     lost: Vec<Range<usize>>,
 }
 
-/// What a crash makes of the part of a file that was not synced.
+/// Describes what a simulated power loss does to data that was not fsynced.
 #[derive(Debug, Clone, Copy)]
 pub struct Crash {
-    /// Of each unsynced part, and of the unsynced changes of names, this share gets through, in 256ths.
+    /// The fraction of each file's unsynced bytes, and of the unsynced directory changes, that survives: 0 is none, 255 is all.
     pub kept: u8,
-    /// The file has its full length, and what did not get through reads as zeros.
+    /// Whether files keep their full length, with the lost bytes reading as zeros.
     pub zeros: bool,
 }
 
-/// What a crash did to what was not synced.
+/// Reports the data loss that a crash caused.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Lost {
-    /// Bytes of a file, or changes of names, are gone.
+    /// Whether any file data or directory change was lost.
     pub is_any: bool,
-    /// Of what was written to a file last the beginning got through, and the end did not.
+    /// Whether a write was torn: only a prefix of a file's unsynced bytes survived.
     pub is_torn: bool,
-    /// What a file lost reads as zeros.
+    /// Whether a file's lost bytes read as zeros.
     pub is_zeroed: bool,
 }
 
 impl MemoryDisk {
-    /// Everything fails after `changes` more changes of the disk.
+    /// Lets `changes` more mutating operations succeed, and fails all later ones.
     pub fn die_after(&self, changes: u64) {
         self.0.lock().changes_left = Some(changes);
     }
 
-    /// A sync fails after `syncs` more; those after it go well, and write nothing of what that one should have.
+    /// Lets `syncs` more fsyncs succeed, then fails one. Later fsyncs succeed, but never write the data of the failed one.
     pub fn fail_sync_after(&self, syncs: u64) {
         self.0.lock().syncs_left = Some(syncs);
     }
 
-    /// Only `bytes` more fit; `None` is as many as there are.
+    /// Sets the free space to `bytes`. `None` removes the limit.
     pub fn limit_room(&self, bytes: Option<usize>) {
         self.0.lock().room = bytes;
     }
 
-    /// How many syncs of files there were, failed ones included.
+    /// Returns the number of file fsyncs so far, including failed ones.
     pub fn syncs(&self) -> u64 {
         self.0.lock().syncs
     }
 
-    /// How many times something was written.
+    /// Returns the number of appends so far.
     pub fn appends(&self) -> u64 {
         self.0.lock().appends
     }
 
-    /// Does `what` while the next sync is under way.
+    /// Runs the callback during the next file fsync.
     pub fn during_next_sync(&self, what: impl FnOnce() + Send + 'static) {
         self.0.lock().during_sync = Some(Box::new(what));
     }
 
-    /// Tells `watcher` the name of each file right before it is made.
+    /// Calls `watcher` with the name of each file just before the file is created.
     pub fn before_create(&self, watcher: impl Fn(&str) + Send + Sync + 'static) {
         self.0.lock().before_create = Some(Arc::new(watcher));
     }
 
-    /// Bytes of the largest piece that was read at once.
+    /// Returns the size of the largest single read so far, in bytes.
     pub fn largest_read(&self) -> usize {
         self.0.lock().largest_read
     }
 
-    /// No file can be removed from now on.
+    /// Makes every later file removal fail.
     pub fn refuse_removals(&self) {
         self.0.lock().are_removals_refused = true;
     }
 
-    /// Whether changes go well.
+    /// Returns whether mutating operations still succeed, that is, the limit set by [`Self::die_after`] has not been reached.
     pub fn is_alive(&self) -> bool {
         self.0.lock().changes_left != Some(0)
     }
 
-    /// Lanes do nothing from now on.
+    /// Pauses all lanes (the disk's ordered background job queues) until [`Self::release_lanes`].
     pub fn hold_lanes(&self) {
         self.0.lock().held = Some(VecDeque::new());
     }
 
-    /// Lanes do what waits, and work as usual again.
+    /// Runs the queued jobs and resumes all lanes.
     pub fn release_lanes(&self) {
         let held = self.0.lock().held.take();
         held.into_iter().flatten().for_each(|job| job());
     }
 
-    /// Whatever is done off the executor and in no lane does not go on for now, or goes on again: reading the log is.
+    /// Blocks or unblocks work submitted through [`Disk::run`], such as log reads. Lanes are not affected.
     pub fn stall(&self, is_stalled: bool) {
         self.0.lock().is_stalled = is_stalled;
     }
 
-    /// The bytes of a file.
+    /// Returns a file's contents, including unsynced bytes.
     pub fn get(&self, name: &str) -> Vec<u8> {
         self.0.lock().content(name).unwrap().lock().bytes.clone()
     }
 
-    /// What would be left of the files whose names start with `prefix` if the power went now, and nothing got through that is
-    /// not synced; in the order of their names.
+    /// Returns the fsynced contents of the files whose names start with `prefix`, sorted by name. This is what a power loss would
+    /// leave of them in the worst case.
     pub fn durable(&self, prefix: &str) -> Vec<(String, Vec<u8>)> {
         let inner = self.0.lock();
         let files = inner.durable_names.iter().filter(|(name, _)| name.starts_with(prefix));
@@ -160,7 +160,7 @@ impl MemoryDisk {
         files.map(|(name, content)| (name.clone(), content.lock().crashed(nothing).bytes)).collect()
     }
 
-    /// Puts a file there, durably.
+    /// Creates or replaces a file durably, bypassing fault injection.
     pub fn put(&self, name: &str, bytes: &[u8]) {
         let content = Content { bytes: bytes.to_vec(), synced: bytes.len(), lost: Vec::new() };
         let content = Arc::new(Mutex::new(content));
@@ -169,20 +169,21 @@ impl MemoryDisk {
         inner.durable_names.insert(name.to_owned(), content);
     }
 
-    /// Takes all files away whose names start with `prefix`, durably.
+    /// Durably removes all files whose names start with `prefix`.
     pub fn remove_all(&self, prefix: &str) {
         let mut inner = self.0.lock();
         inner.names.retain(|name, _| !name.starts_with(prefix));
         inner.durable_names.retain(|name, _| !name.starts_with(prefix));
     }
 
-    /// The process that used the disk is gone, and nothing fails any more. What was written is still in the cache.
+    /// Simulates a process restart: clears the injected write, fsync and disk space failures. Unsynced data stays in the page
+    /// cache.
     pub fn revive(&self) {
         let mut inner = self.0.lock();
         (inner.changes_left, inner.syncs_left, inner.room) = (None, None, None);
     }
 
-    /// The power goes, and comes back; returns what that took.
+    /// Simulates a power loss and a reboot, and reports what was lost.
     pub fn crash(&self, crash: Crash) -> Lost {
         let mut inner = self.0.lock();
         let mut names = inner.durable_names.clone();
@@ -223,7 +224,7 @@ impl Renaming {
 }
 
 impl Content {
-    /// How many bytes get through.
+    /// Returns how many of the file's bytes survive `crash`.
     fn kept(&self, crash: Crash) -> usize {
         self.synced + share(self.bytes.len() - self.synced, crash.kept)
     }
@@ -259,7 +260,7 @@ impl Inner {
     }
 
     fn content(&self, name: &str) -> io::Result<Arc<Mutex<Content>>> {
-        let missing = || io::Error::new(io::ErrorKind::NotFound, format!("{name} is not there"));
+        let missing = || io::Error::new(io::ErrorKind::NotFound, format!("{name} does not exist"));
         self.names.get(name).cloned().ok_or_else(missing)
     }
 }
@@ -287,7 +288,7 @@ impl Disk for MemoryDisk {
     fn create_new(&self, name: &str) -> io::Result<MemoryFile> {
         let is_taken = self.0.lock().names.contains_key(name);
         if is_taken {
-            return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{name} is there already")));
+            return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{name} already exists")));
         }
         self.create(name)
     }
@@ -339,7 +340,7 @@ impl Disk for MemoryDisk {
     }
 }
 
-/// Does its jobs at once, on the thread that brings them, unless it is held.
+/// A lane that runs each job immediately on the caller's thread, unless [`MemoryDisk::hold_lanes`] has paused it.
 pub struct MemoryLane(MemoryDisk);
 
 impl Lane for MemoryLane {

@@ -63,30 +63,30 @@ mod tests {
     }
 
     #[test]
-    fn a_group_comes_back_as_it_was_and_takes_less() {
+    fn a_packed_group_round_trips_and_is_compressed() {
         let (group, packed) = (group(), pack(&group()));
-        let whole: usize = group.iter().map(|(_, block)| block.0.len()).sum();
-        assert!(packed.len() < whole / 3, "{} of {whole}", packed.len());
+        let unpacked_bytes: usize = group.iter().map(|(_, block)| block.0.len()).sum();
+        assert!(packed.len() < unpacked_bytes / 3, "{} of {unpacked_bytes}", packed.len());
         assert_eq!(unpack(Seq(0), &packed).unwrap(), group);
     }
 
     #[test]
-    fn a_block_that_lies_there_by_itself_is_read() {
+    fn a_single_ungrouped_block_is_unpacked() {
         let mut packed = compress_prepend_size(b"a block");
         packed.insert(0, BLOCK);
         assert_eq!(unpack(Seq(7), &packed).unwrap(), [(Seq(7), Blob(Bytes::from_static(b"a block")))]);
     }
 
     #[test]
-    fn a_damaged_group_is_an_error_and_takes_no_memory() {
+    fn a_corrupt_group_is_rejected_as_invalid_data() {
         let packed = pack(&group());
         let with = |place: usize, byte: u8| {
-            let mut damaged = packed.clone();
-            damaged[place] = byte;
-            damaged
+            let mut corrupt = packed.clone();
+            corrupt[place] = byte;
+            corrupt
         };
-        for damaged in [&[][..], &packed[..3], &packed[..packed.len() - 1], &with(0, 3), &with(4, 255)] {
-            assert_eq!(unpack(Seq(0), damaged).unwrap_err().kind(), io::ErrorKind::InvalidData);
+        for corrupt in [&[][..], &packed[..3], &packed[..packed.len() - 1], &with(0, 3), &with(4, 255)] {
+            assert_eq!(unpack(Seq(0), corrupt).unwrap_err().kind(), io::ErrorKind::InvalidData);
         }
     }
 }

@@ -32,7 +32,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn a_damaged_block_takes_little_memory_to_read(edits in edits(), bytes in anything()) {
+    fn decoding_a_corrupt_block_uses_bounded_memory(edits in edits(), bytes in anything()) {
         let whole = holdfast_model::codec::encode(&inventory(3).1.concat());
         for bytes in [damaged(&whole, &edits), bytes] {
             drop(within(FACTOR, &bytes, block));
@@ -44,7 +44,7 @@ proptest! {
     #![proptest_config(cases(16))]
 
     #[test]
-    fn whatever_a_block_holds_the_ledger_answers(edits in edits(), place in 1..=20_u64) {
+    fn a_corrupt_block_never_panics_the_ledger(edits in edits(), place in 1..=20_u64) {
         let (dir, ledger) = filled();
         let bytes = damaged(&bytes_of(&ledger, place), &edits);
         drop(ledger);
@@ -64,7 +64,7 @@ proptest! {
     }
 
     #[test]
-    fn what_another_member_sends_fills_the_gap_or_is_refused(edits in edits(), place in 1..=5_u64, first in 0..30_u64) {
+    fn blocks_from_a_peer_shrink_the_gap_or_are_rejected(edits in edits(), place in 1..=5_u64, first in 0..30_u64) {
         let (_other, whole) = filled();
         let dir = TempDir::new().unwrap();
         let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
@@ -74,7 +74,7 @@ proptest! {
         blocks[at] = (Seq(first), Bytes::from(damaged(&blocks[at].1, &edits)));
         let before = ledger.gap();
         if ledger.fill(&blocks).is_ok() {
-            prop_assert!(ledger.gap() != before, "it was taken, so less is missing");
+            prop_assert!(ledger.gap() != before, "accepted blocks must shrink the gap");
             let (after, _) = ledger.gap().unwrap_or((Seq(20), Seq(20)));
             let seqs = ledger.movements(Seq(0), 100).map(|found| found.iter().map(|record| record.seq().0).collect::<Vec<_>>());
             if let Ok(seqs) = seqs {
@@ -84,7 +84,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_notes_are_refused_or_read(edits in edits()) {
+    fn the_ledger_opens_with_corrupt_metadata(edits in edits()) {
         let (dir, ledger) = filled();
         ledger.note_snapshot(Seq(30), Seq(2)).unwrap();
         drop(ledger);

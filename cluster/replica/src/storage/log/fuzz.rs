@@ -51,8 +51,8 @@ fn kept(bytes: &[u8]) -> Option<usize> {
     let disk = FileDisk::open(dir.path()).unwrap();
     vote::save(&disk, VOTE).unwrap();
     std::fs::write(dir.path().join(segment_name(1)), bytes).unwrap();
-    let (opened, taken) = peak_bytes(|| Log::<ProductionHost>::open(disk.clone()));
-    assert!(taken < MEMORY_BYTES, "{taken} bytes of memory");
+    let (opened, peak) = peak_bytes(|| Log::<ProductionHost>::open(disk.clone()));
+    assert!(peak < MEMORY_BYTES, "{peak} bytes of memory");
     // Opening may fail, leaving the files untouched, if the bytes look like another release's format.
     let mut log = opened.ok()?;
     let reading = async {
@@ -81,33 +81,33 @@ proptest! {
     #![proptest_config(cases(2))]
 
     #[test]
-    fn a_damaged_segment_gives_what_was_written_before_the_damage(edits in edits()) {
+    fn a_corrupt_segment_recovers_a_prefix_of_its_entries(edits in edits()) {
         kept(&damaged(&segment(), &edits));
     }
 
     #[test]
-    fn any_bytes_are_no_segment(bytes in anything()) {
+    fn arbitrary_bytes_recover_no_entries(bytes in anything()) {
         prop_assert!(kept(&bytes).is_none_or(|kept| kept == 0));
     }
 
     #[test]
-    fn a_damaged_record_is_none(edits in edits()) {
-        let mut whole = Vec::new();
-        record::write_value(Kind::Vote, &VOTE, &mut whole);
-        let bytes = damaged(&whole, &edits);
-        prop_assert!(bytes == whole || record::read(&bytes).is_err());
+    fn a_corrupt_record_is_rejected(edits in edits()) {
+        let mut intact = Vec::new();
+        record::write_value(Kind::Vote, &VOTE, &mut intact);
+        let bytes = damaged(&intact, &edits);
+        prop_assert!(bytes == intact || record::read(&bytes).is_err());
     }
 
     #[test]
-    fn a_damaged_vote_is_made_good_or_refused(first in edits(), second in edits(), both in any::<bool>()) {
+    fn a_corrupt_vote_is_repaired_or_rejected(first in edits(), second in edits(), both in any::<bool>()) {
         let dir = TempDir::new().unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         vote::save(&disk, VOTE).unwrap();
         let [a, b] = vote::FILES.map(|name| dir.path().join(name));
-        let whole = std::fs::read(&a).unwrap();
-        std::fs::write(&a, damaged(&whole, &first)).unwrap();
+        let intact = std::fs::read(&a).unwrap();
+        std::fs::write(&a, damaged(&intact, &first)).unwrap();
         if both {
-            std::fs::write(&b, damaged(&whole, &second)).unwrap();
+            std::fs::write(&b, damaged(&intact, &second)).unwrap();
         }
         match vote::load(&disk) {
             Ok(found) => prop_assert_eq!(found, Some(VOTE)),
@@ -118,6 +118,6 @@ proptest! {
 }
 
 #[test]
-fn the_segment_is_whole_before_it_is_damaged() {
+fn an_intact_segment_recovers_every_entry() {
     assert_eq!(kept(&segment()), Some(usize::try_from(ENTRIES).unwrap()));
 }

@@ -237,21 +237,24 @@ mod tests {
     }
 
     #[test]
-    fn a_whole_record_is_read_back() {
+    fn a_record_round_trips() {
         assert_eq!(read(&record()), Ok((Kind::Purged, &b"payload\0\0"[..])));
     }
 
     #[test]
-    fn a_cut_record_or_a_longer_one_is_none() {
+    fn a_truncated_or_overlong_record_is_corrupt() {
         let bytes = record();
         for kept in 0..bytes.len() {
-            assert!(matches!(read(&bytes[..kept]), Err(RecordError::Corrupt(_))), "cut after {kept}");
+            assert!(
+                matches!(read(&bytes[..kept]), Err(RecordError::Corrupt(_))),
+                "truncated to {kept} bytes"
+            );
         }
         assert!(matches!(read(&[&bytes[..], &[0]].concat()), Err(RecordError::Corrupt(_))));
     }
 
     #[test]
-    fn any_flipped_bit_is_damage() {
+    fn any_bit_flip_is_detected_as_corruption() {
         let bytes = record();
         for bit in 0..bytes.len() * 8 {
             let mut flipped = bytes.clone();
@@ -261,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn what_another_release_wrote_is_not_damage() {
+    fn an_unknown_format_or_kind_is_not_reported_as_corruption() {
         for (format, kind) in [(FORMAT + 1, Kind::Head as u8), (FORMAT, 200)] {
             let header = Header { format, kind, length: 0, crc: crc32fast::hash(b"") };
             let bytes = [&header.bytes()[..], &[END_MARK]].concat();

@@ -1,4 +1,4 @@
-//! What a follower's acknowledgement waits for, and which acknowledgements a leader counts. Each test covers a guard against a
+//! Tests when a follower may acknowledge a request, and which acknowledgements a leader counts. Each test covers a guard against a
 //! bug in the pinned openraft. Time is virtual.
 
 use std::sync::{Arc, OnceLock};
@@ -15,8 +15,10 @@ use holdfast_replica::transport::message::{
 use holdfast_replica::types::{Blob, LogIdRecord, PayloadRecord, Peer, VoteRecord};
 use tokio::time::{sleep, timeout};
 
-use super::wired::{Exchange, PATIENCE, TIMING, Three, Wired, live, member, until};
-use super::{CRASHES, MemoryDisk, create, inventory, partial};
+use super::wired::{
+    Cluster, LONG_TIMEOUT, NetworkState, TIMING, WiredHost, member, run_in_virtual_time, wait_until,
+};
+use super::{CRASHES, MemoryDisk, create, inventory, partial_files};
 
 /// A response that takes longer than this is waiting for the disk.
 const RESPONSE_TIMEOUT: Duration = Duration::from_millis(20);
@@ -24,23 +26,23 @@ const RESPONSE_TIMEOUT: Duration = Duration::from_millis(20);
 /// The number of stock rows in the snapshots that a scripted leader sends.
 const SNAPSHOT_ROWS: u64 = 3;
 
-async fn settle(three: &Three) {
-    let last = three.members[three.leader().await].status().last_log_index;
-    until("every member has applied the log", || {
-        three.members.iter().all(|replica| replica.status().applied_index == last)
+async fn settle(cluster: &Cluster) {
+    let last = cluster.members[cluster.leader().await].status().last_log_index;
+    wait_until("every member has applied the log", || {
+        cluster.members.iter().all(|replica| replica.status().applied_index == last)
     })
     .await;
 }
 
-fn isolated() -> Exchange {
-    Exchange { away: [1, 2, 3].map(|id| member(id).peer).into(), ..Exchange::default() }
+fn isolated() -> NetworkState {
+    NetworkState { partitioned: [1, 2, 3].map(|id| member(id).peer).into(), ..NetworkState::default() }
 }
 
-async fn call(replica: &Replica<Wired>, envelope: &Envelope) -> PeerResponse {
+async fn call(replica: &Replica<WiredHost>, envelope: &Envelope) -> PeerResponse {
     codec::decode(&replica.handle_peer_message(Bytes::from(codec::encode(envelope))).await).unwrap()
 }
 
-async fn probe(replica: &Replica<Wired>) -> ProbeResponse {
+async fn probe(replica: &Replica<WiredHost>) -> ProbeResponse {
     let ask = PeerRequest::Probe { founders: Vec::new() };
     let envelope = Envelope { cluster: None, from: Peer::default(), to: 0, to_incarnation: 0, ask };
     let PeerResponse::Probe(response) = call(replica, &envelope).await else {
@@ -49,9 +51,10 @@ async fn probe(replica: &Replica<Wired>) -> ProbeResponse {
     response
 }
 
-/// Plays member 2 as the leader of a later term. Its follower is member 1, and the real members are isolated.
+/// Impersonates member 2 as the leader of a later term, and sends requests to member 1. The real members are partitioned from each
+/// other.
 struct ScriptedLeader {
-    three: Three,
+    cluster: Cluster,
     identity: ProbeResponse,
     vote: VoteRecord,
     /// The follower's last entry when the script began.
@@ -60,15 +63,15 @@ struct ScriptedLeader {
 
 impl ScriptedLeader {
     async fn start(disks: &[MemoryDisk; 3]) -> Self {
-        let mut three = Three::start(disks, 0, Exchange::default()).await;
-        three.write(1).await;
-        settle(&three).await;
-        three.exchange().away = isolated().away;
-        let status = three.members[0].status();
+        let mut cluster = Cluster::start(disks, 0, NetworkState::default()).await;
+        cluster.write(1).await;
+        settle(&cluster).await;
+        cluster.network().partitioned = isolated().partitioned;
+        let status = cluster.members[0].status();
         let base = LogIdRecord { term: status.term, index: status.last_log_index };
         let vote = VoteRecord { term: status.term + 1, node: 2, committed: true };
-        let identity = probe(&three.members[1]).await;
-        let leader = Self { three, identity, vote, base };
+        let identity = probe(&cluster.members[1]).await;
+        let leader = Self { cluster, identity, vote, base };
         assert!(is_success(leader.send(leader.heartbeat(base)).await.as_ref()));
         leader
     }
@@ -77,7 +80,7 @@ impl ScriptedLeader {
     async fn send(&self, ask: PeerRequest) -> Option<PeerResponse> {
         let (cluster, from) = (self.identity.cluster, self.identity.me.clone());
         let envelope = Envelope { cluster, from, to: 1, to_incarnation: 0, ask };
-        timeout(RESPONSE_TIMEOUT, call(&self.three.members[0], &envelope)).await.ok()
+        timeout(RESPONSE_TIMEOUT, call(&self.cluster.members[0], &envelope)).await.ok()
     }
 
     /// The ID of this leader's entry at `offset` after `base`.
@@ -118,21 +121,21 @@ fn is_success(response: Option<&PeerResponse>) -> bool {
 
 #[test]
 fn reads_and_leadership_do_not_wait_for_follower_fsyncs_but_writes_do() {
-    live(async {
-        let exchange = Exchange { grants_no_lease: true, ..Exchange::default() };
-        let mut three = Three::start(&Default::default(), 0, exchange).await;
-        three.write(1).await;
-        settle(&three).await;
-        let index = three.leader().await;
-        let (leader, followers) = (three.members[index].clone(), [(index + 1) % 3, (index + 2) % 3]);
+    run_in_virtual_time(async {
+        let network = NetworkState { disables_read_lease: true, ..NetworkState::default() };
+        let mut cluster = Cluster::start(&Default::default(), 0, network).await;
+        cluster.write(1).await;
+        settle(&cluster).await;
+        let index = cluster.leader().await;
+        let (leader, followers) = (cluster.members[index].clone(), [(index + 1) % 3, (index + 2) % 3]);
         let term = leader.status().term;
         for follower in followers {
-            three.disks[follower].hold_lanes();
+            cluster.disks[follower].hold_lanes();
         }
-        let write = tokio::spawn(async move { leader.submit(&mut vec![create(1)], PATIENCE).await });
+        let write = tokio::spawn(async move { leader.submit(&mut vec![create(1)], LONG_TIMEOUT).await });
         for _ in 0..10 {
             sleep(TIMING.lease() / 2).await;
-            for replica in &three.members {
+            for replica in &cluster.members {
                 replica.read_barrier(RESPONSE_TIMEOUT).await.expect("a read waited for an fsync");
                 assert_eq!(replica.applied_seq().0, 1, "an entry was committed without a durable quorum");
                 assert_eq!(replica.status().term, term, "the lease was not renewed");
@@ -140,7 +143,7 @@ fn reads_and_leadership_do_not_wait_for_follower_fsyncs_but_writes_do() {
         }
         assert!(!write.is_finished());
         for follower in followers {
-            three.disks[follower].release_lanes();
+            cluster.disks[follower].release_lanes();
         }
         write.await.unwrap().unwrap();
     });
@@ -148,9 +151,9 @@ fn reads_and_leadership_do_not_wait_for_follower_fsyncs_but_writes_do() {
 
 #[test]
 fn a_heartbeat_waits_only_for_its_own_vote_and_previous_entry() {
-    live(async {
+    run_in_virtual_time(async {
         let mut leader = ScriptedLeader::start(&Default::default()).await;
-        let (disk, base) = (leader.three.disks[0].clone(), leader.base);
+        let (disk, base) = (leader.cluster.disks[0].clone(), leader.base);
         disk.hold_lanes();
         assert!(leader.send(leader.entries(1, None)).await.is_none());
         assert!(is_success(leader.send(leader.heartbeat(base)).await.as_ref()));
@@ -175,29 +178,29 @@ fn a_heartbeat_waits_only_for_its_own_vote_and_previous_entry() {
 #[test]
 fn a_snapshot_that_ends_inside_the_log_is_acknowledged_once_the_log_is_durable() {
     for is_committed in [true, false] {
-        live(async {
+        run_in_virtual_time(async {
             let leader = ScriptedLeader::start(&Default::default()).await;
-            let (disk, last) = (leader.three.disks[0].clone(), leader.id(3));
+            let (disk, last) = (leader.cluster.disks[0].clone(), leader.id(3));
             disk.hold_lanes();
             assert!(leader.send(leader.entries(6, is_committed.then_some(last))).await.is_none());
             assert!(leader.send(leader.snapshot(last)).await.is_none(), "the log is not durable");
             disk.release_lanes();
             let response = leader.send(leader.snapshot(last)).await;
             assert!(matches!(response, Some(PeerResponse::Installed(vote)) if vote == leader.vote));
-            let follower = &leader.three.members[0];
-            until("the entries are applied", || follower.status().applied_index == last.index).await;
+            let follower = &leader.cluster.members[0];
+            wait_until("the entries are applied", || follower.status().applied_index == last.index).await;
             assert_eq!(follower.status().last_log_index, leader.id(6).index);
-            assert_eq!(partial(&disk), [""; 0]);
+            assert_eq!(partial_files(&disk), [""; 0]);
         });
     }
 }
 
-/// The follower's log continues beyond the snapshot with entries of a deposed leader.
+/// Before the snapshot is installed, the follower's log extends past it with entries from a deposed leader.
 #[test]
 fn a_crash_at_any_step_of_installing_a_snapshot_keeps_what_was_acknowledged() {
     for steps in 0..100 {
         let disks: [MemoryDisk; 3] = Default::default();
-        let is_acknowledged = live(async {
+        let is_acknowledged = run_in_virtual_time(async {
             let mut leader = ScriptedLeader::start(&disks).await;
             assert!(is_success(leader.send(leader.entries(6, None)).await.as_ref()));
             leader.vote.term += 1;
@@ -206,7 +209,9 @@ fn a_crash_at_any_step_of_installing_a_snapshot_keeps_what_was_acknowledged() {
             matches!(leader.send(leader.snapshot(leader.id(3))).await, Some(PeerResponse::Installed(_)))
         });
         disks[0].crash(CRASHES[0]);
-        let rows = live(async { Three::start(&disks, 0, isolated()).await.members[0].applied_seq().0 });
+        let rows = run_in_virtual_time(async {
+            Cluster::start(&disks, 0, isolated()).await.members[0].applied_seq().0
+        });
         if is_acknowledged {
             assert_eq!(rows, SNAPSHOT_ROWS);
             return;
@@ -219,18 +224,18 @@ fn a_crash_at_any_step_of_installing_a_snapshot_keeps_what_was_acknowledged() {
 /// response arrives after a heartbeat has reported the loss.
 #[test]
 fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index() {
-    live(async {
-        let mut three = Three::start(&Default::default(), 0, Exchange::default()).await;
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::start(&Default::default(), 0, NetworkState::default()).await;
         for _ in 0..100 {
-            three.write(1).await;
+            cluster.write(1).await;
         }
-        settle(&three).await;
-        let old = three.leader().await;
+        settle(&cluster).await;
+        let old = cluster.leader().await;
         let new = (old + 1) % 3;
-        let (leader_id, follower_id) = (three.members[new].me().id, three.members[(old + 2) % 3].me().id);
+        let (leader_id, follower_id) = (cluster.members[new].me().id, cluster.members[(old + 2) % 3].me().id);
         let stale_index = Arc::new(OnceLock::<u64>::new());
         let (delayed, mut has_matched) = (stale_index.clone(), false);
-        three.exchange().interceptor = Some(Box::new(move |channel: Channel, envelope: Envelope| {
+        cluster.network().interceptor = Some(Box::new(move |channel: Channel, envelope: Envelope| {
             let is_scripted = envelope.from.member.id == leader_id && envelope.to == follower_id;
             let append = match envelope.ask {
                 PeerRequest::Append(append) if is_scripted => append,
@@ -254,19 +259,20 @@ fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index
             Some((Duration::ZERO, success))
         }));
         let watch = async {
-            let mut seen = Vec::new();
+            let mut match_indexes = Vec::new();
             for _ in 0..1000 {
-                let members = three.members[new].status().members;
-                seen.push(members.iter().find(|it| it.member.id == follower_id).unwrap().matched_index);
+                let members = cluster.members[new].status().members;
+                match_indexes
+                    .push(members.iter().find(|it| it.member.id == follower_id).unwrap().matched_index);
                 sleep(Duration::from_millis(1)).await;
             }
-            seen.dedup();
-            seen
+            match_indexes.dedup();
+            match_indexes
         };
-        let transfer = three.members[old].transfer_leadership(Some(leader_id), PATIENCE);
-        let (transferred, seen) = tokio::join!(transfer, watch);
+        let transfer = cluster.members[old].transfer_leadership(Some(leader_id), LONG_TIMEOUT);
+        let (transferred, match_indexes) = tokio::join!(transfer, watch);
         transferred.unwrap();
         let stale_index = *stale_index.get().expect("the leader sent a second request");
-        assert!(!seen.contains(&Some(stale_index)), "match indexes: {seen:?}");
+        assert!(!match_indexes.contains(&Some(stale_index)), "match indexes: {match_indexes:?}");
     });
 }

@@ -1,4 +1,4 @@
-//! An archived id keeps its one effect through restarts, lost files, snapshot installation and changes of leader.
+//! Tests that a retry with an archived ID stays idempotent across restarts, lost files, snapshot installation and leader changes.
 
 use std::time::Duration;
 
@@ -10,52 +10,58 @@ use holdfast_replica::{ArchiveError, SubmitError};
 use super::archiving::{
     Stopped, TIMEOUT, configure, has_hold, line, release, reserve, reserve_lines, submit,
 };
-use super::wired::{Exchange, Interceptor, Three, live, member, until};
+use super::wired::{Cluster, Interceptor, NetworkState, member, run_in_virtual_time, wait_until};
 
-/// A hold that no test has archived.
+/// The number of a hold that no test has archived.
 const NEW: u64 = 1_000_000;
 
 #[test]
 fn a_retry_is_recognised_after_a_restart_with_or_without_the_index() {
     let stopped = Stopped::new();
     stopped.delete("archive-index-1");
-    live(async {
-        let three = stopped.start(Exchange::default()).await;
+    run_in_virtual_time(async {
+        let cluster = stopped.start(NetworkState::default()).await;
         for id in 1..=3 {
-            three.leading().await.transfer_leadership(Some(id), TIMEOUT).await.unwrap();
-            until("it leads", || three.members.iter().all(|one| one.leads() == (one.me().id == id))).await;
-            three.assert_remembers(id).await;
-            three.assert_remembers(Stopped::IN_SNAPSHOT + id).await;
+            cluster.leader_replica().await.transfer_leadership(Some(id), TIMEOUT).await.unwrap();
+            wait_until("the target member is the leader", || {
+                cluster.members.iter().all(|one| one.leads() == (one.me().id == id))
+            })
+            .await;
+            cluster.assert_remembers(id).await;
+            cluster.assert_remembers(Stopped::IN_SNAPSHOT + id).await;
         }
-        let before = three.leading().await.applied_seq();
-        assert_eq!(three.apply(vec![reserve(NEW)]).await, before.next());
+        let before = cluster.leader_replica().await.applied_seq();
+        assert_eq!(cluster.apply(vec![reserve(NEW)]).await, before.next());
     });
 }
 
 #[test]
 fn a_member_that_installs_a_snapshot_fetches_the_archive() {
-    live(async {
-        let mut three = Three::archiving().await;
-        let behind = (three.leader().await + 1) % 3;
-        three.exchange().away.insert(member(behind as u64 + 1).peer);
-        three.archive_holds(1..=300).await;
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::archiving().await;
+        let behind = (cluster.leader().await + 1) % 3;
+        cluster.network().partitioned.insert(member(behind as u64 + 1).peer);
+        cluster.archive_holds(1..=300).await;
         // `leave_one_behind` expects one ledger record for each row.
-        three.rows = three.leading().await.applied_seq().0;
-        assert_eq!(three.leave_one_behind().await, behind);
-        assert_eq!(three.members[behind].archive_status().bounds.last, Seq(0));
+        cluster.rows = cluster.leader_replica().await.applied_seq().0;
+        assert_eq!(cluster.leave_one_behind().await, behind);
+        assert_eq!(cluster.members[behind].archive_status().bounds.last, Seq(0));
 
-        three.exchange().away.clear();
-        let member = &three.members[behind];
-        until("it has the archive", || member.archive_status().indexed == Seq(300)).await;
+        cluster.network().partitioned.clear();
+        let member = &cluster.members[behind];
+        wait_until("the member has fetched and indexed the archive", || {
+            member.archive_status().indexed == Seq(300)
+        })
+        .await;
         assert!(member.status().snapshot_index > 0);
         assert_eq!(member.archive_status().gap, None);
-        three.assert_remembers(1).await;
-        three.assert_remembers(300).await;
+        cluster.assert_remembers(1).await;
+        cluster.assert_remembers(300).await;
     });
 }
 
 #[test]
-fn a_leader_with_a_gap_refuses_unknown_ids_and_backups_and_hands_over() {
+fn a_leader_with_an_archive_gap_refuses_unknown_ids_and_backups_and_transfers_leadership() {
     let stopped = Stopped::new();
     stopped.delete("archive-1");
     stopped.delete("archive-index-1");
@@ -63,24 +69,25 @@ fn a_leader_with_a_gap_refuses_unknown_ids_and_backups_and_hands_over() {
         let refusal = PeerResponse::Refused(Refused::Invalid("withheld".to_owned()));
         matches!(envelope.ask, PeerRequest::ArchiveBlocks { .. }).then_some((Duration::ZERO, refusal))
     });
-    live(async {
-        let three = stopped.start(Exchange { interceptor: Some(refuse_blocks), ..Exchange::default() }).await;
-        let incomplete = &three.members[0];
-        three.leading().await.transfer_leadership(Some(1), TIMEOUT).await.unwrap();
-        until("it leads", || incomplete.leads()).await;
+    run_in_virtual_time(async {
+        let cluster =
+            stopped.start(NetworkState { interceptor: Some(refuse_blocks), ..NetworkState::default() }).await;
+        let incomplete = &cluster.members[0];
+        cluster.leader_replica().await.transfer_leadership(Some(1), TIMEOUT).await.unwrap();
+        wait_until("the target member is the leader", || incomplete.leads()).await;
         let refused = submit(incomplete, vec![reserve(1)], Duration::from_millis(300)).await;
         assert!(matches!(refused, Err(SubmitError::Archive(ArchiveError::CatchingUp { .. }))), "{refused:?}");
         assert!(matches!(incomplete.backup(None), Err(BackupError::Archive(_))));
 
-        until("it has handed over", || !incomplete.leads()).await;
-        three.leading().await.read_barrier(TIMEOUT).await.unwrap();
-        let before = three.leading().await.applied_seq();
+        wait_until("the member has transferred leadership", || !incomplete.leads()).await;
+        cluster.leader_replica().await.read_barrier(TIMEOUT).await.unwrap();
+        let before = cluster.leader_replica().await.applied_seq();
         assert_eq!(before, Seq(2 + 2 * (Stopped::IN_SNAPSHOT + 10)));
-        assert_eq!(three.apply(vec![reserve(1)]).await, before);
+        assert_eq!(cluster.apply(vec![reserve(1)]).await, before);
         assert_eq!(incomplete.archive_status().lost, None);
 
-        three.exchange().interceptor = None;
-        three.assert_remembers(2).await;
+        cluster.network().interceptor = None;
+        cluster.assert_remembers(2).await;
         assert!(incomplete.backup(None).is_ok());
     });
 }
@@ -88,41 +95,41 @@ fn a_leader_with_a_gap_refuses_unknown_ids_and_backups_and_hands_over() {
 #[test]
 fn records_that_no_member_has_block_new_ids_until_their_loss_is_accepted() {
     let stopped = Stopped::new();
-    live(async {
-        let three = stopped.start_after_loss().await;
+    run_in_virtual_time(async {
+        let cluster = stopped.start_after_loss().await;
         let (first, last) = (Seq(1), Seq(Stopped::IN_SNAPSHOT));
         let lost = ArchiveError::Lost { first, last };
-        let refused = submit(three.leading().await, vec![reserve(NEW)], TIMEOUT).await;
+        let refused = submit(cluster.leader_replica().await, vec![reserve(NEW)], TIMEOUT).await;
         assert!(matches!(&refused, Err(SubmitError::Archive(error)) if *error == lost), "{refused:?}");
-        assert!(matches!(three.members[0].backup(None), Err(BackupError::Archive(error)) if error == lost));
+        assert!(matches!(cluster.members[0].backup(None), Err(BackupError::Archive(error)) if error == lost));
 
-        let follower = &three.members[(three.leader().await + 1) % 3];
+        let follower = &cluster.members[(cluster.leader().await + 1) % 3];
         assert_eq!(follower.accept_archive_loss().await, Ok(Some((first, last))));
-        until("every member has accepted it", || {
-            three.members.iter().all(|one| one.archive_status().gap.is_none())
+        wait_until("every member has accepted the loss", || {
+            cluster.members.iter().all(|one| one.archive_status().gap.is_none())
         })
         .await;
-        let before = three.leading().await.applied_seq();
-        assert_eq!(three.apply(vec![reserve(NEW), release(NEW)]).await, Seq(before.0 + 2));
-        three.assert_remembers(Stopped::IN_SNAPSHOT + 1).await;
+        let before = cluster.leader_replica().await.applied_seq();
+        assert_eq!(cluster.apply(vec![reserve(NEW), release(NEW)]).await, Seq(before.0 + 2));
+        cluster.assert_remembers(Stopped::IN_SNAPSHOT + 1).await;
         assert!(!has_hold(follower, 1).await);
     });
 }
 
 #[test]
-fn a_batch_that_names_too_many_archived_bytes_is_refused_and_a_smaller_one_is_applied() {
-    live(async {
-        let mut three = Three::archiving().await;
-        three.write(1000).await;
-        three.apply(vec![configure(Setting::MaxHoldLines, 1000)]).await;
-        three.apply(vec![reserve_lines(1, (1..=1000).map(line).collect()), release(1)]).await;
-        three.drain_memory().await;
+fn a_batch_that_loads_too_many_archived_bytes_is_refused_and_a_smaller_one_is_applied() {
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::archiving().await;
+        cluster.write(1000).await;
+        cluster.apply(vec![configure(Setting::MaxHoldLines, 1000)]).await;
+        cluster.apply(vec![reserve_lines(1, (1..=1000).map(line).collect()), release(1)]).await;
+        cluster.drain_memory().await;
 
-        let leader = three.leading().await;
+        let leader = cluster.leader_replica().await;
         let before = leader.applied_seq();
         let batch = std::iter::once(reserve(NEW)).chain(vec![release(1); 9000]).collect();
         let refused = submit(leader, batch, TIMEOUT).await.map(|submitted| submitted.applied_seq);
         assert!(matches!(refused, Err(SubmitError::Archive(ArchiveError::TooLarge { .. }))), "{refused:?}");
-        assert_eq!(three.apply(vec![release(1); 2]).await, before);
+        assert_eq!(cluster.apply(vec![release(1); 2]).await, before);
     });
 }

@@ -1,4 +1,4 @@
-//! Backups carry the archive, and a restore gives each member the archive of the restored state.
+//! Tests that backups include the archive, and that a restore gives each member the archive of the restored state.
 
 use std::path::{Path, PathBuf};
 
@@ -11,12 +11,12 @@ use holdfast_replica::storage::snapshot::Snapshots;
 use tempfile::TempDir;
 
 use super::archiving::{Stopped, hold, release, reserve};
-use super::wired::{Three, Wired, live, member, until};
+use super::wired::{Cluster, WiredHost, member, run_in_virtual_time, wait_until};
 
 /// The kind byte of an archive block in a backup.
 const ARCHIVE_BLOCK: u8 = 6;
 
-/// The backups of one cluster, each based on the one before.
+/// A backup chain: one full backup, followed by incremental ones.
 struct Backups {
     dir: TempDir,
     files: Vec<PathBuf>,
@@ -28,7 +28,7 @@ impl Backups {
     }
 
     /// Takes the next backup, and returns its header line.
-    fn take(&mut self, from: &Replica<Wired>) -> Result<String, BackupError> {
+    fn take(&mut self, from: &Replica<WiredHost>) -> Result<String, BackupError> {
         let since = self.files.last().map(|base| check_file(base).unwrap().to_string());
         let (mut backup, mut bytes) = (from.backup(since.as_deref())?, Vec::new());
         while let Some(part) = backup.next_part()? {
@@ -40,14 +40,15 @@ impl Backups {
         Ok(backup.head().to_string())
     }
 
-    /// Returns the number of archived records.
+    /// Verifies the chain, and returns the number of archived records in it.
     fn verify(&self) -> u64 {
         let checked = Chain::open(&self.files).unwrap().verify().unwrap();
         assert_eq!(checked.violations, [""; 0]);
         checked.archived_records
     }
 
-    /// Restores two members, and returns the numbers of the holds that their archives have.
+    /// Restores a two-member cluster. Returns the result and the numbers of the holds in the members' archives, which must be
+    /// equal.
     fn restore(&self, target: Target) -> (Restored, Vec<u64>) {
         let (into, chain) = (TempDir::new().unwrap(), Chain::open(&self.files).unwrap());
         let restored = restore(&chain, target, &[member(1), member(2)], into.path(), || 7).unwrap();
@@ -57,7 +58,7 @@ impl Backups {
     }
 }
 
-/// Also asserts that the archive has the extent that the snapshot beside it expects.
+/// Returns the numbers of the holds archived in `dir`, and asserts that the archive's bounds match the snapshot's.
 fn archived_holds(dir: &Path) -> Vec<u64> {
     let (_, state) = Snapshots::open(FileDisk::open(dir).unwrap()).unwrap().load_newest().unwrap().unwrap();
     let (bounds, (archive, _)) = (state.archive_bounds(), Archive::open(dir).unwrap());
@@ -76,16 +77,17 @@ fn holds(first: u64, last: u64) -> Vec<u64> {
 
 #[test]
 fn a_chain_of_both_formats_restores_the_archive_of_any_point() {
-    live(async {
-        let (three, mut backups) = (Three::archiving().await, Backups::new());
-        assert!(backups.take(three.leading().await).unwrap().starts_with("holdfast-backup 1 "));
-        three.archive_holds(1..=200).await;
-        assert!(backups.take(three.leading().await).unwrap().starts_with("holdfast-backup 2 "));
-        let before = three.end_holds(201..=900).await;
-        // This entry archives all 700 holds. Each of its prefixes archives 256, and five for each request including the look-up.
-        three.end_holds(901..=1000).await;
-        three.drain_memory().await;
-        backups.take(three.leading().await).unwrap();
+    run_in_virtual_time(async {
+        let (cluster, mut backups) = (Cluster::archiving().await, Backups::new());
+        assert!(backups.take(cluster.leader_replica().await).unwrap().starts_with("holdfast-backup 1 "));
+        cluster.archive_holds(1..=200).await;
+        assert!(backups.take(cluster.leader_replica().await).unwrap().starts_with("holdfast-backup 2 "));
+        let before = cluster.end_holds(201..=900).await;
+        // This entry archives the 700 holds ended above. Replaying a prefix of it archives 256 of them, plus five per request,
+        // counting the archive lookup as a request.
+        cluster.end_holds(901..=1000).await;
+        cluster.drain_memory().await;
+        backups.take(cluster.leader_replica().await).unwrap();
         assert_eq!(backups.verify(), 1000);
 
         assert_eq!(backups.restore(Target::End).1, holds(1, 1000));
@@ -98,33 +100,33 @@ fn a_chain_of_both_formats_restores_the_archive_of_any_point() {
 
 #[test]
 fn a_restore_into_an_atomic_batch_stops_before_it() {
-    live(async {
-        let (three, mut backups) = (Three::archiving().await, Backups::new());
-        three.archive_holds(1..=5).await;
+    run_in_virtual_time(async {
+        let (cluster, mut backups) = (Cluster::archiving().await, Backups::new());
+        cluster.archive_holds(1..=5).await;
         let batch = vec![reserve(6), release(6), Command::Atomic { commands: 2 }, reserve(7), release(7)];
-        let end = three.apply(batch).await;
-        backups.take(three.leading().await).unwrap();
+        let end = cluster.apply(batch).await;
+        backups.take(cluster.leader_replica().await).unwrap();
         assert_eq!(backups.restore(Target::Seq(Seq(end.0 - 1))).0.seq, Seq(end.0 - 2));
     });
 }
 
 #[test]
-fn a_restore_across_a_trim_has_what_the_backups_have() {
-    live(async {
-        let three = Three::archiving().await;
+fn a_restore_to_before_a_trim_recovers_the_archived_records_that_the_chain_has() {
+    run_in_virtual_time(async {
+        let cluster = Cluster::archiving().await;
         let (mut early, mut outdated, mut late) = (Backups::new(), Backups::new(), Backups::new());
-        outdated.take(three.leading().await).unwrap();
-        three.archive_holds(1..=10).await;
-        early.take(three.leading().await).unwrap();
-        three.archive_holds(11..=20).await;
+        outdated.take(cluster.leader_replica().await).unwrap();
+        cluster.archive_holds(1..=10).await;
+        early.take(cluster.leader_replica().await).unwrap();
+        cluster.archive_holds(11..=20).await;
         // The target lies inside this entry, so the later trim is not replayed.
-        let before_trim = Target::Seq(Seq(three.end_holds(21..=21).await.0 - 1));
-        three.apply(vec![Command::TrimArchive { before: Seq(11) }]).await;
-        three.drain_memory().await;
+        let before_trim = Target::Seq(Seq(cluster.end_holds(21..=21).await.0 - 1));
+        cluster.apply(vec![Command::TrimArchive { before: Seq(11) }]).await;
+        cluster.drain_memory().await;
 
-        assert!(matches!(outdated.take(three.leading().await), Err(BackupError::Base(_))));
+        assert!(matches!(outdated.take(cluster.leader_replica().await), Err(BackupError::Base(_))));
         for (backups, first) in [(&mut early, 1), (&mut late, 11)] {
-            backups.take(three.leading().await).unwrap();
+            backups.take(cluster.leader_replica().await).unwrap();
             assert_eq!(backups.verify(), 11);
             assert_eq!(backups.restore(Target::End).1, holds(11, 21));
             let (restored, archived) = backups.restore(before_trim);
@@ -136,11 +138,11 @@ fn a_restore_across_a_trim_has_what_the_backups_have() {
 #[test]
 fn an_accepted_loss_is_backed_up_and_restored() {
     let stopped = Stopped::new();
-    live(async {
-        let (three, mut backups) = (stopped.start_after_loss().await, Backups::new());
-        let member = &three.members[0];
+    run_in_virtual_time(async {
+        let (cluster, mut backups) = (stopped.start_after_loss().await, Backups::new());
+        let member = &cluster.members[0];
         member.accept_archive_loss().await.unwrap();
-        until("the gap is closed", || member.archive_status().gap.is_none()).await;
+        wait_until("the gap is closed", || member.archive_status().gap.is_none()).await;
         backups.take(member).unwrap();
         assert_eq!(backups.verify(), Stopped::IN_SNAPSHOT + 10);
         assert_eq!(
@@ -164,11 +166,11 @@ fn split(backup: &[u8]) -> Vec<Vec<u8>> {
 
 #[test]
 fn a_missing_or_altered_archive_block_is_detected() {
-    live(async {
-        let (three, mut backups) = (Three::archiving().await, Backups::new());
-        three.archive_holds(1..=3).await;
-        three.archive_holds(4..=6).await;
-        backups.take(three.leading().await).unwrap();
+    run_in_virtual_time(async {
+        let (cluster, mut backups) = (Cluster::archiving().await, Backups::new());
+        cluster.archive_holds(1..=3).await;
+        cluster.archive_holds(4..=6).await;
+        backups.take(cluster.leader_replica().await).unwrap();
         let (path, parts) = (&backups.files[0], split(&std::fs::read(&backups.files[0]).unwrap()));
         let blocks: Vec<usize> = (1..parts.len()).filter(|&place| parts[place][8] == ARCHIVE_BLOCK).collect();
         assert_eq!(blocks.len(), 2);

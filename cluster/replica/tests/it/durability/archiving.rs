@@ -1,4 +1,4 @@
-//! Drives wired members that archive every ended hold at once, for the tests of the archive and of its backups.
+//! Helpers for the archive and backup tests. They drive a cluster that archives every hold as soon as it ends.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -9,13 +9,13 @@ use holdfast_replica::{Replica, SubmitError, Submitted};
 use tempfile::TempDir;
 use uuid::Uuid;
 
-use super::wired::{Exchange, Three, Wired, item, live, until};
+use super::wired::{Cluster, NetworkState, WiredHost, item, run_in_virtual_time, wait_until};
 use super::{CRASHES, MemoryDisk};
 
 /// Long enough for an election, and for a member to fetch and index a small archive.
 pub const TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The id has no timestamp, so only a look-up can show that it is new.
+/// Returns the ID of hold `number`. The ID has no timestamp, so only an archive lookup can show that it is new.
 pub fn hold(number: u64) -> HoldId {
     HoldId::from_uuid(Uuid::from_u128(number.into()))
 }
@@ -41,7 +41,7 @@ pub fn configure(setting: Setting, value: u64) -> Command {
 }
 
 pub async fn submit(
-    to: &Replica<Wired>,
+    to: &Replica<WiredHost>,
     commands: Vec<Command>,
     timeout: Duration,
 ) -> Result<Submitted, SubmitError> {
@@ -50,16 +50,16 @@ pub async fn submit(
     to.submit(&mut requests, timeout).await
 }
 
-pub async fn has_hold(member: &Replica<Wired>, number: u64) -> bool {
+pub async fn has_hold(member: &Replica<WiredHost>, number: u64) -> bool {
     member.read_history(TIMEOUT, |history| history.hold(hold(number)).is_some()).await.unwrap()
 }
 
-impl Three {
-    /// Starts a new cluster whose row 1 has one unit, and that keeps no ended record in memory.
+impl Cluster {
+    /// Starts a new cluster that keeps no ended records in memory. Its stock row 1 has one unit.
     pub async fn archiving() -> Self {
-        let mut three = Self::start(&Default::default(), 0, Exchange::default()).await;
-        three.begin_archiving().await;
-        three
+        let mut cluster = Self::start(&Default::default(), 0, NetworkState::default()).await;
+        cluster.begin_archiving().await;
+        cluster
     }
 
     async fn begin_archiving(&mut self) {
@@ -67,23 +67,23 @@ impl Three {
         self.apply(vec![configure(Setting::RecentHistoryBytes, 0)]).await;
     }
 
-    pub async fn leading(&self) -> &Replica<Wired> {
+    pub async fn leader_replica(&self) -> &Replica<WiredHost> {
         &self.members[self.leader().await]
     }
 
     /// Applies commands that must all succeed in one entry, and returns the ledger's last sequence number.
     pub async fn apply(&self, commands: Vec<Command>) -> Seq {
-        let submitted = submit(self.leading().await, commands, TIMEOUT).await.unwrap();
+        let submitted = submit(self.leader_replica().await, commands, TIMEOUT).await.unwrap();
         assert!(submitted.replies.iter().all(|reply| reply.result.is_ok()), "{:?}", submitted.replies);
         submitted.applied_seq
     }
 
-    /// Creates and ends these holds, which takes two ledger records each.
+    /// Reserves and releases each of these holds, which writes two ledger records per hold.
     pub async fn end_holds(&self, numbers: RangeInclusive<u64>) -> Seq {
         self.apply(numbers.flat_map(|number| [reserve(number), release(number)]).collect()).await
     }
 
-    /// Like [`Self::end_holds`], and waits until they are only on disk.
+    /// Like [`Self::end_holds`], but also waits until the holds are evicted from memory to the archive.
     pub async fn archive_holds(&self, numbers: RangeInclusive<u64>) {
         self.end_holds(numbers).await;
         self.drain_memory().await;
@@ -91,8 +91,8 @@ impl Three {
 
     /// Proposes entries until every ended record has left the state of every reachable member.
     pub async fn drain_memory(&self) {
-        let leader = self.leading().await;
-        let is_drained = |member: &Replica<Wired>| {
+        let leader = self.leader_replica().await;
+        let is_drained = |member: &Replica<WiredHost>| {
             member.read(|state| {
                 state.recent_history_bytes() == 0
                     && state.archive_bounds().covered == state.archive_bounds().last
@@ -100,12 +100,12 @@ impl Three {
         };
         while !is_drained(leader) {
             self.apply(vec![Command::Tick]).await;
-            until("the index has caught up", || {
+            wait_until("the index has caught up", || {
                 leader.archive_status().indexed >= leader.archive_status().bounds.last
             })
             .await;
         }
-        for index in (0..3).filter(|&index| !self.is_away(index)) {
+        for index in (0..3).filter(|&index| !self.is_partitioned(index)) {
             self.members[index].read_barrier(TIMEOUT).await.unwrap();
         }
     }
@@ -116,7 +116,7 @@ impl Three {
             member.read_barrier(TIMEOUT).await.unwrap();
             assert!(has_hold(member, number).await, "member {} lacks hold {number}", member.me().id);
         }
-        let before = self.leading().await.applied_seq();
+        let before = self.leader_replica().await.applied_seq();
         assert_eq!(self.apply(vec![reserve(number)]).await, before, "hold {number} was reserved again");
     }
 }
@@ -128,19 +128,19 @@ pub struct Stopped {
 }
 
 impl Stopped {
-    /// Enough for the index to have files.
+    /// The number of holds archived before the snapshots. It is large enough for the archive index to have files.
     pub const IN_SNAPSHOT: u64 = 1100;
 
     pub fn new() -> Self {
         let stopped = Self { dir: Arc::new(TempDir::new().unwrap()), disks: Default::default() };
-        live(async {
-            let mut three = stopped.start(Exchange::default()).await;
-            three.begin_archiving().await;
-            three.archive_holds(1..=Self::IN_SNAPSHOT).await;
-            for member in &three.members {
+        run_in_virtual_time(async {
+            let mut cluster = stopped.start(NetworkState::default()).await;
+            cluster.begin_archiving().await;
+            cluster.archive_holds(1..=Self::IN_SNAPSHOT).await;
+            for member in &cluster.members {
                 member.snapshot(TIMEOUT).await.unwrap();
             }
-            three.archive_holds(Self::IN_SNAPSHOT + 1..=Self::IN_SNAPSHOT + 10).await;
+            cluster.archive_holds(Self::IN_SNAPSHOT + 1..=Self::IN_SNAPSHOT + 10).await;
         });
         for disk in &stopped.disks {
             disk.crash(CRASHES[0]);
@@ -152,22 +152,22 @@ impl Stopped {
         std::fs::remove_dir_all(self.dir.path().join(name)).unwrap();
     }
 
-    pub async fn start(&self, exchange: Exchange) -> Three {
-        Three::start_in(self.dir.clone(), &self.disks, 0, exchange).await
+    pub async fn start(&self, network: NetworkState) -> Cluster {
+        Cluster::start_in(self.dir.clone(), &self.disks, 0, network).await
     }
 
     /// Starts the members without their archives, and waits until each knows that the records before its snapshot are lost.
-    pub async fn start_after_loss(&self) -> Three {
+    pub async fn start_after_loss(&self) -> Cluster {
         (1..=3).for_each(|id| self.delete(&format!("archive-{id}")));
         (1..=3).for_each(|id| self.delete(&format!("archive-index-{id}")));
-        let three = self.start(Exchange::default()).await;
-        for member in &three.members {
+        let cluster = self.start(NetworkState::default()).await;
+        for member in &cluster.members {
             member.read_barrier(TIMEOUT).await.unwrap();
-            until("the loss is known", || {
+            wait_until("the member has detected the loss", || {
                 member.archive_status().lost == Some((Seq(1), Seq(Self::IN_SNAPSHOT)))
             })
             .await;
         }
-        three
+        cluster
     }
 }

@@ -1,14 +1,15 @@
-//! Members whose states have come apart: the one that differs takes itself out, and when nobody knows who is right all do.
+//! Tests divergence detection. A member whose state digest differs from the majority's stops, and all members stop if there is no
+//! majority.
 
 use holdfast_model::{Command, Entry, ItemId, Key, Reason, Request, StoreId};
 use holdfast_replica::Replica;
 use holdfast_replica::storage::snapshot::Snapshots;
 
 use super::MemoryDisk;
-use super::wired::{Exchange, PATIENCE, Three, Wired, live, until};
+use super::wired::{Cluster, LONG_TIMEOUT, NetworkState, WiredHost, run_in_virtual_time, wait_until};
 
-/// Changes the state in the newest snapshot of a disk: it remembers a key that nobody gave. It is whole otherwise.
-fn turn_a_bit(disk: &MemoryDisk, key: u128) {
+/// Makes a member's state diverge by adding an idempotency key to its newest snapshot. The snapshot file stays valid.
+fn diverge_snapshot(disk: &MemoryDisk, key: u128) {
     let snapshots = Snapshots::open(disk.clone()).unwrap();
     let (mut head, mut inventory) = snapshots.load_newest().unwrap().expect("a snapshot");
     let command = Command::Adjust {
@@ -27,65 +28,68 @@ fn turn_a_bit(disk: &MemoryDisk, key: u128) {
     snapshots.write(head, &inventory.freeze()).unwrap();
 }
 
-/// Disks of three members that have snapshots of one state.
+/// Returns the disks of three members that have snapshots of the same state.
 fn disks() -> [MemoryDisk; 3] {
     let disks = [MemoryDisk::default(), MemoryDisk::default(), MemoryDisk::default()];
-    live(async {
-        let mut three = Three::start(&disks, 0, Exchange::default()).await;
-        three.write(5).await;
-        let last = three.members[three.leader().await].applied_seq();
-        for member in &three.members {
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::start(&disks, 0, NetworkState::default()).await;
+        cluster.write(5).await;
+        let last = cluster.members[cluster.leader().await].applied_seq();
+        for member in &cluster.members {
             member.wait_for(last).await;
-            member.snapshot(PATIENCE).await.unwrap();
+            member.snapshot(LONG_TIMEOUT).await.unwrap();
         }
     });
     disks
 }
 
-fn reason(member: &Replica<Wired>) -> Option<String> {
+fn stop_reason(member: &Replica<WiredHost>) -> Option<String> {
     member.status().stopped
 }
 
 #[test]
-fn a_member_whose_state_differs_takes_itself_out_and_says_so() {
+fn a_diverged_member_stops_and_reports_why() {
     let disks = disks();
-    turn_a_bit(&disks[1], 77);
-    live(async {
-        let mut three = Three::start(&disks, 5, Exchange::default()).await;
-        until("it takes itself out", || reason(&three.members[1]).is_some()).await;
-        let said = reason(&three.members[1]).unwrap();
-        assert!(said.contains("the state of member 2 differs from that of a majority"), "{said}");
-        three.exchange().away.insert(super::wired::member(2).peer);
-        three.write(5).await;
-        assert_eq!((reason(&three.members[0]), reason(&three.members[2])), (None, None));
+    diverge_snapshot(&disks[1], 77);
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::start(&disks, 5, NetworkState::default()).await;
+        wait_until("the diverged member stops", || stop_reason(&cluster.members[1]).is_some()).await;
+        let message = stop_reason(&cluster.members[1]).unwrap();
+        assert!(message.contains("the state of member 2 differs from that of a majority"), "{message}");
+        cluster.network().partitioned.insert(super::wired::member(2).peer);
+        cluster.write(5).await;
+        assert_eq!((stop_reason(&cluster.members[0]), stop_reason(&cluster.members[2])), (None, None));
     });
 }
 
 #[test]
-fn when_no_majority_agrees_all_stop() {
+fn every_member_stops_if_no_majority_has_the_same_digest() {
     let disks = disks();
-    turn_a_bit(&disks[0], 77);
-    turn_a_bit(&disks[1], 78);
-    live(async {
-        let three = Three::start(&disks, 5, Exchange::default()).await;
-        until("all stop", || three.members.iter().all(|member| reason(member).is_some())).await;
-        for member in &three.members {
-            let said = reason(member).unwrap();
-            assert!(said.contains("no majority has the same state"), "{said}");
+    diverge_snapshot(&disks[0], 77);
+    diverge_snapshot(&disks[1], 78);
+    run_in_virtual_time(async {
+        let cluster = Cluster::start(&disks, 5, NetworkState::default()).await;
+        wait_until("every member stops", || {
+            cluster.members.iter().all(|member| stop_reason(member).is_some())
+        })
+        .await;
+        for member in &cluster.members {
+            let message = stop_reason(member).unwrap();
+            assert!(message.contains("no majority has the same state"), "{message}");
         }
     });
 }
 
 #[test]
-fn members_that_agree_go_on() {
+fn members_with_equal_digests_keep_running() {
     let disks = disks();
-    live(async {
-        let mut three = Three::start(&disks, 5, Exchange::default()).await;
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::start(&disks, 5, NetworkState::default()).await;
         for _ in 0..20 {
-            three.write(1).await;
-            // Time is virtual here: a round of comparing passes at once.
+            cluster.write(1).await;
+            // Time is virtual, so waiting for a round of digest comparison takes no real time.
             tokio::time::sleep(super::wired::COMPARE_EVERY).await;
         }
-        assert!(three.members.iter().all(|member| reason(member).is_none()));
+        assert!(cluster.members.iter().all(|member| stop_reason(member).is_none()));
     });
 }

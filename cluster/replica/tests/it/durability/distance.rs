@@ -1,4 +1,4 @@
-//! Members that are far away.
+//! Tests replication over a high-latency network.
 
 use std::time::Duration;
 
@@ -6,26 +6,29 @@ use futures_util::future::join_all;
 use tokio::time::{Instant, sleep};
 
 use super::create;
-use super::wired::{PATIENCE, Three, live};
+use super::wired::{Cluster, LONG_TIMEOUT, run_in_virtual_time};
 
-/// From a request to its answer.
+/// The round-trip time of an `AppendEntries` request.
 const ROUND_TRIP: Duration = Duration::from_millis(100);
 
 #[test]
-fn what_is_written_meanwhile_does_not_wait_for_what_is_on_its_way() {
-    live(async {
-        let three = Three::start(&Default::default(), 0, Default::default()).await;
-        let leader = &three.members[three.leader().await];
-        leader.submit(&mut vec![create(0)], PATIENCE).await.unwrap();
-        three.exchange().answers_take = ROUND_TRIP;
-        // One after another, on virtual time: each is made while those before it are on their way.
+fn pipelined_writes_do_not_wait_for_entries_in_flight() {
+    run_in_virtual_time(async {
+        let cluster = Cluster::start(&Default::default(), 0, Default::default()).await;
+        let leader = &cluster.members[cluster.leader().await];
+        leader.submit(&mut vec![create(0)], LONG_TIMEOUT).await.unwrap();
+        cluster.network().entries_response_delay = ROUND_TRIP;
+        // The writes are staggered in virtual time, so that each is submitted while the earlier ones are still in flight.
         let writes = (1..4).map(async |number| {
             sleep(ROUND_TRIP / 10 * number).await;
             let began = Instant::now();
-            leader.submit(&mut vec![create(number.into())], PATIENCE).await.unwrap();
+            leader.submit(&mut vec![create(number.into())], LONG_TIMEOUT).await.unwrap();
             began.elapsed()
         });
         let times = join_all(writes).await;
-        assert!(times.iter().all(|time| *time < ROUND_TRIP * 3 / 2), "each takes one round trip: {times:?}");
+        assert!(
+            times.iter().all(|time| *time < ROUND_TRIP * 3 / 2),
+            "each write should take one round trip: {times:?}"
+        );
     });
 }

@@ -1,4 +1,4 @@
-//! A cluster that nobody asks anything gets ready for a crowd of holds before it is due.
+//! Tests that an idle cluster prepares for a mass expiry of holds before their deadline.
 
 use std::time::Duration;
 
@@ -7,9 +7,9 @@ use tokio::time::sleep;
 use uuid::Uuid;
 
 use super::create;
-use super::wired::{Exchange, PATIENCE, Three, live, until};
+use super::wired::{Cluster, LONG_TIMEOUT, NetworkState, run_in_virtual_time, wait_until};
 
-/// So many are listed by row from 160 ms before they are due.
+/// With this many holds, the inventory starts indexing them by stock row 160 ms before they expire.
 const HOLDS: u64 = 8000;
 const TTL_MS: u64 = 5000;
 
@@ -30,20 +30,20 @@ fn is_ready(inventory: &Inventory) -> bool {
 }
 
 #[test]
-fn idle_and_restored_members_have_listed_a_crowd_before_it_is_due() {
-    live(async {
-        let three = Three::start(&Default::default(), 0, Exchange::default()).await;
-        let leader = &three.members[three.leader().await];
+fn idle_and_restored_members_index_a_mass_expiry_before_its_deadline() {
+    run_in_virtual_time(async {
+        let cluster = Cluster::start(&Default::default(), 0, NetworkState::default()).await;
+        let leader = &cluster.members[cluster.leader().await];
         let mut requests = [create(HOLDS)].into_iter().chain((1..=HOLDS).map(reserve)).collect();
-        leader.submit(&mut requests, PATIENCE).await.unwrap();
+        leader.submit(&mut requests, LONG_TIMEOUT).await.unwrap();
         assert!(!leader.read(is_ready));
 
         sleep(Duration::from_millis(TTL_MS - 20)).await;
-        for member in &three.members {
+        for member in &cluster.members {
             assert!(member.read(|inventory| Some(inventory.now()) < inventory.next_deadline()));
             assert!(member.read(is_ready));
         }
         assert!(is_ready(&Inventory::restore(leader.read(Inventory::freeze).chunks()).unwrap()));
-        until("all have expired", || leader.read(Inventory::next_tick).is_none()).await;
+        wait_until("every hold has expired", || leader.read(Inventory::next_tick).is_none()).await;
     });
 }

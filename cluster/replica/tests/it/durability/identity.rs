@@ -1,4 +1,4 @@
-//! A directory belongs to one member of one cluster, whoever asks at once and wherever it is cut short.
+//! Tests that a data directory belongs to exactly one member of one cluster, despite concurrent bootstraps and crashes.
 
 use std::sync::Barrier;
 
@@ -7,10 +7,10 @@ use holdfast_replica::storage::identity::Identity;
 use holdfast_replica::types::ClusterId;
 use tempfile::TempDir;
 
-use super::{CRASHES, MemoryDisk, partial};
+use super::{CRASHES, MemoryDisk, partial_files};
 
-/// Founds two clusters at the same moment; how that went.
-fn found_both<'a>(
+/// Bootstraps two identities concurrently, each with its own cluster ID, and returns both results.
+fn bootstrap_concurrently<'a>(
     [one, other]: [&'a Identity<FileDisk>; 2],
     clusters: [ClusterId; 2],
 ) -> [std::io::Result<()>; 2] {
@@ -27,42 +27,42 @@ fn found_both<'a>(
 }
 
 #[test]
-fn of_two_clusters_that_are_founded_at_once_one_is_refused() {
+fn exactly_one_of_two_concurrent_bootstraps_with_different_cluster_ids_succeeds() {
     for round in 0..200 {
         let dir = TempDir::new().unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         let first = Identity::open_or_create(disk.clone(), 1, 7).unwrap();
         let second = Identity::open(disk.clone(), 1).unwrap();
-        // By two tasks of a process, and by two who know nothing of each other.
+        // Even rounds race two threads on one handle, and odd rounds race two independent handles.
         let identities = if round % 2 == 0 { [&first, &first] } else { [&first, &second] };
         let clusters = [ClusterId(1), ClusterId(2)];
-        let founded = found_both(identities, clusters);
+        let bootstrapped = bootstrap_concurrently(identities, clusters);
         let winners: Vec<ClusterId> = clusters
             .into_iter()
-            .zip(&founded)
+            .zip(&bootstrapped)
             .filter(|(_, result)| result.is_ok())
             .map(|(id, _)| id)
             .collect();
-        assert_eq!(winners.len(), 1, "round {round}: {founded:?}");
-        let left = Identity::open(disk.clone(), 1).unwrap();
-        assert_eq!((left.cluster(), left.incarnation()), (Some(winners[0]), 7));
-        assert_eq!(partial(&disk), [""; 0]);
+        assert_eq!(winners.len(), 1, "round {round}: {bootstrapped:?}");
+        let reopened = Identity::open(disk.clone(), 1).unwrap();
+        assert_eq!((reopened.cluster(), reopened.incarnation()), (Some(winners[0]), 7));
+        assert_eq!(partial_files(&disk), [""; 0]);
     }
 }
 
 #[test]
-fn the_same_cluster_may_be_founded_twice_at_once() {
+fn concurrent_bootstraps_with_the_same_cluster_id_both_succeed() {
     for _ in 0..100 {
         let dir = TempDir::new().unwrap();
         let disk = FileDisk::open(dir.path()).unwrap();
         let identity = Identity::open_or_create(disk, 1, 7).unwrap();
-        let founded = found_both([&identity; 2], [ClusterId(5); 2]);
-        assert!(founded.iter().all(Result::is_ok), "{founded:?}");
+        let bootstrapped = bootstrap_concurrently([&identity; 2], [ClusterId(5); 2]);
+        assert!(bootstrapped.iter().all(Result::is_ok), "{bootstrapped:?}");
     }
 }
 
 #[test]
-fn what_another_one_wrote_meanwhile_counts() {
+fn a_bootstrap_respects_the_cluster_id_written_through_another_handle() {
     let disk = MemoryDisk::default();
     let first = Identity::open_or_create(disk.clone(), 1, 7).unwrap();
     let second = Identity::open(disk.clone(), 1).unwrap();
@@ -74,57 +74,59 @@ fn what_another_one_wrote_meanwhile_counts() {
 }
 
 #[test]
-fn what_could_not_be_written_can_be_tried_again() {
+fn a_bootstrap_that_failed_on_a_full_disk_can_be_retried() {
     let disk = MemoryDisk::default();
     let identity = Identity::open_or_create(disk.clone(), 1, 7).unwrap();
     disk.limit_room(Some(3));
     assert_eq!(identity.found(ClusterId(1)).unwrap_err().kind(), std::io::ErrorKind::StorageFull);
-    assert_eq!((identity.cluster(), partial(&disk).len()), (None, 0));
+    assert_eq!((identity.cluster(), partial_files(&disk).len()), (None, 0));
     disk.limit_room(None);
     identity.found(ClusterId(1)).unwrap();
 }
 
 #[test]
-fn a_crash_at_any_step_leaves_the_old_one_or_the_new_one() {
+fn a_crash_at_any_step_of_a_bootstrap_leaves_the_old_or_the_new_identity() {
     for crash in CRASHES {
-        let mut deaths = 0;
+        let mut steps = 0;
         loop {
             let disk = MemoryDisk::default();
             let identity = Identity::open_or_create(disk.clone(), 1, 7).unwrap();
-            disk.die_after(deaths);
-            let founded = identity.found(ClusterId(5)).is_ok();
+            disk.die_after(steps);
+            let bootstrapped = identity.found(ClusterId(5)).is_ok();
             disk.crash(crash);
-            let left = Identity::open_or_create(disk.clone(), 1, 8).unwrap();
-            assert_eq!(left.incarnation(), 7, "after {deaths} steps, {crash:?}");
-            assert!(left.cluster() == Some(ClusterId(5)) || (left.cluster().is_none() && !founded));
-            assert_eq!(partial(&disk), [""; 0]);
-            left.found(ClusterId(5)).unwrap();
-            if founded {
+            let reopened = Identity::open_or_create(disk.clone(), 1, 8).unwrap();
+            assert_eq!(reopened.incarnation(), 7, "after {steps} steps, {crash:?}");
+            assert!(
+                reopened.cluster() == Some(ClusterId(5)) || (reopened.cluster().is_none() && !bootstrapped)
+            );
+            assert_eq!(partial_files(&disk), [""; 0]);
+            reopened.found(ClusterId(5)).unwrap();
+            if bootstrapped {
                 break;
             }
-            deaths += 1;
+            steps += 1;
         }
-        assert!(deaths > 4, "{deaths}");
+        assert!(steps > 4, "{steps}");
     }
 }
 
 #[test]
-fn a_crash_while_it_is_made_leaves_it_or_an_empty_directory() {
+fn a_crash_while_creating_the_identity_leaves_it_complete_or_absent() {
     for crash in CRASHES {
-        let mut deaths = 0;
+        let mut steps = 0;
         loop {
             let disk = MemoryDisk::default();
-            disk.die_after(deaths);
-            let made = Identity::open_or_create(disk.clone(), 1, 7).is_ok();
+            disk.die_after(steps);
+            let created = Identity::open_or_create(disk.clone(), 1, 7).is_ok();
             disk.crash(crash);
-            let left = Identity::open_or_create(disk.clone(), 1, 8).unwrap();
-            assert!(left.incarnation() == 7 || (left.incarnation() == 8 && !made));
-            assert_eq!(partial(&disk), [""; 0]);
-            if made {
+            let reopened = Identity::open_or_create(disk.clone(), 1, 8).unwrap();
+            assert!(reopened.incarnation() == 7 || (reopened.incarnation() == 8 && !created));
+            assert_eq!(partial_files(&disk), [""; 0]);
+            if created {
                 break;
             }
-            deaths += 1;
+            steps += 1;
         }
-        assert!(deaths > 4, "{deaths}");
+        assert!(steps > 4, "{steps}");
     }
 }

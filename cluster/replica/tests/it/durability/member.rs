@@ -1,7 +1,8 @@
-//! A whole member, alone in its cluster, on a disk that goes after each single step of its life: identity, vote, append,
-//! ledger, snapshot, purge. Started again, it has everything that it acknowledged, and its ledger tells the same.
+//! Crashes a single-member cluster after each disk operation in turn: while it writes its identity, vote, log, ledger and
+//! snapshots, and while it purges the log. After a restart it must have every acknowledged write, and its ledger must match its
+//! state.
 //!
-//! Time is the runtime's own and passes as fast as nothing is left to do, so that every run is the same.
+//! Time is virtual, so every run is deterministic.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -16,16 +17,16 @@ use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{LedgerError, Member, Options, Parts, Replica, StartError, Timing};
 use tempfile::TempDir;
 
-use super::wired::live;
-use super::{CRASHES, Crash, InMemory, MemoryDisk, NoNetwork, create, partial};
+use super::wired::run_in_virtual_time;
+use super::{CRASHES, Crash, InMemory, MemoryDisk, NoNetwork, create, partial_files};
 
-/// Long enough for an election, and for what goes on in the background.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// Long enough for an election and for background work to finish.
+const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Long enough for the log to be cut, or for a gap of the ledger to be given up.
+/// Long enough for the member to compact its log or abandon a ledger gap.
 const HOUSEKEEPING: Duration = Duration::from_millis(700);
 
-/// Rows that are made before each of the snapshots, and after the last.
+/// The number of stock rows created before each snapshot, and after the last one.
 const ROWS: [u64; 4] = [3, 2, 2, 2];
 
 fn options() -> Options {
@@ -40,7 +41,7 @@ fn options() -> Options {
         max_queue: 100,
         max_entry_commands: 10,
         max_entries_in_flight: 4,
-        // Snapshots are taken when the test asks for one.
+        // This disables automatic snapshots. The test triggers them explicitly.
         snapshot_min_log_bytes: u64::MAX,
         read_lease: Duration::ZERO,
         compare_every: None,
@@ -64,20 +65,21 @@ async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>
     Replica::start_on(options(), parts).await
 }
 
-/// Rows that were acknowledged, as long as the disk is there. Whether the end was reached.
-async fn work(disk: &MemoryDisk, ledger_dir: &Path) -> (u64, bool) {
+/// Creates rows and takes snapshots until the disk fails. Returns the number of acknowledged rows, and whether the workload
+/// finished.
+async fn run_workload(disk: &MemoryDisk, ledger_dir: &Path) -> (u64, bool) {
     let mut acknowledged = 0;
     let Ok(replica) = start(disk, ledger_dir).await else { return (0, false) };
     for (round, rows) in (1..).zip(ROWS) {
         for _ in 0..rows {
-            match replica.submit(&mut vec![create(acknowledged + 1)], PATIENCE).await {
+            match replica.submit(&mut vec![create(acknowledged + 1)], TIMEOUT).await {
                 Ok(submitted) => assert!(submitted.replies[0].result.is_ok()),
                 Err(_) => return (acknowledged, false),
             }
             acknowledged += 1;
         }
         if round < ROWS.len() {
-            if replica.snapshot(PATIENCE).await.is_err() {
+            if replica.snapshot(TIMEOUT).await.is_err() {
                 return (acknowledged, false);
             }
             tokio::time::sleep(HOUSEKEEPING).await;
@@ -86,9 +88,9 @@ async fn work(disk: &MemoryDisk, ledger_dir: &Path) -> (u64, bool) {
     (acknowledged, disk.is_alive())
 }
 
-/// The whole ledger, replayed against the state.
+/// Replays the whole ledger and asserts that the result matches the state.
 fn audit(replica: &Replica<InMemory>) -> Result<(), LedgerError> {
-    assert_eq!(replica.ledger_start(), Seq(1), "a part of the ledger was given up");
+    assert_eq!(replica.ledger_start(), Seq(1), "part of the ledger was abandoned");
     let mut replay = Replay::default();
     for movement in replica.movements(Seq(0), usize::MAX)? {
         replay.apply(&movement).unwrap();
@@ -101,19 +103,19 @@ fn audit(replica: &Replica<InMemory>) -> Result<(), LedgerError> {
 
 async fn check(disk: &MemoryDisk, ledger_dir: &Path, acknowledged: u64) {
     let replica = start(disk, ledger_dir).await.unwrap();
-    replica.read_barrier(PATIENCE).await.unwrap();
-    // What was under way may be there as well, but nothing else.
+    replica.read_barrier(TIMEOUT).await.unwrap();
+    // The one write that was in flight at the crash may also have survived.
     let rows = replica.applied_seq().0;
     assert!((acknowledged..=acknowledged + 1).contains(&rows), "{rows} rows of {acknowledged}");
     tokio::time::sleep(HOUSEKEEPING).await;
     audit(&replica).unwrap();
-    assert_eq!(partial(disk), [""; 0]);
-    replica.submit(&mut vec![create(rows + 1)], PATIENCE).await.unwrap();
-    replica.snapshot(PATIENCE).await.unwrap();
+    assert_eq!(partial_files(disk), [""; 0]);
+    replica.submit(&mut vec![create(rows + 1)], TIMEOUT).await.unwrap();
+    replica.snapshot(TIMEOUT).await.unwrap();
     audit(&replica).unwrap();
 }
 
-/// Copies the files of a database, as the disk would have them if everything after this were lost.
+/// Copies a ledger directory, to capture what would remain if all later writes were lost.
 fn copy(from: &Path, to: &Path) {
     let _ = std::fs::remove_dir_all(to);
     std::fs::create_dir_all(to).unwrap();
@@ -128,18 +130,18 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// What a crash takes beside what was not synced.
+/// What a crash destroys in addition to the unsynced data on the in-memory disk.
 #[derive(Clone, Copy, PartialEq)]
 enum Loss {
     Nothing,
-    /// What the ledger had not flushed when the last snapshot was begun.
-    OfLedger,
-    /// The newest snapshot, which is damaged.
-    OfSnapshot,
+    /// The ledger loses everything written since the last snapshot began.
+    UnflushedLedger,
+    /// The newest snapshot is corrupted.
+    NewestSnapshot,
 }
 
-/// Its file is not any more as it was written.
-pub fn damage_newest_snapshot(disk: &MemoryDisk) {
+/// Flips one bit in the newest complete snapshot, if there is one.
+pub fn corrupt_newest_snapshot(disk: &MemoryDisk) {
     let names = disk.list().unwrap();
     if let Some(name) = names.iter().rfind(|name| name.starts_with("snapshot-") && !name.contains("partial"))
     {
@@ -150,50 +152,51 @@ pub fn damage_newest_snapshot(disk: &MemoryDisk) {
     }
 }
 
-/// A life that ends after `deaths` steps of the disk, and one after it. Whether the first reached its end.
-fn die_after(deaths: u64, crash: Crash, loss: Loss) -> bool {
+/// Runs the workload with a crash after `steps` disk operations, then restarts the member and checks it. Returns whether the
+/// workload finished before the crash.
+fn crash_and_recover(steps: u64, crash: Crash, loss: Loss) -> bool {
     let dir = TempDir::new().unwrap();
     let (ledger, flushed) = (dir.path().join("ledger"), dir.path().join("flushed"));
     let disk = MemoryDisk::default();
     std::fs::create_dir(&flushed).unwrap();
     let (from, to) = (ledger.clone(), flushed.clone());
     disk.before_create(move |name| {
-        // The ledger must be durable by now: what is in it later may be lost.
+        // The ledger must be durable when a snapshot begins. Anything written to it later may be lost.
         if name.starts_with("snapshot-") {
             copy(&from, &to);
         }
     });
-    disk.die_after(deaths);
-    let (acknowledged, is_done) = live(work(&disk, &ledger));
+    disk.die_after(steps);
+    let (acknowledged, is_done) = run_in_virtual_time(run_workload(&disk, &ledger));
     disk.crash(crash);
-    let ledger = if loss == Loss::OfLedger { flushed } else { ledger };
-    if loss == Loss::OfSnapshot {
-        damage_newest_snapshot(&disk);
+    let ledger = if loss == Loss::UnflushedLedger { flushed } else { ledger };
+    if loss == Loss::NewestSnapshot {
+        corrupt_newest_snapshot(&disk);
     }
-    live(check(&disk, &ledger, acknowledged));
+    run_in_virtual_time(check(&disk, &ledger, acknowledged));
     is_done
 }
 
-/// Every step of a life once, with the kinds of crash in turn.
-fn die_everywhere(loss: Loss) {
-    let mut deaths = 0;
-    while !die_after(deaths, CRASHES[usize::try_from(deaths).unwrap() % CRASHES.len()], loss) {
-        deaths += 1;
+/// Crashes the workload after each disk operation in turn, cycling through the kinds of crash.
+fn crash_at_every_step(loss: Loss) {
+    let mut steps = 0;
+    while !crash_and_recover(steps, CRASHES[usize::try_from(steps).unwrap() % CRASHES.len()], loss) {
+        steps += 1;
     }
-    assert!(deaths > 60, "{deaths} steps are too few to be a life");
+    assert!(steps > 60, "the workload took only {steps} disk operations");
 }
 
 #[test]
-fn a_crash_after_any_step_loses_nothing_that_was_acknowledged() {
-    die_everywhere(Loss::Nothing);
+fn a_crash_at_any_step_loses_no_acknowledged_write() {
+    crash_at_every_step(Loss::Nothing);
 }
 
 #[test]
-fn a_crash_after_any_step_that_takes_what_the_ledger_had_not_flushed_loses_nothing_either() {
-    die_everywhere(Loss::OfLedger);
+fn a_crash_that_drops_unflushed_ledger_records_loses_no_acknowledged_write() {
+    crash_at_every_step(Loss::UnflushedLedger);
 }
 
 #[test]
-fn after_a_crash_after_any_step_the_log_reaches_back_to_the_older_snapshot() {
-    die_everywhere(Loss::OfSnapshot);
+fn a_crash_that_corrupts_the_newest_snapshot_loses_no_acknowledged_write() {
+    crash_at_every_step(Loss::NewestSnapshot);
 }

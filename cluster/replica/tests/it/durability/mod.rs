@@ -1,5 +1,5 @@
-//! What a member keeps beside its log, and all of it together: a crash between any two steps loses nothing that was
-//! acknowledged, and what could not be finished leaves nothing behind.
+//! Tests snapshots, the identity file and whole members under crashes and network faults. A crash at any step must lose no
+//! acknowledged write, and an interrupted operation must leave no partial files.
 
 mod acknowledgements;
 mod archive;
@@ -28,7 +28,7 @@ use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::{Crash, MemoryDisk};
 
-/// A member on a disk that can fail, and lose what was not synced.
+/// A host for a single member on a [`MemoryDisk`], which can inject errors and lose unsynced data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct InMemory;
 
@@ -38,7 +38,7 @@ impl Host for InMemory {
     type Network = NoNetwork;
 }
 
-/// A member that is alone calls nobody.
+/// A network stub that fails every call. A single-member cluster has no peers.
 #[derive(Clone)]
 struct NoNetwork;
 
@@ -48,7 +48,7 @@ impl Network for NoNetwork {
     }
 }
 
-/// Crashes that lose all, some or nothing of what was not synced.
+/// Crashes that lose all, some or none of the unsynced data.
 const CRASHES: [Crash; 4] = [
     Crash { kept: 0, zeros: false },
     Crash { kept: 0, zeros: true },
@@ -56,21 +56,21 @@ const CRASHES: [Crash; 4] = [
     Crash { kept: 255, zeros: false },
 ];
 
-/// Makes a row that is named after `number`.
+/// Builds a request that creates a stock row named after `number`.
 fn create(number: u64) -> Request {
     let item = ItemId::new(format!("ITEM-{number}")).unwrap();
     let command = Command::CreateSku { store: StoreId::new("S1").unwrap(), item, opening: number };
     Request { command, key: None, actor: None }
 }
 
-/// A state with `rows` rows.
+/// Returns an inventory with `rows` stock rows.
 fn inventory(rows: u64) -> Inventory {
     let mut inventory = Inventory::new();
     inventory.apply(&Entry { requests: (1..=rows).map(create).collect(), ..Entry::default() });
     inventory
 }
 
-/// The names on a disk that were not finished.
-fn partial<D: Disk>(disk: &D) -> Vec<String> {
+/// Returns the names of the partially written files on a disk.
+fn partial_files<D: Disk>(disk: &D) -> Vec<String> {
     disk.list().unwrap().into_iter().filter(|name| name.contains("partial")).collect()
 }

@@ -1,41 +1,52 @@
-//! Up-to-date reads of a leader that leads no longer, and does not know.
+//! Tests linearizable reads on a leader that has been deposed and does not know it yet.
 
 use std::time::Duration;
 
 use tokio::time::{Instant, sleep, sleep_until};
 
 use super::create;
-use super::wired::{Exchange, PATIENCE, Three, live, member, until};
+use super::wired::{Cluster, LONG_TIMEOUT, NetworkState, member, run_in_virtual_time, wait_until};
 
-/// Long enough for the others to elect another leader.
-const FROZEN: Duration = Duration::from_secs(3);
+/// How long the leader is paused: long enough for the other members to elect a new one.
+const PAUSE: Duration = Duration::from_secs(3);
 
-/// A leader whose process stood still has answers waiting for it from when it led. They say nothing of now.
+/// A leader that resumes after a process pause receives acknowledgements from before the pause. They must not confirm its
+/// leadership.
 #[test]
-fn a_leader_that_was_frozen_answers_no_read_from_memory() {
-    for grants_no_lease in [true, false] {
-        live(freeze_the_leader(Exchange { grants_no_lease, ..Exchange::default() }));
+fn a_paused_leader_serves_no_stale_read_after_it_resumes() {
+    for disables_read_lease in [true, false] {
+        run_in_virtual_time(pause_the_leader(NetworkState {
+            disables_read_lease,
+            ..NetworkState::default()
+        }));
     }
 }
 
-async fn freeze_the_leader(exchange: Exchange) {
-    let three = Three::start(&Default::default(), 0, exchange).await;
-    let old = three.leader().await;
-    let leader = &three.members[old];
-    leader.submit(&mut vec![create(0)], PATIENCE).await.unwrap();
-    // Its last entry reaches the others, and their answers are on their way when it is frozen.
-    three.exchange().answers_take = Duration::from_millis(10);
+async fn pause_the_leader(network: NetworkState) {
+    let cluster = Cluster::start(&Default::default(), 0, network).await;
+    let old = cluster.leader().await;
+    let leader = &cluster.members[old];
+    leader.submit(&mut vec![create(0)], LONG_TIMEOUT).await.unwrap();
+    // The leader's last entry reaches the followers, and their responses are in flight when the leader is paused.
+    cluster.network().entries_response_delay = Duration::from_millis(10);
     let last = leader.clone();
-    let last = tokio::spawn(async move { last.submit(&mut vec![create(1)], PATIENCE).await });
+    let last = tokio::spawn(async move { last.submit(&mut vec![create(1)], LONG_TIMEOUT).await });
     sleep(Duration::from_millis(5)).await;
-    let thaw = Instant::now() + FROZEN;
-    three.exchange().frozen = Some((member(old as u64 + 1).peer, thaw));
-    let new = || (0..3).find(|&index| index != old && three.members[index].leads());
-    until("another one leads", || new().is_some()).await;
-    let told = three.members[new().unwrap()].submit(&mut vec![create(2)], PATIENCE).await.unwrap();
-    assert!(leader.leads() && Instant::now() < thaw, "it does not know of the other");
-    sleep_until(thaw).await;
-    leader.read_barrier(PATIENCE).await.unwrap();
-    assert!(leader.applied_seq() >= told.applied_seq, "it answers from before what was acknowledged");
+    let resume_at = Instant::now() + PAUSE;
+    cluster.network().paused = Some((member(old as u64 + 1).peer, resume_at));
+    let new = || (0..3).find(|&index| index != old && cluster.members[index].leads());
+    wait_until("another member is the leader", || new().is_some()).await;
+    let acknowledged =
+        cluster.members[new().unwrap()].submit(&mut vec![create(2)], LONG_TIMEOUT).await.unwrap();
+    assert!(
+        leader.leads() && Instant::now() < resume_at,
+        "the paused member should still consider itself the leader"
+    );
+    sleep_until(resume_at).await;
+    leader.read_barrier(LONG_TIMEOUT).await.unwrap();
+    assert!(
+        leader.applied_seq() >= acknowledged.applied_seq,
+        "the read missed a write that the new leader acknowledged"
+    );
     last.await.unwrap().unwrap();
 }

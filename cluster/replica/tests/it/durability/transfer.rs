@@ -1,5 +1,5 @@
-//! A snapshot on its way from one real member to another is cut off at any part: it is begun again, the member catches up
-//! by it, and nothing is left of what had come.
+//! Interrupts a snapshot transfer between members at each part. The transfer must restart, the follower must catch up from the
+//! snapshot, and no partial file may remain.
 
 use std::time::Duration;
 
@@ -7,83 +7,92 @@ use holdfast_model::Seq;
 use holdfast_replica::{AdminError, Replica};
 use tokio::time::sleep;
 
-use super::member::damage_newest_snapshot;
-use super::partial;
-use super::wired::{Cut, Exchange, PATIENCE, TIMING, Three, Wired, live, member, until};
+use super::member::corrupt_newest_snapshot;
+use super::partial_files;
+use super::wired::{
+    Cluster, Fault, LONG_TIMEOUT, NetworkState, TIMING, WiredHost, member, run_in_virtual_time, wait_until,
+};
 
-/// Rows of a state that travels in several parts.
+/// The number of stock rows, chosen so that a snapshot is sent in several parts.
 const ROWS: u64 = 30_000;
 
-/// Three members with many rows.
-async fn filled() -> Three {
-    let mut three = Three::start(&Default::default(), 0, Exchange::default()).await;
-    three.write(ROWS).await;
-    three
+/// Starts a three-member cluster with [`ROWS`] stock rows.
+async fn filled() -> Cluster {
+    let mut cluster = Cluster::start(&Default::default(), 0, NetworkState::default()).await;
+    cluster.write(ROWS).await;
+    cluster
 }
 
-impl Three {
-    /// A follower misses so much that the others have cut it from their logs.
+impl Cluster {
+    /// Partitions a follower until the other members have purged the entries that it needs, and returns its index.
     pub async fn leave_one_behind(&mut self) -> usize {
         let leader = self.leader().await;
         let behind = (leader + 1) % 3;
-        self.exchange().away.insert(member(behind as u64 + 1).peer);
-        let others: Vec<Replica<Wired>> =
+        self.network().partitioned.insert(member(behind as u64 + 1).peer);
+        let others: Vec<Replica<WiredHost>> =
             (0..3).filter(|&index| index != behind).map(|index| self.members[index].clone()).collect();
         for _ in 0..2 {
             self.write(1).await;
             for other in &others {
-                until("the others have it", || other.applied_seq().0 == self.rows).await;
-                other.snapshot(PATIENCE).await.unwrap();
+                wait_until("the other members have applied the write", || other.applied_seq().0 == self.rows)
+                    .await;
+                other.snapshot(LONG_TIMEOUT).await.unwrap();
             }
         }
         let last = self.members[behind].status().last_log_index;
-        until("their logs are cut", || others.iter().all(|other| other.status().purged_index > last)).await;
+        wait_until("the other members have purged their logs", || {
+            others.iter().all(|other| other.status().purged_index > last)
+        })
+        .await;
         behind
     }
 
-    /// Lets it come back, to be sent a snapshot of which the messages from `from` on are cut, so many times.
-    fn come_back(&self, behind: usize, from: u64, cut: Cut, times: u64) {
-        let mut exchange = self.exchange();
-        exchange.large = 0;
-        exchange.cut = Some((from.., cut, times));
-        exchange.away.remove(&member(behind as u64 + 1).peer);
+    /// Reconnects the follower, and injects `fault` into `times` bulk messages, starting with message number `from`.
+    fn reconnect(&self, behind: usize, from: u64, fault: Fault, times: u64) {
+        let mut network = self.network();
+        network.bulk_messages = 0;
+        network.fault = Some((from.., fault, times));
+        network.partitioned.remove(&member(behind as u64 + 1).peer);
     }
 
-    /// It has everything, by a snapshot, and nothing is left of what was cut off.
-    async fn has_caught_up(&self, behind: usize) {
+    /// Asserts that the follower catches up from a snapshot, refills its ledger and keeps no partial file.
+    async fn assert_catches_up(&self, behind: usize) {
         let member = &self.members[behind];
-        until("it has caught up", || member.applied_seq().0 == self.rows).await;
+        wait_until("the follower has caught up", || member.applied_seq().0 == self.rows).await;
         let leader = &self.members[self.leader().await];
-        assert!(member.status().snapshot_index >= leader.status().purged_index, "it was sent no snapshot");
+        assert!(
+            member.status().snapshot_index >= leader.status().purged_index,
+            "the follower was not sent a snapshot"
+        );
         assert_eq!(member.status().digest, leader.status().digest);
-        assert_eq!(partial(&self.disks[behind]), [""; 0]);
-        until("its ledger is whole", || {
+        assert_eq!(partial_files(&self.disks[behind]), [""; 0]);
+        wait_until("the follower's ledger is complete", || {
             member.movements(Seq(0), usize::MAX).is_ok_and(|records| records.len() as u64 == self.rows)
         })
         .await;
     }
 }
 
-/// How many parts the last snapshot has.
-fn parts(three: &Three, of: usize) -> u64 {
-    three.members[of].status().snapshot_size_bytes.div_ceil(1 << 20)
+/// Returns the number of parts in the latest snapshot of the member at index `of`.
+fn parts(cluster: &Cluster, of: usize) -> u64 {
+    cluster.members[of].status().snapshot_size_bytes.div_ceil(1 << 20)
 }
 
-/// Each part of a snapshot is cut off once, and then the first one of the next attempt as well.
-fn cut_off_everywhere(cut: Cut) {
-    live(async {
-        let mut three = filled().await;
+/// For each snapshot part in turn, injects `fault` into that part and into the next bulk message, which starts the retry.
+fn interrupt_every_part(fault: Fault) {
+    run_in_virtual_time(async {
+        let mut cluster = filled().await;
         let mut at = 1;
         loop {
-            let behind = three.leave_one_behind().await;
-            let parts = parts(&three, three.leader().await);
+            let behind = cluster.leave_one_behind().await;
+            let parts = parts(&cluster, cluster.leader().await);
             assert!(parts > 2, "{parts} parts");
-            three.come_back(behind, at, cut, 2);
-            three.has_caught_up(behind).await;
-            // Once it has all, its answer does not matter any more.
-            let is_enough = matches!(cut, Cut::Answer) && at == parts;
-            let is_again = three.exchange().large >= at + parts;
-            assert!(is_again || is_enough, "{cut:?} at {at} of {parts}: nothing was sent again");
+            cluster.reconnect(behind, at, fault, 2);
+            cluster.assert_catches_up(behind).await;
+            // If only the response to the last part is lost, the follower has the whole snapshot and needs no retry.
+            let is_complete = matches!(fault, Fault::DropResponse) && at == parts;
+            let was_retried = cluster.network().bulk_messages >= at + parts;
+            assert!(was_retried || is_complete, "{fault:?} at {at} of {parts}: the transfer was not retried");
             if at == parts {
                 break;
             }
@@ -93,84 +102,89 @@ fn cut_off_everywhere(cut: Cut) {
 }
 
 #[test]
-fn one_of_which_any_part_does_not_arrive_is_begun_again() {
-    cut_off_everywhere(Cut::Request);
+fn a_snapshot_transfer_restarts_after_any_request_fails() {
+    interrupt_every_part(Fault::DropRequest);
 }
 
 #[test]
-fn one_of_which_any_answer_does_not_arrive_is_begun_again() {
-    cut_off_everywhere(Cut::Answer);
+fn a_snapshot_transfer_restarts_after_any_response_is_lost() {
+    interrupt_every_part(Fault::DropResponse);
 }
 
 #[test]
-fn one_of_which_any_part_is_lost_in_silence_is_begun_again() {
-    cut_off_everywhere(Cut::Silence);
+fn a_snapshot_transfer_restarts_after_any_request_times_out() {
+    interrupt_every_part(Fault::Timeout);
 }
 
 #[test]
-fn one_whose_sender_is_gone_comes_from_the_next_leader() {
-    live(async {
-        let mut three = filled().await;
+fn the_next_leader_sends_the_snapshot_if_the_sender_is_partitioned() {
+    run_in_virtual_time(async {
+        let mut cluster = filled().await;
         for at in 1..=3 {
-            let behind = three.leave_one_behind().await;
-            let sender = three.leader().await;
-            three.come_back(behind, at, Cut::Sender, 1);
-            until("the sender is cut off", || three.is_away(sender)).await;
-            three.write(1).await;
-            assert_ne!(three.leader().await, sender);
-            three.has_caught_up(behind).await;
-            three.exchange().away.clear();
-            let sender = three.members[sender].clone();
-            until("all have everything", || sender.applied_seq().0 == three.rows).await;
+            let behind = cluster.leave_one_behind().await;
+            let sender = cluster.leader().await;
+            cluster.reconnect(behind, at, Fault::PartitionSender, 1);
+            wait_until("the sender is partitioned", || cluster.is_partitioned(sender)).await;
+            cluster.write(1).await;
+            assert_ne!(cluster.leader().await, sender);
+            cluster.assert_catches_up(behind).await;
+            cluster.network().partitioned.clear();
+            let sender = cluster.members[sender].clone();
+            wait_until("the former leader has caught up", || sender.applied_seq().0 == cluster.rows).await;
         }
     });
 }
 
 #[test]
-fn who_may_have_what_another_one_s_ledger_lacks_stays_in_the_cluster() {
-    live(async {
-        let mut three = filled().await;
-        let behind = three.leave_one_behind().await;
-        // All of the snapshot arrives, and nothing of the ledger.
-        let parts = parts(&three, three.leader().await);
-        three.come_back(behind, parts + 1, Cut::Request, u64::MAX);
-        until("it has caught up", || three.members[behind].applied_seq().0 == three.rows).await;
-        let leader = three.leader().await;
+fn a_member_cannot_be_removed_while_a_peer_may_need_its_ledger() {
+    run_in_virtual_time(async {
+        let mut cluster = filled().await;
+        let behind = cluster.leave_one_behind().await;
+        // The whole snapshot arrives, but every ledger fetch after it fails.
+        let parts = parts(&cluster, cluster.leader().await);
+        cluster.reconnect(behind, parts + 1, Fault::DropRequest, u64::MAX);
+        wait_until("the follower has caught up", || cluster.members[behind].applied_seq().0 == cluster.rows)
+            .await;
+        let leader = cluster.leader().await;
         let other = member((3 - behind - leader) as u64 + 1).id;
-        let error = three.members[leader].remove_member(other, PATIENCE).await.unwrap_err();
+        let error = cluster.members[leader].remove_member(other, LONG_TIMEOUT).await.unwrap_err();
         assert!(matches!(error, AdminError::LedgerNeeded(_)), "{error}");
-        three.exchange().cut = None;
-        three.has_caught_up(behind).await;
-        three.members[leader].remove_member(other, PATIENCE).await.unwrap();
+        cluster.network().fault = None;
+        cluster.assert_catches_up(behind).await;
+        cluster.members[leader].remove_member(other, LONG_TIMEOUT).await.unwrap();
     });
 }
 
 #[test]
-fn in_place_of_one_that_was_damaged_since_the_older_one_is_sent() {
-    live(async {
-        let mut three = filled().await;
-        let behind = three.leave_one_behind().await;
-        let sender = three.leader().await;
-        damage_newest_snapshot(&three.disks[sender]);
-        three.come_back(behind, 1, Cut::Request, 0);
-        three.has_caught_up(behind).await;
-        assert_eq!(three.leader().await, sender);
+fn the_older_snapshot_is_sent_if_the_newest_is_corrupt() {
+    run_in_virtual_time(async {
+        let mut cluster = filled().await;
+        let behind = cluster.leave_one_behind().await;
+        let sender = cluster.leader().await;
+        corrupt_newest_snapshot(&cluster.disks[sender]);
+        cluster.reconnect(behind, 1, Fault::DropRequest, 0);
+        cluster.assert_catches_up(behind).await;
+        assert_eq!(cluster.leader().await, sender);
     });
 }
 
 #[test]
-fn one_that_stops_coming_is_given_up_and_takes_no_room() {
-    live(async {
-        let mut three = filled().await;
-        let behind = three.leave_one_behind().await;
-        three.come_back(behind, 2, Cut::Silence, u64::MAX);
-        let disk = three.disks[behind].clone();
-        until("a part has come", || !partial(&disk).is_empty()).await;
+fn a_stalled_snapshot_transfer_times_out_and_frees_its_disk_space() {
+    run_in_virtual_time(async {
+        let mut cluster = filled().await;
+        let behind = cluster.leave_one_behind().await;
+        cluster.reconnect(behind, 2, Fault::Timeout, u64::MAX);
+        let disk = cluster.disks[behind].clone();
+        wait_until("the first part has arrived", || !partial_files(&disk).is_empty()).await;
         sleep(TIMING.bulk_timeout()).await;
-        assert_eq!(partial(&disk).len(), 1, "its sender may still wait for an answer");
+        assert_eq!(
+            partial_files(&disk).len(),
+            1,
+            "the partial file is kept while the sender may still retry"
+        );
         sleep(TIMING.snapshot_part_timeout() - TIMING.bulk_timeout() + Duration::from_secs(1)).await;
-        assert_eq!(partial(&disk), [""; 0]);
-        three.come_back(behind, 1, Cut::Silence, 0);
-        three.has_caught_up(behind).await;
+        assert_eq!(partial_files(&disk), [""; 0]);
+        cluster.reconnect(behind, 1, Fault::Timeout, 0);
+        cluster.assert_catches_up(behind).await;
     });
 }

@@ -1,5 +1,5 @@
-//! Members that are wired together: they share a runtime, whose time passes as fast as nothing is left to do, and a network
-//! that carries out what a test says.
+//! An in-process three-member cluster. The members share one runtime with virtual time, and a network into which tests inject
+//! faults.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeFrom;
@@ -18,108 +18,112 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 
 use super::{Bytes, Channel, Duration, Host, MemoryDisk, Network, TokioRuntime, io};
 
-/// Short elections.
+/// Timing with short election timeouts.
 pub const TIMING: Timing = Timing { heartbeat_ms: 50, election_min_ms: 200, election_max_ms: 400 };
 
-/// How often digests are compared.
+/// How often members compare their state digests.
 pub const COMPARE_EVERY: Duration = Duration::from_secs(2);
 
-/// Longer than anything takes that is waited for here, even when calls for the last part are given up before.
-pub const PATIENCE: Duration = Duration::from_secs(3600);
+/// A timeout, in virtual time, longer than any wait in these tests, including a snapshot transfer whose requests time out first.
+pub const LONG_TIMEOUT: Duration = Duration::from_secs(3600);
 
-/// How long what a member sends takes once it is no longer frozen.
-const AFTER_THAW: Duration = Duration::from_millis(5);
+/// The delay on requests that a member sends after it resumes from a pause.
+const DELAY_AFTER_RESUME: Duration = Duration::from_millis(5);
 
-/// Items have names of so many characters.
-const NAME: usize = 60;
+/// The length of item IDs, in characters.
+const ITEM_ID_LENGTH: usize = 60;
 
-/// Members on disks in memory, wired together.
+/// A host with an in-memory disk and an in-process network.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Wired;
+pub struct WiredHost;
 
-impl Host for Wired {
+impl Host for WiredHost {
     type Runtime = TokioRuntime;
     type Disk = MemoryDisk;
-    type Network = Wires;
+    type Network = WiredNetwork;
 }
 
-/// What becomes of a message.
+/// A fault injected into a message on the bulk channel.
 #[derive(Debug, Clone, Copy)]
-pub enum Cut {
-    /// It does not arrive, and its sender is told so.
-    Request,
-    /// It arrives, and its answer does not.
-    Answer,
-    /// It does not arrive, and nobody is told.
-    Silence,
-    /// Its sender is cut off from everybody.
-    Sender,
+pub enum Fault {
+    /// The request is dropped, and the sender gets a connection error.
+    DropRequest,
+    /// The request is delivered, but its response is lost.
+    DropResponse,
+    /// The request is dropped silently, so the sender times out.
+    Timeout,
+    /// The request is dropped, and the sender is partitioned from all other members.
+    PartitionSender,
 }
 
 /// Responds in place of a request's recipient after the returned delay, or returns `None` to deliver the request.
 pub type Interceptor = Box<dyn FnMut(Channel, Envelope) -> Option<(Duration, PeerResponse)> + Send>;
 
-/// What lies between the members.
+/// The state of the simulated network, including its injected faults.
 #[derive(Default)]
-pub struct Exchange {
-    /// Who is there, by address.
-    pub members: BTreeMap<String, Replica<Wired>>,
-    /// Addresses that nobody reaches, and from which nobody is reached.
-    pub away: BTreeSet<String>,
-    /// Addresses from which nobody is reached; they are.
-    pub mute: BTreeSet<String>,
-    /// Log entries do not arrive anywhere; all else does.
-    pub holds_entries_back: bool,
-    /// How long the answers to log entries take.
-    pub answers_take: Duration,
-    /// Members that start have no lease for reads: each is confirmed by a majority.
-    pub grants_no_lease: bool,
-    /// Whose process stands still, and until when.
-    pub frozen: Option<(String, Instant)>,
-    /// Large messages since the last cut was made,
-    pub large: u64,
-    /// from which of them on it is made, and how often.
-    pub cut: Option<(RangeFrom<u64>, Cut, u64)>,
-    /// Sees every request first.
+pub struct NetworkState {
+    /// The running members, by peer address.
+    pub members: BTreeMap<String, Replica<WiredHost>>,
+    /// The addresses of members that can neither send nor receive requests.
+    pub partitioned: BTreeSet<String>,
+    /// The addresses of members that can receive requests but not send them.
+    pub muted: BTreeSet<String>,
+    /// Whether requests on the entries channel fail. The other channels still work.
+    pub drops_entries: bool,
+    /// The delay of responses on the entries channel.
+    pub entries_response_delay: Duration,
+    /// Whether members start without a read lease, so that a quorum must confirm every linearizable read.
+    pub disables_read_lease: bool,
+    /// The address of a member whose process is paused, and the time at which it resumes.
+    pub paused: Option<(String, Instant)>,
+    /// The number of bulk messages sent since the test last reset this counter.
+    pub bulk_messages: u64,
+    /// The fault to inject: the bulk message numbers that it applies to, its kind, and how many more times to inject it.
+    pub fault: Option<(RangeFrom<u64>, Fault, u64)>,
+    /// A hook that sees every request before any fault is applied.
     pub interceptor: Option<Interceptor>,
 }
 
-impl Exchange {
-    /// When a frozen member goes on: what it was answered reaches it then, and a while later what it sends reaches others.
-    fn thaws(&self, address: &str) -> Option<Instant> {
-        self.frozen.as_ref().filter(|(who, _)| who == address).map(|(_, until)| *until)
+impl NetworkState {
+    /// Returns when the member at `address` resumes, if it was paused. Its pending responses arrive at that time, and its own
+    /// requests shortly afterwards.
+    fn resumes_at(&self, address: &str) -> Option<Instant> {
+        self.paused
+            .as_ref()
+            .filter(|(paused_address, _)| paused_address == address)
+            .map(|(_, resume_at)| *resume_at)
     }
 
-    /// The cut that is meant for the next large message.
-    fn next_cut(&mut self) -> Option<Cut> {
-        self.large += 1;
-        let (from, cut, times) = self.cut.as_mut()?;
-        if !from.contains(&self.large) || *times == 0 {
+    /// Counts a bulk message, and returns the fault to inject into it, if any.
+    fn next_fault(&mut self) -> Option<Fault> {
+        self.bulk_messages += 1;
+        let (from, fault, times) = self.fault.as_mut()?;
+        if !from.contains(&self.bulk_messages) || *times == 0 {
             return None;
         }
         *times -= 1;
-        Some(*cut)
+        Some(*fault)
     }
 }
 
-/// A member's end of the wires.
+/// One member's connection to the simulated network.
 #[derive(Clone)]
-pub struct Wires {
+pub struct WiredNetwork {
     me: String,
-    exchange: Arc<Mutex<Exchange>>,
+    network: Arc<Mutex<NetworkState>>,
 }
 
-impl Network for Wires {
+impl Network for WiredNetwork {
     async fn call(
         &self,
         address: &str,
         channel: Channel,
         request: Bytes,
-        patience: Duration,
+        call_timeout: Duration,
     ) -> io::Result<Bytes> {
         let intercepted = {
-            let mut exchange = self.exchange.lock().unwrap();
-            exchange
+            let mut network = self.network.lock().unwrap();
+            network
                 .interceptor
                 .as_mut()
                 .and_then(|intercept| intercept(channel, codec::decode(&request).unwrap()))
@@ -128,40 +132,42 @@ impl Network for Wires {
             sleep(delay).await;
             return Ok(Bytes::from(codec::encode(&response)));
         }
-        let gone = || io::Error::from(io::ErrorKind::ConnectionReset);
-        let thaws = |address: &str| self.exchange.lock().unwrap().thaws(address);
-        if let Some(thaw) = thaws(&self.me) {
-            sleep_until(thaw.max(Instant::now()) + AFTER_THAW).await;
+        let connection_reset = || io::Error::from(io::ErrorKind::ConnectionReset);
+        let resumes_at = |address: &str| self.network.lock().unwrap().resumes_at(address);
+        if let Some(resume_at) = resumes_at(&self.me) {
+            sleep_until(resume_at.max(Instant::now()) + DELAY_AFTER_RESUME).await;
         }
-        if thaws(address).is_some_and(|thaw| Instant::now() < thaw) {
-            sleep(patience).await;
+        if resumes_at(address).is_some_and(|resume_at| Instant::now() < resume_at) {
+            sleep(call_timeout).await;
             return Err(io::ErrorKind::TimedOut.into());
         }
-        let (peer, cut, way_back) = {
-            let mut exchange = self.exchange.lock().unwrap();
-            let is_held_back = exchange.holds_entries_back && channel == Channel::Entries;
-            let is_cut_off = exchange.away.contains(address) || exchange.away.contains(&self.me);
-            if is_held_back || is_cut_off || exchange.mute.contains(&self.me) {
-                return Err(gone());
+        let (peer, fault, response_delay) = {
+            let mut network = self.network.lock().unwrap();
+            let is_dropped = network.drops_entries && channel == Channel::Entries;
+            let is_unreachable =
+                network.partitioned.contains(address) || network.partitioned.contains(&self.me);
+            if is_dropped || is_unreachable || network.muted.contains(&self.me) {
+                return Err(connection_reset());
             }
-            let peer = exchange.members.get(address).cloned().ok_or_else(gone)?;
-            let cut = if channel == Channel::Bulk { exchange.next_cut() } else { None };
-            if matches!(cut, Some(Cut::Sender)) {
-                exchange.away.insert(self.me.clone());
+            let peer = network.members.get(address).cloned().ok_or_else(connection_reset)?;
+            let fault = if channel == Channel::Bulk { network.next_fault() } else { None };
+            if matches!(fault, Some(Fault::PartitionSender)) {
+                network.partitioned.insert(self.me.clone());
             }
-            let way_back = if channel == Channel::Entries { exchange.answers_take } else { Duration::ZERO };
-            (peer, cut, way_back)
+            let response_delay =
+                if channel == Channel::Entries { network.entries_response_delay } else { Duration::ZERO };
+            (peer, fault, response_delay)
         };
-        match cut {
-            Some(Cut::Request | Cut::Sender) => return Err(gone()),
-            Some(Cut::Silence) => sleep(patience).await,
-            None | Some(Cut::Answer) => {
-                if let Ok(answer) = timeout(patience, peer.handle_peer_message(request)).await {
-                    sleep(way_back).await;
-                    if let Some(thaw) = thaws(&self.me) {
-                        sleep_until(thaw + Duration::from_millis(peer.me().id)).await;
+        match fault {
+            Some(Fault::DropRequest | Fault::PartitionSender) => return Err(connection_reset()),
+            Some(Fault::Timeout) => sleep(call_timeout).await,
+            None | Some(Fault::DropResponse) => {
+                if let Ok(response) = timeout(call_timeout, peer.handle_peer_message(request)).await {
+                    sleep(response_delay).await;
+                    if let Some(resume_at) = resumes_at(&self.me) {
+                        sleep_until(resume_at + Duration::from_millis(peer.me().id)).await;
                     }
-                    return if cut.is_none() { Ok(answer) } else { Err(gone()) };
+                    return if fault.is_none() { Ok(response) } else { Err(connection_reset()) };
                 }
             }
         }
@@ -169,22 +175,27 @@ impl Network for Wires {
     }
 }
 
-/// Three members.
-pub struct Three {
-    exchange: Arc<Mutex<Exchange>>,
-    pub members: Vec<Replica<Wired>>,
+/// A three-member cluster. Methods take and return indexes into `members`, which are member IDs minus one.
+pub struct Cluster {
+    network: Arc<Mutex<NetworkState>>,
+    pub members: Vec<Replica<WiredHost>>,
     pub disks: Vec<MemoryDisk>,
-    /// Rows that were made.
+    /// The number of stock rows created so far.
     pub rows: u64,
     dir: Arc<TempDir>,
 }
 
-/// Member `id` as the others know it.
+/// Returns the ID and addresses of member `id`.
 pub fn member(id: u64) -> Member {
     Member { id, peer: format!("member-{id}:1"), http: format!("member-{id}:2") }
 }
 
-async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exchange>>) -> Replica<Wired> {
+async fn start(
+    id: u64,
+    disk: &MemoryDisk,
+    dir: &Path,
+    network: &Arc<Mutex<NetworkState>>,
+) -> Replica<WiredHost> {
     let me = member(id);
     let last = AtomicU64::new(0);
     let parts = Parts {
@@ -194,13 +205,14 @@ async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exch
         archive_index: Arc::new(LsmIndex::open(&dir.join(format!("archive-index-{id}"))).unwrap()),
         log_limits: Limits::default(),
         snapshot_part_bytes: 1 << 20,
-        network: Wires { me: me.peer.clone(), exchange: exchange.clone() },
+        network: WiredNetwork { me: me.peer.clone(), network: network.clone() },
         wall: Arc::new(|| UtcMillis(0)),
         random: Arc::new(move || u128::from(last.fetch_add(1, Ordering::Relaxed) * 10 + id)),
         observer: None,
     };
-    // As long as it can be where all go by one clock.
-    let read_lease = if exchange.lock().unwrap().grants_no_lease { Duration::ZERO } else { TIMING.lease() };
+    // All members share one clock, so the longest allowed lease is safe.
+    let read_lease =
+        if network.lock().unwrap().disables_read_lease { Duration::ZERO } else { TIMING.lease() };
     let options = Options {
         cluster: (1..=3).map(member).collect(),
         me: me.clone(),
@@ -211,79 +223,84 @@ async fn start(id: u64, disk: &MemoryDisk, dir: &Path, exchange: &Arc<Mutex<Exch
         max_queue: 10_000,
         max_entry_commands: 10_000,
         max_entries_in_flight: 4,
-        // Snapshots are taken when the test asks for one.
+        // This disables automatic snapshots. Tests trigger them explicitly.
         snapshot_min_log_bytes: u64::MAX,
         read_lease,
         compare_every: Some(COMPARE_EVERY),
     };
     let replica = Replica::start_on(options, parts).await.unwrap();
-    exchange.lock().unwrap().members.insert(me.peer, replica.clone());
+    network.lock().unwrap().members.insert(me.peer, replica.clone());
     replica
 }
 
-/// Waits until something holds.
-pub async fn until(what: &str, mut holds: impl FnMut() -> bool) {
+/// Polls until `condition` is true, and panics with `what` on timeout.
+pub async fn wait_until(what: &str, mut condition: impl FnMut() -> bool) {
     let waiting = async {
-        while !holds() {
+        while !condition() {
             sleep(Duration::from_millis(10)).await;
         }
     };
-    timeout(PATIENCE, waiting).await.unwrap_or_else(|_| panic!("waited in vain: {what}"));
+    timeout(LONG_TIMEOUT, waiting).await.unwrap_or_else(|_| panic!("timed out waiting until {what}"));
 }
 
-impl Drop for Three {
-    /// The wires and the members hold each other.
+impl Drop for Cluster {
+    /// Breaks the reference cycle between the network and the members.
     fn drop(&mut self) {
-        self.exchange().members.clear();
+        self.network().members.clear();
     }
 }
 
-impl Three {
-    /// Starts them on disks that have `rows` rows already.
-    pub async fn start(disks: &[MemoryDisk; 3], rows: u64, exchange: Exchange) -> Self {
-        Self::start_in(Arc::new(TempDir::new().unwrap()), disks, rows, exchange).await
+impl Cluster {
+    /// Starts the members on `disks`, which already hold `rows` stock rows.
+    pub async fn start(disks: &[MemoryDisk; 3], rows: u64, network: NetworkState) -> Self {
+        Self::start_in(Arc::new(TempDir::new().unwrap()), disks, rows, network).await
     }
 
     /// Like [`Self::start`], with the ledgers, archives and indexes in `dir`: `ledger-ID`, `archive-ID` and `archive-index-ID`.
-    pub async fn start_in(dir: Arc<TempDir>, disks: &[MemoryDisk; 3], rows: u64, exchange: Exchange) -> Self {
-        let exchange = Arc::new(Mutex::new(exchange));
+    pub async fn start_in(
+        dir: Arc<TempDir>,
+        disks: &[MemoryDisk; 3],
+        rows: u64,
+        network: NetworkState,
+    ) -> Self {
+        let network = Arc::new(Mutex::new(network));
         let mut members = Vec::new();
         for (id, disk) in (1..).zip(disks) {
-            members.push(start(id, disk, dir.path(), &exchange).await);
+            members.push(start(id, disk, dir.path(), &network).await);
         }
-        Self { exchange, members, disks: disks.to_vec(), rows, dir }
+        Self { network, members, disks: disks.to_vec(), rows, dir }
     }
 
-    /// Starts one again that was shut down, without its ledger, which is made anew from the log.
-    pub async fn start_again(&mut self, index: usize) {
+    /// Restarts a member that was shut down. It gets an empty ledger, which it rebuilds from its log.
+    pub async fn restart(&mut self, index: usize) {
         let (id, dir) = (index as u64 + 1, self.dir.path().join("again"));
-        self.members[index] = start(id, &self.disks[index], &dir, &self.exchange).await;
+        self.members[index] = start(id, &self.disks[index], &dir, &self.network).await;
     }
 
-    /// What lies between them.
-    pub fn exchange(&self) -> std::sync::MutexGuard<'_, Exchange> {
-        self.exchange.lock().unwrap()
+    /// Locks the network state, so that a test can inject faults.
+    pub fn network(&self) -> std::sync::MutexGuard<'_, NetworkState> {
+        self.network.lock().unwrap()
     }
 
-    /// Whether one is cut off.
-    pub fn is_away(&self, index: usize) -> bool {
-        self.exchange().away.contains(&member(index as u64 + 1).peer)
+    /// Returns whether the member at `index` is partitioned.
+    pub fn is_partitioned(&self, index: usize) -> bool {
+        self.network().partitioned.contains(&member(index as u64 + 1).peer)
     }
 
-    /// The one who leads those that are there.
+    /// Waits until a member that is not partitioned is the leader, and returns its index.
     pub async fn leader(&self) -> usize {
-        let find = || (0..3).find(|&index| !self.is_away(index) && self.members[index].leads());
-        until("somebody leads", || find().is_some()).await;
+        let find = || (0..3).find(|&index| !self.is_partitioned(index) && self.members[index].leads());
+        wait_until("a leader is elected", || find().is_some()).await;
         find().unwrap()
     }
 
-    /// Makes so many rows.
+    /// Creates `count` stock rows through the leader.
     pub async fn write(&mut self, count: u64) {
         let leader = self.members[self.leader().await].clone();
-        let mut requests = (self.rows..self.rows + count).map(long_named).peekable();
+        let mut requests = (self.rows..self.rows + count).map(create_row).peekable();
         while requests.peek().is_some() {
-            let mut some = requests.by_ref().take(5000).collect();
-            let submitted = leader.submit(&mut some, PATIENCE).await.unwrap();
+            let mut batch = requests.by_ref().take(5000).collect();
+            let submitted = leader.submit(&mut batch, LONG_TIMEOUT).await.unwrap();
             assert!(submitted.replies.iter().all(|reply| reply.result.is_ok()));
         }
         self.rows += count;
@@ -292,18 +309,18 @@ impl Three {
 
 /// The item of row `number`, counted from 0, in store `S1`.
 pub fn item(number: u64) -> ItemId {
-    ItemId::new(format!("{number:0>NAME$}")).unwrap()
+    ItemId::new(format!("{number:0>ITEM_ID_LENGTH$}")).unwrap()
 }
 
-fn long_named(number: u64) -> Request {
+fn create_row(number: u64) -> Request {
     let item = item(number);
     let command = Command::CreateSku { store: StoreId::new("S1").unwrap(), item, opening: number };
     Request { command, key: None, actor: None }
 }
 
-/// One life of members: everything of them is gone afterwards, as after a kill. Time is virtual: it goes on when nobody has
-/// anything to do, so that to sleep is to wait until all that is due by then is done.
-pub fn live<T>(life: impl Future<Output = T>) -> T {
+/// Runs `test` on a new runtime and then drops all its tasks, as if the processes were killed. Time is virtual: it advances only
+/// when every task is idle, so a sleep returns once all work due by then is done.
+pub fn run_in_virtual_time<T>(test: impl Future<Output = T>) -> T {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().start_paused(true).build();
-    runtime.unwrap().block_on(life)
+    runtime.unwrap().block_on(test)
 }

@@ -1,10 +1,11 @@
-//! What was written whole and is not as it was written is damage: it is set aside, and the member is suspect from then
-//! on, because it may have acknowledged what is lost.
+//! Tests recovery from a corrupt log. Corrupt segments are set aside, and the member is marked suspect because it may have
+//! acknowledged the lost entries.
 
 use std::fs;
 
 use holdfast_replica::host::file_disk::FileDisk;
 use holdfast_replica::storage::log::{Damage, Limits, Log};
+use openraft::storage::RaftLogStorage;
 use tempfile::TempDir;
 
 use super::{
@@ -12,11 +13,10 @@ use super::{
     opened, vote,
 };
 use crate::memory_disk::Crash;
-use openraft::storage::RaftLogStorage;
 
 const FIRST: &str = "log-00000000000000000001";
 
-/// A disk with a log of `count` entries of term 1 in small segments.
+/// Returns a disk whose log has `count` entries of term 1 in small segments.
 async fn written(count: u64) -> MemoryDisk {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
@@ -24,7 +24,7 @@ async fn written(count: u64) -> MemoryDisk {
     disk
 }
 
-/// A disk with a log of `count` entries in one segment, and where each record of it ends.
+/// Returns a disk whose log has `count` entries in one segment, and the end offset of each entry's record.
 async fn in_one_segment(count: u64) -> (MemoryDisk, Vec<usize>) {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, Limits::default()).await;
@@ -42,31 +42,31 @@ fn flip(disk: &MemoryDisk, name: &str, at: usize, bit: u8) {
     disk.put(name, &bytes);
 }
 
-/// Opens a log with damage that is to be found in `file`, of which the entries before `kept` are left.
-async fn assert_damaged(disk: &MemoryDisk, file: &str, kept: u64) -> Damage {
-    let whole: Vec<(String, Vec<u8>)> =
+/// Opens the log and asserts that recovery reports corruption in `file`, keeps the first `kept` entries and sets the rest aside.
+async fn assert_corrupt(disk: &MemoryDisk, file: &str, kept: u64) -> Damage {
+    let originals: Vec<(String, Vec<u8>)> =
         names(disk, "log-").into_iter().map(|name| (name.clone(), disk.get(&name))).collect();
     let mut log = Log::<InMemory>::open_with(disk.clone(), SMALL).unwrap();
-    let damage = log.damage().expect("there is damage").clone();
+    let damage = log.damage().expect("recovery reports corruption").clone();
     assert_eq!((damage.file.as_str(), damage.lost_from_index), (file, kept));
     assert_eq!(content(&mut log).await, expected(1, 0..kept));
     assert!(log.is_suspect().unwrap());
-    for (name, bytes) in whole.iter().filter(|(name, _)| name.as_str() >= file) {
+    for (name, bytes) in originals.iter().filter(|(name, _)| name.as_str() >= file) {
         let asides = names(disk, &format!("damaged-{name}"));
-        assert!(asides.iter().any(|aside| disk.get(aside) == *bytes), "{name} is not kept as it was");
+        assert!(asides.iter().any(|aside| disk.get(aside) == *bytes), "{name} was not set aside unchanged");
     }
     assert!(names(disk, "log-").last().is_none_or(|last| last.as_str() <= file));
-    assert_goes_on(disk, log, kept).await;
+    assert_usable_and_suspect(disk, log, kept).await;
     damage
 }
 
-/// The log is used again after the damage, and the suspicion stays until it is cleared.
-async fn assert_goes_on(disk: &MemoryDisk, mut log: Log<InMemory>, kept: u64) {
+/// Asserts that the log accepts appends after recovery, and that the suspect flag survives restarts until it is cleared.
+async fn assert_usable_and_suspect(disk: &MemoryDisk, mut log: Log<InMemory>, kept: u64) {
     append(&mut log, entries::<InMemory>(1, kept..kept + 3)).await.unwrap();
     drop(log);
     let mut log = Log::<InMemory>::open_with(disk.clone(), SMALL).unwrap();
     assert_eq!(log.damage(), None);
-    assert!(log.is_suspect().unwrap(), "a restart makes it forget that it has forgotten");
+    assert!(log.is_suspect().unwrap(), "the suspect flag was lost in a restart");
     assert_eq!(content(&mut log).await, expected(1, 0..kept + 3));
     log.clear_suspect().unwrap();
     log.clear_suspect().unwrap();
@@ -76,46 +76,46 @@ async fn assert_goes_on(disk: &MemoryDisk, mut log: Log<InMemory>, kept: u64) {
 }
 
 #[tokio::test]
-async fn a_flipped_bit_anywhere_in_the_last_record_is_damage() {
+async fn a_bit_flip_anywhere_in_the_last_record_is_corruption() {
     let (disk, ends) = in_one_segment(3).await;
     let bytes = disk.get(FIRST);
     for at in ends[1]..ends[2] {
         disk.put(FIRST, &bytes);
         flip(&disk, FIRST, at, (at % 8) as u8);
-        let damage = assert_damaged(&disk, FIRST, 2).await;
+        let damage = assert_corrupt(&disk, FIRST, 2).await;
         assert_eq!(damage.offset, ends[1] as u64);
         disk.remove_all("damaged-");
     }
 }
 
 #[tokio::test]
-async fn a_flipped_bit_in_a_record_before_the_last_is_damage() {
+async fn a_bit_flip_in_an_earlier_record_is_corruption() {
     let (disk, ends) = in_one_segment(6).await;
     let bytes = disk.get(FIRST);
     for at in ends[1]..ends[2] {
         disk.put(FIRST, &bytes);
         flip(&disk, FIRST, at, 3);
-        assert_damaged(&disk, FIRST, 2).await;
+        assert_corrupt(&disk, FIRST, 2).await;
         disk.remove_all("damaged-");
     }
 }
 
 #[tokio::test]
-async fn zeros_with_something_after_them_are_damage() {
+async fn zeros_followed_by_data_are_corruption() {
     let (disk, ends) = in_one_segment(4).await;
     let mut bytes = disk.get(FIRST);
     bytes[ends[1]..ends[2]].fill(0);
     disk.put(FIRST, &bytes);
-    assert_damaged(&disk, FIRST, 2).await;
+    assert_corrupt(&disk, FIRST, 2).await;
 }
 
 #[tokio::test]
-async fn damage_in_an_earlier_segment_sets_the_later_ones_aside() {
+async fn corruption_in_an_earlier_segment_sets_the_later_segments_aside() {
     let disk = written(60).await;
     let segments = names(&disk, "log-");
     assert!(segments.len() > 5, "{segments:?}");
     let kept = entries_before(&disk, &segments[2]).await + 1;
-    // The second record after the head: one entry of the segment is left.
+    // The bit flip hits the second record after the segment header, so about one entry of this segment survives.
     let bytes = disk.get(&segments[2]);
     let at = bytes.len() / 4;
     flip(&disk, &segments[2], at, 0);
@@ -127,7 +127,7 @@ async fn damage_in_an_earlier_segment_sets_the_later_ones_aside() {
     assert_eq!(names(&disk, "log-"), segments[..3]);
 }
 
-/// How many entries the segments before `name` hold.
+/// Returns the number of entries in the segments before `name`.
 async fn entries_before(disk: &MemoryDisk, name: &str) -> u64 {
     let copy = MemoryDisk::default();
     for other in
@@ -141,79 +141,79 @@ async fn entries_before(disk: &MemoryDisk, name: &str) -> u64 {
 }
 
 #[tokio::test]
-async fn a_head_that_is_damaged_is_damage() {
+async fn a_bit_flip_in_a_segment_header_is_corruption() {
     for place in [0, 1, 2, 5] {
         let disk = written(60).await;
         let name = names(&disk, "log-")[place].clone();
         let kept = entries_before(&disk, &name).await;
         flip(&disk, &name, 16, 5);
-        let damage = assert_damaged(&disk, &name, kept).await;
+        let damage = assert_corrupt(&disk, &name, kept).await;
         assert_eq!(damage.offset, 0);
     }
 }
 
 #[tokio::test]
-async fn an_earlier_segment_that_ends_too_early_is_damage() {
+async fn an_earlier_segment_truncated_inside_a_record_is_corruption() {
     let disk = written(60).await;
     let segments = names(&disk, "log-");
     let bytes = disk.get(&segments[1]);
     disk.put(&segments[1], &bytes[..bytes.len() - 1]);
     let kept = entries_before(&disk, &segments[2]).await;
-    let damage = assert_damaged(&disk, &segments[1], kept).await;
+    let damage = assert_corrupt(&disk, &segments[1], kept).await;
     assert!(damage.offset > 0);
 }
 
 #[tokio::test]
-async fn an_earlier_segment_that_lost_whole_records_or_all_is_damage() {
+async fn an_earlier_segment_truncated_at_a_record_boundary_or_emptied_is_corruption() {
     let (first, ends) = in_one_segment(6).await;
     let disk = written(60).await;
     let segments = names(&disk, "log-");
-    // The first segment ends after a whole record, but before the second one goes on.
+    // The first segment now ends on a record boundary, but short of the entry at which the second segment starts.
     disk.put(&segments[0], &first.get(FIRST)[..ends[1]]);
-    let damage = assert_damaged(&disk, &segments[1], 2).await;
+    let damage = assert_corrupt(&disk, &segments[1], 2).await;
     assert_eq!(damage.offset, 0);
 
     let disk = written(60).await;
     let kept = entries_before(&disk, &segments[1]).await;
     disk.put(&segments[1], b"");
-    assert_damaged(&disk, &segments[1], kept).await;
+    assert_corrupt(&disk, &segments[1], kept).await;
 }
 
 #[tokio::test]
-async fn a_segment_that_is_missing_in_the_middle_is_damage() {
+async fn a_missing_middle_segment_is_corruption() {
     let disk = written(60).await;
     let segments = names(&disk, "log-");
     let kept = entries_before(&disk, &segments[2]).await;
     disk.remove_all(&segments[2]);
-    assert_damaged(&disk, &segments[3], kept).await;
+    assert_corrupt(&disk, &segments[3], kept).await;
 }
 
 #[tokio::test]
-async fn a_segment_under_the_name_of_another_is_damage() {
+async fn a_segment_with_the_wrong_file_name_is_corruption() {
     let disk = written(60).await;
     let segments = names(&disk, "log-");
     let kept = entries_before(&disk, &segments[3]).await;
     disk.put(&segments[3], &disk.get(&segments[2]));
-    assert_damaged(&disk, &segments[3], kept).await;
+    assert_corrupt(&disk, &segments[3], kept).await;
 }
 
 #[tokio::test]
-async fn entries_that_do_not_follow_each_other_are_damage() {
+async fn missing_duplicated_or_misplaced_records_are_corruption() {
     let (disk, ends) = in_one_segment(5).await;
     let bytes = disk.get(FIRST);
     // Entry 1 is missing.
     disk.put(FIRST, &[&bytes[..ends[0]], &bytes[ends[1]..]].concat());
-    assert_damaged(&disk, FIRST, 1).await;
-    // Entry 1 is there twice.
+    assert_corrupt(&disk, FIRST, 1).await;
+    // Entry 1 is duplicated.
     disk.put(FIRST, &[&bytes[..ends[1]], &bytes[ends[0]..]].concat());
-    assert_damaged(&disk, FIRST, 2).await;
-    // A head stands in the middle.
+    assert_corrupt(&disk, FIRST, 2).await;
+    // A segment header appears in the middle of the file.
     disk.put(FIRST, &[&bytes[..ends[1]], &bytes[..]].concat());
-    assert_damaged(&disk, FIRST, 2).await;
+    assert_corrupt(&disk, FIRST, 2).await;
 }
 
 #[tokio::test]
-async fn damage_again_keeps_what_was_set_aside_before() {
+async fn repeated_corruption_keeps_the_files_set_aside_earlier() {
     let (disk, ends) = in_one_segment(4).await;
     for round in 1..=3 {
         let mut log = Log::<InMemory>::open_with(disk.clone(), Limits::default()).unwrap();
@@ -229,35 +229,35 @@ async fn damage_again_keeps_what_was_set_aside_before() {
 }
 
 #[tokio::test]
-async fn a_crash_while_damage_is_set_aside_never_makes_the_member_trusted() {
+async fn a_crash_during_corruption_recovery_leaves_the_member_suspect() {
     for kept in [0, 128, 255] {
-        let mut deaths = 0;
+        let mut steps = 0;
         loop {
             let disk = written(40).await;
             let segments = names(&disk, "log-");
             let lost_from = entries_before(&disk, &segments[1]).await;
             flip(&disk, &segments[1], 40, 2);
-            disk.die_after(deaths);
+            disk.die_after(steps);
             let opened = Log::<InMemory>::open_with(disk.clone(), SMALL);
             let is_done = opened.is_ok();
             drop(opened);
             disk.crash(Crash { kept, zeros: false });
             let mut log = Log::<InMemory>::open_with(disk.clone(), SMALL).unwrap();
-            assert!(log.is_suspect().unwrap(), "after {deaths} changes");
+            assert!(log.is_suspect().unwrap(), "crash after {steps} disk operations");
             let left = content(&mut log).await;
             assert_eq!(left, expected(1, 0..left.len() as u64));
             assert!(left.len() as u64 >= lost_from);
             if is_done {
                 break;
             }
-            deaths += 1;
+            steps += 1;
         }
-        assert!(deaths > 10, "{deaths}");
+        assert!(steps > 10, "{steps}");
     }
 }
 
 #[tokio::test]
-async fn what_a_later_release_wrote_is_refused_and_left_alone() {
+async fn a_segment_in_a_newer_format_is_rejected_and_left_unchanged() {
     let (disk, ends) = in_one_segment(3).await;
     let mut bytes = disk.get(FIRST);
     let header = ends[1]..ends[1] + 10;
@@ -272,7 +272,7 @@ async fn what_a_later_release_wrote_is_refused_and_left_alone() {
 }
 
 #[tokio::test]
-async fn files_of_other_names_are_not_the_log() {
+async fn files_not_named_like_segments_are_ignored() {
     let disk = written(5).await;
     let others = [
         "log-",
@@ -291,21 +291,21 @@ async fn files_of_other_names_are_not_the_log() {
 }
 
 #[tokio::test]
-async fn when_the_oldest_segments_are_gone_the_log_begins_after_them() {
+async fn missing_oldest_segments_are_treated_as_purged() {
     let disk = written(60).await;
     let segments = names(&disk, "log-");
     let first = entries_before(&disk, &segments[2]).await;
     disk.remove_all(&segments[0]);
     disk.remove_all(&segments[1]);
     let mut log = opened::<InMemory>(&disk, SMALL).await;
-    // Whoever has no snapshot that reaches so far sees from this that entries are missing.
+    // A member whose snapshot ends before this purge point can tell from it that entries are missing.
     assert_eq!(log.last_purged(), Some(id(1, first - 1)));
     assert_eq!(content(&mut log).await, expected(1, first..60));
     assert_eq!(log.get_log_state().await.unwrap().last_purged_log_id, Some(log_id::<InMemory>(1, first - 1)));
 }
 
 #[tokio::test]
-async fn damage_is_set_aside_on_real_files() {
+async fn corrupt_segments_are_set_aside_on_real_files() {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     let mut log = opened::<OnFiles>(&disk, SMALL).await;

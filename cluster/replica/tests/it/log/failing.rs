@@ -1,4 +1,4 @@
-//! A disk that fails: whoever waits is told, and nothing is written or acknowledged afterwards.
+//! Tests the log under disk errors: every waiting caller receives the error, and nothing is written or acknowledged afterwards.
 
 use std::io;
 
@@ -13,7 +13,7 @@ use super::{
 };
 use crate::memory_disk::Crash;
 
-/// A log with entries 0 and 1.
+/// Returns a disk and an open log that holds entries 0 and 1.
 async fn written() -> (MemoryDisk, Log<InMemory>) {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
@@ -21,39 +21,39 @@ async fn written() -> (MemoryDisk, Log<InMemory>) {
     (disk, log)
 }
 
-fn text<T>(result: io::Result<T>) -> String {
+fn error_text<T>(result: io::Result<T>) -> String {
     result.err().map(|error| error.to_string()).unwrap_or_default()
 }
 
-/// Everything that a log can be asked says `what`.
-async fn assert_every_call_says(log: &mut Log<InMemory>, what: &str) {
-    assert_eq!(text(append(log, entries::<InMemory>(1, 2..3)).await), what);
-    assert_eq!(text(vote(log, 7).await), what);
-    assert_eq!(text(log.truncate_after(Some(log_id::<InMemory>(1, 0))).await), what);
-    assert_eq!(text(log.purge(log_id::<InMemory>(1, 0)).await), what);
-    assert_eq!(text(log.save_committed(None).await), what);
-    assert_eq!(text(log.read_committed().await), what);
-    assert_eq!(text(log.read_vote().await), what);
-    assert_eq!(text(log.get_log_state().await), what);
-    assert_eq!(text(log.try_get_log_entries(0..1).await), what);
-    assert_eq!(text(log.limited_get_log_entries(0, 1).await), what);
-    assert_eq!(text(log.read_blocking(0)), what);
+/// Asserts that every log operation fails with the error text `message`.
+async fn assert_every_call_fails(log: &mut Log<InMemory>, message: &str) {
+    assert_eq!(error_text(append(log, entries::<InMemory>(1, 2..3)).await), message);
+    assert_eq!(error_text(vote(log, 7).await), message);
+    assert_eq!(error_text(log.truncate_after(Some(log_id::<InMemory>(1, 0))).await), message);
+    assert_eq!(error_text(log.purge(log_id::<InMemory>(1, 0)).await), message);
+    assert_eq!(error_text(log.save_committed(None).await), message);
+    assert_eq!(error_text(log.read_committed().await), message);
+    assert_eq!(error_text(log.read_vote().await), message);
+    assert_eq!(error_text(log.get_log_state().await), message);
+    assert_eq!(error_text(log.try_get_log_entries(0..1).await), message);
+    assert_eq!(error_text(log.limited_get_log_entries(0, 1).await), message);
+    assert_eq!(error_text(log.read_blocking(0)), message);
 }
 
 #[tokio::test]
-async fn a_sync_that_failed_is_told_once_and_never_tried_again() {
+async fn a_failed_fsync_is_never_retried_and_fails_every_later_call() {
     let (disk, mut log) = written().await;
     disk.fail_sync_after(0);
     let error = append(&mut log, entries::<InMemory>(1, 2..3)).await;
-    assert_eq!(text(error), "the disk did not take it");
+    assert_eq!(error_text(error), "the disk did not take it");
     let (syncs, appends) = (disk.syncs(), disk.appends());
-    // The disk works again, and would say that all is well.
-    assert_every_call_says(&mut log, "the disk did not take it").await;
+    // The disk has recovered, so a retried fsync would wrongly report success.
+    assert_every_call_fails(&mut log, "the disk did not take it").await;
     assert_eq!((disk.syncs(), disk.appends()), (syncs, appends));
 }
 
 #[tokio::test]
-async fn all_who_wait_for_a_failed_sync_are_told() {
+async fn a_failed_fsync_fails_every_waiting_append() {
     let (disk, mut log) = written().await;
     disk.hold_lanes();
     let mut waiting = Vec::new();
@@ -63,13 +63,13 @@ async fn all_who_wait_for_a_failed_sync_are_told() {
     }
     disk.fail_sync_after(0);
     disk.release_lanes();
-    for told in waiting {
-        assert_eq!(text(told.await.unwrap()), "the disk did not take it");
+    for completion in waiting {
+        assert_eq!(error_text(completion.await.unwrap()), "the disk did not take it");
     }
 }
 
 #[tokio::test]
-async fn what_was_queued_while_a_sync_failed_is_not_written() {
+async fn entries_queued_during_a_failed_fsync_are_not_written() {
     let (disk, mut log) = written().await;
     let (sender, queued) = std::sync::mpsc::channel();
     let mut other = log.clone();
@@ -79,18 +79,18 @@ async fn what_was_queued_while_a_sync_failed_is_not_written() {
     });
     disk.fail_sync_after(0);
     let (syncs, appends) = (disk.syncs(), disk.appends());
-    assert_eq!(text(append(&mut log, entries::<InMemory>(1, 2..3)).await), "the disk did not take it");
-    assert_eq!(text(queued.recv().unwrap().await.unwrap()), "the disk did not take it");
+    assert_eq!(error_text(append(&mut log, entries::<InMemory>(1, 2..3)).await), "the disk did not take it");
+    assert_eq!(error_text(queued.recv().unwrap().await.unwrap()), "the disk did not take it");
     assert_eq!((disk.syncs() - syncs, disk.appends() - appends), (1, 1));
 }
 
 #[tokio::test]
-async fn after_a_failed_sync_the_cache_is_not_trusted() {
+async fn recovery_after_a_failed_fsync_does_not_trust_the_page_cache() {
     let (disk, mut log) = written().await;
     disk.fail_sync_after(0);
     append(&mut log, entries::<InMemory>(1, 2..3)).await.unwrap_err();
     drop(log);
-    // A new process finds the entry in the cache of the operating system, which believes that it is on the disk.
+    // After a process restart the entry is still in the page cache, which wrongly treats it as written to disk.
     disk.revive();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     assert_eq!(content(&mut log).await, expected(1, 0..3));
@@ -103,10 +103,10 @@ async fn after_a_failed_sync_the_cache_is_not_trusted() {
 }
 
 #[tokio::test]
-async fn a_full_disk_is_told_as_such_and_what_was_acknowledged_is_there_afterwards() {
-    for room in 0..40 {
+async fn a_full_disk_is_reported_and_loses_no_acknowledged_entry() {
+    for free_bytes in 0..40 {
         let (disk, mut log) = written().await;
-        disk.limit_room(Some(room));
+        disk.limit_room(Some(free_bytes));
         let error = append(&mut log, entries::<InMemory>(1, 2..3)).await.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::StorageFull);
         let error = append(&mut log, entries::<InMemory>(1, 3..4)).await.unwrap_err();
@@ -114,14 +114,14 @@ async fn a_full_disk_is_told_as_such_and_what_was_acknowledged_is_there_afterwar
         drop(log);
         disk.revive();
         let mut log = opened::<InMemory>(&disk, SMALL).await;
-        assert_eq!(log.damage(), None, "half a record is torn, not damaged");
+        assert_eq!(log.damage(), None, "a partial record is a torn write, not corruption");
         assert_eq!(content(&mut log).await, expected(1, 0..2));
         append(&mut log, entries::<InMemory>(1, 2..3)).await.unwrap();
     }
 }
 
 #[tokio::test]
-async fn a_log_that_cannot_be_made_fit_does_not_open() {
+async fn opening_fails_cleanly_if_recovery_runs_out_of_disk_space() {
     let (disk, log) = written().await;
     drop(log);
     disk.limit_room(Some(10));
@@ -140,5 +140,5 @@ async fn a_segment_that_cannot_be_removed_stops_the_log() {
     append(&mut log, entries::<InMemory>(1, 0..40)).await.unwrap();
     disk.refuse_removals();
     log.purge(log_id::<InMemory>(1, 30)).await.unwrap();
-    assert_eq!(text(append(&mut log, entries::<InMemory>(1, 40..41)).await), "it cannot be removed");
+    assert_eq!(error_text(append(&mut log, entries::<InMemory>(1, 40..41)).await), "it cannot be removed");
 }

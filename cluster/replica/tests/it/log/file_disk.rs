@@ -1,4 +1,4 @@
-//! Real files: what the log relies on, and error texts that name the file and what was done to it.
+//! Tests `FileDisk`: the file operations that the log relies on, and error messages that name the file and the operation.
 
 use std::io;
 use std::path::Path;
@@ -14,7 +14,7 @@ fn disk() -> (TempDir, FileDisk) {
 }
 
 #[test]
-fn what_is_appended_is_read_back() {
+fn appended_bytes_are_read_back() {
     let (_dir, disk) = disk();
     let mut file = disk.create("a").unwrap();
     file.append(b"hello ").unwrap();
@@ -33,7 +33,7 @@ fn what_is_appended_is_read_back() {
 }
 
 #[test]
-fn names_are_listed_in_order_and_only_files_are() {
+fn list_returns_sorted_file_names_and_skips_directories() {
     let (dir, disk) = disk();
     for name in ["b", "a", "c"] {
         drop(disk.create(name).unwrap());
@@ -50,7 +50,7 @@ fn names_are_listed_in_order_and_only_files_are() {
 }
 
 #[test]
-fn an_error_names_the_file_and_what_was_done_to_it() {
+fn an_error_names_the_file_and_the_operation() {
     let (dir, disk) = disk();
     let path = |name: &str| dir.path().join(name).display().to_string();
     let cases: [(io::Result<()>, &str); 3] = [
@@ -58,19 +58,19 @@ fn an_error_names_the_file_and_what_was_done_to_it() {
         (disk.remove("absent"), "remove"),
         (disk.rename("absent", "other"), "rename"),
     ];
-    for (result, doing) in cases {
+    for (result, operation) in cases {
         let error = result.unwrap_err();
         assert_eq!(error.kind(), io::ErrorKind::NotFound);
-        assert!(error.to_string().starts_with(&format!("cannot {doing} {}", path("absent"))), "{error}");
+        assert!(error.to_string().starts_with(&format!("cannot {operation} {}", path("absent"))), "{error}");
     }
     let error = FileDisk::open(Path::new("/nonexistent/directory")).unwrap_err().to_string();
     assert!(error.contains("/nonexistent/directory"), "{error}");
 }
 
-/// `/dev/full` is a disk on which nothing fits.
+/// Every write to `/dev/full` fails with `ENOSPC`.
 #[cfg(target_os = "linux")]
 #[test]
-fn a_full_disk_is_told_from_other_errors() {
+fn a_full_disk_is_distinguished_from_other_errors() {
     let (dir, disk) = disk();
     std::os::unix::fs::symlink("/dev/full", dir.path().join("full")).unwrap();
     let error = disk.open("full").unwrap().append(b"anything").unwrap_err();
@@ -80,7 +80,7 @@ fn a_full_disk_is_told_from_other_errors() {
 }
 
 #[test]
-fn a_lane_runs_its_jobs_in_order_and_to_the_end() {
+fn a_lane_runs_all_its_jobs_in_order() {
     let (_dir, disk) = disk();
     let lane = disk.lane();
     let (sender, done) = std::sync::mpsc::channel();
@@ -88,7 +88,7 @@ fn a_lane_runs_its_jobs_in_order_and_to_the_end() {
         let sender = sender.clone();
         lane.push(Box::new(move || sender.send(job).unwrap()));
     }
-    // Dropping it waits for them.
+    // Dropping the lane waits for its queued jobs.
     drop(lane);
     assert_eq!(done.try_iter().collect::<Vec<_>>(), (0..1000).collect::<Vec<_>>());
 }
@@ -111,7 +111,7 @@ fn a_job_may_drop_its_own_lane() {
 }
 
 #[tokio::test]
-async fn work_off_the_executor_gives_its_result() {
+async fn run_returns_the_result_of_blocking_work() {
     let (_dir, disk) = disk();
     let inside = disk.clone();
     let names = disk.run(move || inside.list()).await.unwrap();

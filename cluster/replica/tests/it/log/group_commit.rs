@@ -1,4 +1,4 @@
-//! What gathers while the disk is busy is written at once, with one sync for all of it, and told in order.
+//! Tests group commit: appends queued while the disk is busy share one write and one fsync, and complete in order.
 
 use futures_util::FutureExt;
 use holdfast_replica::host::file_disk::FileDisk;
@@ -14,7 +14,7 @@ use super::{
 use crate::memory_disk::Crash;
 
 #[tokio::test]
-async fn what_has_gathered_is_one_write_and_one_sync() {
+async fn queued_appends_share_one_write_and_one_fsync() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, Limits::default()).await;
     append(&mut log, entries::<InMemory>(1, 0..1)).await.unwrap();
@@ -25,10 +25,13 @@ async fn what_has_gathered_is_one_write_and_one_sync() {
         let entries = entries::<InMemory>(1, index..index + 1);
         waiting.push(begin_append(&mut log, entries).await.unwrap());
     }
-    assert!(waiting.iter_mut().all(|told| told.try_recv().is_err()), "told before it is durable");
+    assert!(
+        waiting.iter_mut().all(|completion| completion.try_recv().is_err()),
+        "an append completed before it was durable"
+    );
     disk.release_lanes();
-    for told in waiting {
-        told.await.unwrap().unwrap();
+    for completion in waiting {
+        completion.await.unwrap().unwrap();
     }
     assert_eq!((disk.syncs() - syncs, disk.appends() - appends), (1, 1));
     disk.crash(Crash { kept: 0, zeros: false });
@@ -38,19 +41,19 @@ async fn what_has_gathered_is_one_write_and_one_sync() {
 #[tokio::test]
 async fn entries_can_be_read_before_they_are_durable() {
     let disk = MemoryDisk::default();
-    // None is kept in memory for longer than it must.
+    // With no cache, an entry stays in memory only until it is written.
     let mut log = opened::<InMemory>(&disk, Limits { cache_bytes: 0, ..Limits::default() }).await;
     disk.hold_lanes();
-    let told = begin_append(&mut log, entries::<InMemory>(1, 0..50)).await.unwrap();
+    let completion = begin_append(&mut log, entries::<InMemory>(1, 0..50)).await.unwrap();
     assert_eq!(content(&mut log).await, expected(1, 0..50));
     assert_eq!(log.get_log_state().await.unwrap().last_log_id, Some(log_id::<InMemory>(1, 49)));
     disk.release_lanes();
-    told.await.unwrap().unwrap();
+    completion.await.unwrap().unwrap();
     assert_eq!(content(&mut log).await, expected(1, 0..50));
 }
 
 #[tokio::test]
-async fn what_is_known_to_be_committed_goes_with_the_next_write() {
+async fn the_commit_index_is_persisted_with_the_next_append() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, Limits::default()).await;
     append(&mut log, entries::<InMemory>(1, 0..5)).await.unwrap();
@@ -59,7 +62,11 @@ async fn what_is_known_to_be_committed_goes_with_the_next_write() {
         log.save_committed(Some(log_id::<InMemory>(1, index))).await.unwrap();
     }
     assert_eq!(log.read_committed().await.unwrap(), Some(log_id::<InMemory>(1, 3)));
-    assert_eq!((disk.syncs(), disk.appends()), (syncs, appends), "it costs a write of its own");
+    assert_eq!(
+        (disk.syncs(), disk.appends()),
+        (syncs, appends),
+        "saving the commit index caused a separate write"
+    );
     append(&mut log, entries::<InMemory>(1, 5..6)).await.unwrap();
     assert_eq!((disk.syncs(), disk.appends()), (syncs + 1, appends + 1));
     disk.crash(Crash { kept: 0, zeros: false });
@@ -68,7 +75,7 @@ async fn what_is_known_to_be_committed_goes_with_the_next_write() {
 }
 
 #[tokio::test]
-async fn votes_and_entries_keep_their_order() {
+async fn votes_and_entries_are_written_in_order() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, Limits::default()).await;
     let vote = VoteRecord { term: 2, node: 3, committed: true };
@@ -81,17 +88,21 @@ async fn votes_and_entries_keep_their_order() {
         let after = begin_append(&mut log, entries::<InMemory>(2, 1..2)).await.unwrap();
         (before, saving, after)
     };
-    // The vote is written between the two: its first file is made after one write, and before the second.
+    // The vote must be saved between the two appends. The disk fails after the first append, before the vote is durable.
     disk.die_after(2);
     disk.release_lanes();
     assert!(before.await.unwrap().is_err() && saved.await.unwrap().is_err() && after.await.unwrap().is_err());
     disk.revive();
     let mut log = opened::<InMemory>(&disk, Limits::default()).await;
-    assert_eq!(content(&mut log).await, expected(1, 0..1), "what came after the vote is there without it");
+    assert_eq!(
+        content(&mut log).await,
+        expected(1, 0..1),
+        "an entry queued after the vote was written without the vote"
+    );
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn on_real_files_callers_are_told_in_order_and_share_syncs() {
+async fn appends_complete_in_order_on_real_files() {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     let mut log = opened::<OnFiles>(&disk, Limits::default()).await;
@@ -100,24 +111,24 @@ async fn on_real_files_callers_are_told_in_order_and_share_syncs() {
         let entries = entries::<OnFiles>(1, index..index + 1);
         waiting.push(begin_append(&mut log, entries).await.unwrap());
     }
-    // The last one is told last: whoever was queued before has been told by then.
+    // Appends complete in order, so all earlier ones have completed once the last one has.
     let last = waiting.pop().unwrap();
     last.await.unwrap().unwrap();
-    assert!(waiting.iter_mut().all(|told| matches!(told.try_recv(), Ok(Ok(())))));
+    assert!(waiting.iter_mut().all(|completion| matches!(completion.try_recv(), Ok(Ok(())))));
     drop(log);
     let mut log = opened::<OnFiles>(&disk, Limits::default()).await;
     assert_eq!(content(&mut log).await, expected(1, 0..2000));
 }
 
 #[tokio::test]
-async fn a_log_that_was_dropped_has_written_what_it_was_given() {
+async fn dropping_the_log_flushes_pending_appends() {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     let mut log = opened::<OnFiles>(&disk, Limits::default()).await;
-    let told = begin_append(&mut log, entries::<OnFiles>(1, 0..10)).await.unwrap();
-    // Nothing touches the directory once the last handle is gone.
+    let completion = begin_append(&mut log, entries::<OnFiles>(1, 0..10)).await.unwrap();
+    // Dropping the last handle waits for pending writes, so that nothing touches the directory afterwards.
     drop(log);
-    assert!(matches!(told.now_or_never(), Some(Ok(Ok(())))));
+    assert!(matches!(completion.now_or_never(), Some(Ok(Ok(())))));
     let mut log: Log<OnFiles> = opened(&disk, Limits::default()).await;
     let last = log.try_get_log_entries(9..).await.unwrap();
     assert_eq!(

@@ -1,4 +1,4 @@
-//! The Raft log and the vote, as the consensus library and recovery see them.
+//! Tests the Raft log and vote storage through openraft's storage traits, including crash recovery.
 
 mod damage;
 mod failing;
@@ -29,7 +29,7 @@ use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::MemoryDisk;
 
-/// Logs on real files.
+/// A host that stores the log in real files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct OnFiles;
 
@@ -39,7 +39,7 @@ impl Host for OnFiles {
     type Network = NoNetwork;
 }
 
-/// Logs on a disk that can fail, and lose what was not synced.
+/// A host that stores the log on a [`MemoryDisk`], which can inject errors and lose unsynced data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct InMemory;
 
@@ -49,7 +49,7 @@ impl Host for InMemory {
     type Network = NoNetwork;
 }
 
-/// A log calls nobody.
+/// A network stub that fails every call. The log never uses the network.
 #[derive(Clone)]
 struct NoNetwork;
 
@@ -59,7 +59,7 @@ impl Network for NoNetwork {
     }
 }
 
-/// A few entries fill a segment, and none stays in memory.
+/// Limits under which a few entries fill a segment and no entry is cached.
 const SMALL: Limits = Limits { segment_bytes: 400, cache_bytes: 0 };
 
 fn id(term: u64, index: u64) -> LogIdRecord {
@@ -70,7 +70,7 @@ fn log_id<H: Host>(term: u64, index: u64) -> LogIdOf<Types<H>> {
     id(term, index).log_id::<H>()
 }
 
-/// An entry whose content tells its place.
+/// Builds an entry whose payload names its term and index.
 fn entry<H: Host>(term: u64, index: u64) -> EntryOf<Types<H>> {
     entry_of::<H>(term, index, format!("entry {index} of term {term}").into_bytes())
 }
@@ -84,7 +84,7 @@ fn entries<H: Host>(term: u64, indexes: std::ops::Range<u64>) -> Vec<EntryOf<Typ
     indexes.map(|index| entry::<H>(term, index)).collect()
 }
 
-/// Appends, and returns what tells how that went.
+/// Starts an append, and returns a receiver for its result.
 async fn begin_append<H: Host>(
     log: &mut Log<H>,
     entries: Vec<EntryOf<Types<H>>>,
@@ -94,17 +94,17 @@ async fn begin_append<H: Host>(
     Ok(receiver)
 }
 
-/// Appends, and waits until it is durable.
+/// Appends entries and waits until they are durable.
 async fn append<H: Host>(log: &mut Log<H>, entries: Vec<EntryOf<Types<H>>>) -> io::Result<()> {
     let done = begin_append(log, entries).await?;
-    done.await.unwrap_or_else(|_| Err(io::Error::other("nobody told how it went")))
+    done.await.unwrap_or_else(|_| Err(io::Error::other("the flush callback was dropped without a result")))
 }
 
 async fn vote<H: Host>(log: &mut Log<H>, term: u64) -> io::Result<()> {
     log.save_vote(&VoteRecord { term, node: 1, committed: true }.vote::<H>()).await
 }
 
-/// A log in `disk` that voted in term 1.
+/// Opens the log on `disk`, and saves a vote for term 1 if it has no vote yet.
 async fn opened<H: Host>(disk: &H::Disk, limits: Limits) -> Log<H> {
     let mut log = Log::open_with(disk.clone(), limits).unwrap();
     if log.read_vote().await.unwrap().is_none() {
@@ -113,7 +113,7 @@ async fn opened<H: Host>(disk: &H::Disk, limits: Limits) -> Log<H> {
     log
 }
 
-/// The places and contents of all entries.
+/// Returns the log ID and payload of every entry.
 async fn content<H: Host>(log: &mut Log<H>) -> Vec<(LogIdRecord, Bytes)> {
     let entries = log.try_get_log_entries(0..).await.unwrap();
     entries.into_iter().map(|entry| (LogIdRecord::of::<H>(&entry.log_id), proposal::<H>(entry))).collect()
@@ -126,7 +126,7 @@ fn proposal<H: Host>(entry: EntryOf<Types<H>>) -> Bytes {
     }
 }
 
-/// What the entries that [`entries`] makes read as.
+/// Returns what [`content`] should return for a log built from [`entries`] with the same arguments.
 fn expected(term: u64, indexes: std::ops::Range<u64>) -> Vec<(LogIdRecord, Bytes)> {
     let read = |index| (id(term, index), proposal::<OnFiles>(entry::<OnFiles>(term, index)));
     indexes.map(read).collect()
@@ -136,7 +136,7 @@ async fn last_index<H: Host>(log: &mut Log<H>) -> Option<u64> {
     log.get_log_state().await.unwrap().last_log_id.map(|id| id.index())
 }
 
-/// The names on a disk that start with `prefix`.
+/// Returns the names of the files on `disk` that start with `prefix`.
 fn names<D: Disk>(disk: &D, prefix: &str) -> Vec<String> {
     disk.list().unwrap().into_iter().filter(|name| name.starts_with(prefix)).collect()
 }

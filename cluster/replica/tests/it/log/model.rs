@@ -1,5 +1,5 @@
-//! Random sequences of everything that can be done to a log, against a plain vector: with reopenings in between, and
-//! with the power going at any change of the disk.
+//! Model-based tests: random sequences of log operations, with reopens and power losses at any disk operation, are checked against
+//! a plain vector.
 
 use holdfast_replica::storage::log::{Limits, Log};
 use holdfast_replica::types::{LogIdRecord, VoteRecord};
@@ -10,7 +10,7 @@ use proptest::prelude::*;
 use super::{InMemory, MemoryDisk, append, content, entry_of, id};
 use crate::memory_disk::Crash;
 
-/// One thing done to a log. Numbers are taken as shares of what there is.
+/// An operation on the log. A `share` selects a position as a fraction of the log's length, from 0 to 255.
 #[derive(Debug, Clone)]
 enum Step {
     Append { sizes: Vec<usize>, new_term: bool },
@@ -38,11 +38,11 @@ fn crash() -> impl Strategy<Value = Crash> {
     (any::<u8>(), any::<bool>()).prop_map(|(kept, zeros)| Crash { kept, zeros })
 }
 
-/// What a log should hold.
+/// The model: the state that the log should have.
 #[derive(Debug, Clone, PartialEq, Default)]
 struct Expected {
     purged: Option<LogIdRecord>,
-    /// Each with its length and checksum.
+    /// The log ID, payload length and payload checksum of each entry.
     entries: Vec<(LogIdRecord, usize, u32)>,
     vote: Option<VoteRecord>,
 }
@@ -60,7 +60,7 @@ impl Expected {
         self.vote.map_or(0, |vote| vote.term)
     }
 
-    /// The places in the log up to which `share` of it lies; none when it is empty.
+    /// Returns the position in `entries` that lies `share / 255` of the way through the log, or `None` if the log is empty.
     fn at(&self, share: u8) -> Option<usize> {
         let count = self.entries.len();
         (count > 0).then(|| (count - 1) * usize::from(share) / usize::from(u8::MAX))
@@ -79,7 +79,7 @@ impl Expected {
     }
 }
 
-/// A log, what it should hold, and what it would hold if the step under way had been done.
+/// A log under test, with its model before (`expected`) and after (`next`) the step in progress.
 struct Run {
     disk: MemoryDisk,
     limits: Limits,
@@ -96,7 +96,7 @@ impl Run {
         Self { disk, limits, log, expected: Expected::default(), next: Expected::default(), committed: None }
     }
 
-    /// Does one step; what it should come to is in `next` before the disk is touched.
+    /// Applies one step. The model in `next` is updated before the disk is touched.
     async fn step(&mut self, step: &Step) -> std::io::Result<()> {
         match step {
             Step::Append { sizes, new_term } => self.append(sizes, *new_term).await,
@@ -121,11 +121,11 @@ impl Run {
         }
     }
 
-    /// Cuts entries that are not known to be committed.
+    /// Truncates up to `back` entries that are not known to be committed.
     async fn truncate(&mut self, back: u8) -> std::io::Result<()> {
         let entries = &mut self.next.entries;
-        let free = entries.iter().filter(|(id, ..)| Some(*id) > self.committed).count();
-        entries.truncate(entries.len() - usize::from(back).min(free));
+        let uncommitted = entries.iter().filter(|(id, ..)| Some(*id) > self.committed).count();
+        entries.truncate(entries.len() - usize::from(back).min(uncommitted));
         let last = self.next.last().map(LogIdRecord::log_id::<InMemory>);
         self.log.truncate_after(last).await
     }
@@ -159,18 +159,21 @@ impl Run {
         self.log.purge(upto.log_id::<InMemory>()).await
     }
 
-    /// The log is as it was before the step that was cut short, or as it should be after it, or a part of what it
-    /// appended is there.
+    /// Asserts that the log matches the model from before or after the interrupted step, or holds a prefix of an interrupted
+    /// append.
     async fn assert_is_before_or_after(&mut self) {
         let found = Expected::of(&mut self.log).await;
         let (before, after) = (&self.expected, &self.next);
-        let is_part = found.purged == before.purged
+        let is_partial_append = found.purged == before.purged
             && found.entries.len() >= before.entries.len()
             && after.entries.starts_with(&found.entries)
             && found.entries.starts_with(&before.entries);
-        let is_one = (&found.entries, found.purged) == (&before.entries, before.purged)
+        let is_before_or_after = (&found.entries, found.purged) == (&before.entries, before.purged)
             || (&found.entries, found.purged) == (&after.entries, after.purged);
-        assert!(is_part || is_one, "found {found:?}\nbefore {before:?}\nafter {after:?}");
+        assert!(
+            is_partial_append || is_before_or_after,
+            "found {found:?}\nbefore {before:?}\nafter {after:?}"
+        );
         assert!(found.vote == before.vote || found.vote == after.vote, "{:?}", found.vote);
         let committed = self.log.read_committed().await.unwrap();
         assert!(committed.as_ref().map(LogIdRecord::of::<InMemory>) <= self.committed);
@@ -192,7 +195,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_log_is_what_was_done_to_it(steps in steps(), limits in limits()) {
+    fn the_log_matches_the_model_after_every_step(steps in steps(), limits in limits()) {
         block_on(async {
             let mut run = Run::new(limits);
             for step in &steps {
@@ -211,23 +214,23 @@ proptest! {
     fn a_crash_loses_nothing_that_was_acknowledged(
         steps in steps(),
         limits in limits(),
-        deaths in prop::collection::vec((0..200_u64, crash()), 1..6),
+        crashes in prop::collection::vec((0..200_u64, crash()), 1..6),
     ) {
         block_on(async {
             let mut run = Run::new(limits);
-            let mut deaths = deaths.iter();
-            let mut death = deaths.next();
-            run.disk.die_after(death.map_or(u64::MAX, |(after, _)| *after));
+            let mut crashes = crashes.iter();
+            let mut next_crash = crashes.next();
+            run.disk.die_after(next_crash.map_or(u64::MAX, |(after, _)| *after));
             for step in &steps {
                 if run.step(step).await.is_ok() {
                     run.expected = run.next.clone();
                     continue;
                 }
-                // Recovery may be cut short as well.
-                while let Some((_, crash)) = death {
+                // Recovery itself may crash, so it is retried until it succeeds.
+                while let Some((_, crash)) = next_crash {
                     run.disk.crash(*crash);
-                    death = deaths.next();
-                    run.disk.die_after(death.map_or(u64::MAX, |(after, _)| *after));
+                    next_crash = crashes.next();
+                    run.disk.die_after(next_crash.map_or(u64::MAX, |(after, _)| *after));
                     match Log::open_with(run.disk.clone(), run.limits) {
                         Ok(log) => {
                             run.log = log;

@@ -1,4 +1,4 @@
-//! Entries are read from memory while they are recent and from their segments afterwards, and read the same.
+//! Tests log reads. Recent entries come from the cache and older ones from their segments, with identical results.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -49,10 +49,10 @@ async fn every_kind_of_payload_reads_the_same_from_disk() {
 }
 
 #[tokio::test]
-async fn every_range_gives_what_is_there_of_it() {
+async fn a_range_read_returns_the_entries_that_exist_in_the_range() {
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
-    // About half of the entries are in memory.
+    // The cache holds about half of the entries.
     let limits = Limits { cache_bytes: 2500, ..SMALL };
     let mut log = opened::<OnFiles>(&disk, limits).await;
     append(&mut log, entries::<OnFiles>(1, 0..30)).await.unwrap();
@@ -71,7 +71,7 @@ async fn every_range_gives_what_is_there_of_it() {
 }
 
 #[tokio::test]
-async fn one_reading_is_bounded_but_never_empty() {
+async fn a_limited_read_is_bounded_in_bytes_but_never_empty() {
     let large = |index| entry_of::<InMemory>(1, index, vec![index as u8; 900 << 10]);
     for cache_bytes in [0, 64 << 20] {
         let disk = MemoryDisk::default();
@@ -88,7 +88,7 @@ async fn one_reading_is_bounded_but_never_empty() {
             next += read.len() as u64;
         }
         assert_eq!(counts, [2, 2, 1, 1, 194]);
-        // Whoever asks for all gets all.
+        // The other read methods are not limited in size, and return the whole range.
         assert_eq!(log.try_get_log_entries(0..200).await.unwrap().len(), 200);
         let streamed: Vec<_> = log.entries_stream(0..).await.try_collect().await.unwrap();
         assert_eq!(streamed, log.try_get_log_entries(0..).await.unwrap());
@@ -102,7 +102,7 @@ async fn one_reading_is_bounded_but_never_empty() {
 }
 
 #[tokio::test]
-async fn what_is_damaged_while_the_log_is_open_is_not_read() {
+async fn reading_an_entry_corrupted_while_the_log_is_open_fails() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, Limits { cache_bytes: 0, ..Limits::default() }).await;
     append(&mut log, entries::<InMemory>(1, 0..3)).await.unwrap();
@@ -120,7 +120,7 @@ async fn what_is_damaged_while_the_log_is_open_is_not_read() {
 }
 
 #[tokio::test]
-async fn entries_that_replace_others_are_the_ones_that_are_read() {
+async fn reads_return_the_entries_that_replaced_truncated_ones() {
     for cache_bytes in [0, 500, 1 << 20] {
         let disk = MemoryDisk::default();
         let mut log = opened::<InMemory>(&disk, Limits { cache_bytes, ..SMALL }).await;
@@ -136,7 +136,7 @@ async fn entries_that_replace_others_are_the_ones_that_are_read() {
 }
 
 #[tokio::test]
-async fn readers_see_what_another_handle_appended() {
+async fn a_reader_sees_entries_appended_through_another_handle() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     let mut reader = log.get_log_reader().await;

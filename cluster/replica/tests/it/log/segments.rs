@@ -1,4 +1,4 @@
-//! Segments are started, left behind and removed, and what was cut or purged stays so.
+//! Tests segment rotation and removal, and that truncations and purges are durable.
 
 use holdfast_replica::host::file_disk::FileDisk;
 use holdfast_replica::storage::log::{Limits, Log};
@@ -15,7 +15,7 @@ fn size_on_disk(disk: &MemoryDisk) -> u64 {
 }
 
 #[tokio::test]
-async fn a_segment_that_is_full_is_left_and_the_size_is_that_of_all() {
+async fn full_segments_are_rotated_and_the_log_size_is_their_sum() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     for index in 0..60 {
@@ -25,15 +25,15 @@ async fn a_segment_that_is_full_is_left_and_the_size_is_that_of_all() {
     let segments = names(&disk, "log-");
     assert!(segments.len() > 5, "{segments:?}");
     let record = 80;
-    let most = SMALL.segment_bytes as usize + record;
-    assert!(segments.iter().all(|name| disk.get(name).len() < most));
+    let max_bytes = SMALL.segment_bytes as usize + record;
+    assert!(segments.iter().all(|name| disk.get(name).len() < max_bytes));
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     assert_eq!(log.size_bytes(), size_on_disk(&disk));
     assert_eq!(content(&mut log).await, expected(1, 0..60));
 }
 
 #[tokio::test]
-async fn purging_removes_the_segments_that_nothing_needs() {
+async fn purging_removes_segments_that_hold_only_purged_entries() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(1, 0..120)).await.unwrap();
@@ -43,7 +43,7 @@ async fn purging_removes_the_segments_that_nothing_needs() {
     assert!(after.len() < before.len() / 2, "{after:?} of {before:?}");
     assert_eq!(log.size_bytes(), size_on_disk(&disk));
     assert_eq!(log.last_purged(), Some(id(1, 99)));
-    // To purge less than that is nothing.
+    // Purging to an earlier index has no effect.
     log.purge(log_id::<InMemory>(1, 50)).await.unwrap();
     assert_eq!(log.last_purged(), Some(id(1, 99)));
     assert_eq!(content(&mut log).await, expected(1, 100..120));
@@ -55,7 +55,7 @@ async fn purging_removes_the_segments_that_nothing_needs() {
 }
 
 #[tokio::test]
-async fn purging_beyond_the_end_moves_the_end() {
+async fn purging_past_the_last_entry_advances_the_last_log_id() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(1, 0..20)).await.unwrap();
@@ -73,21 +73,21 @@ async fn purging_beyond_the_end_moves_the_end() {
     assert_eq!(content(&mut log).await, expected(3, 501..530));
 }
 
-/// Entries that were cut away may lie in segments that are removed before the record that cut them.
+/// A purge may remove the segments that hold truncated entries while keeping the later segment that records the truncation.
 #[tokio::test]
-async fn a_log_that_was_cut_over_segments_and_then_purged_is_whole() {
-    for cut_to in 1..18 {
+async fn a_log_truncated_across_segments_and_then_purged_recovers_intact() {
+    for truncate_to in 1..18 {
         for purge_to in 19..30 {
             let disk = MemoryDisk::default();
             let mut log = opened::<InMemory>(&disk, SMALL).await;
             append(&mut log, entries::<InMemory>(1, 0..20)).await.unwrap();
-            log.truncate_after(Some(log_id::<InMemory>(1, cut_to))).await.unwrap();
+            log.truncate_after(Some(log_id::<InMemory>(1, truncate_to))).await.unwrap();
             vote(&mut log, 2).await.unwrap();
-            append(&mut log, entries::<InMemory>(2, cut_to + 1..40)).await.unwrap();
+            append(&mut log, entries::<InMemory>(2, truncate_to + 1..40)).await.unwrap();
             log.purge(log_id::<InMemory>(2, purge_to)).await.unwrap();
             assert!(!names(&disk, "log-").contains(&"log-00000000000000000001".to_owned()));
             let mut log = opened::<InMemory>(&disk, SMALL).await;
-            assert_eq!(log.damage(), None, "cut to {cut_to}, purged to {purge_to}");
+            assert_eq!(log.damage(), None, "truncated to {truncate_to}, purged to {purge_to}");
             assert_eq!(log.last_purged(), Some(id(2, purge_to)));
             assert_eq!(content(&mut log).await, expected(2, purge_to + 1..40));
         }
@@ -97,34 +97,38 @@ async fn a_log_that_was_cut_over_segments_and_then_purged_is_whole() {
 #[tokio::test]
 async fn a_crash_while_segments_are_removed_leaves_no_hole() {
     for kept in [0, 128, 255] {
-        let mut deaths = 0;
+        let mut steps = 0;
         loop {
             let disk = MemoryDisk::default();
             let mut log = opened::<InMemory>(&disk, SMALL).await;
             append(&mut log, entries::<InMemory>(1, 0..60)).await.unwrap();
-            disk.die_after(deaths);
+            disk.die_after(steps);
             let is_purged = log.purge(log_id::<InMemory>(1, 50)).await.is_ok();
             let is_done = disk.is_alive();
             disk.crash(Crash { kept, zeros: false });
             let mut log = opened::<InMemory>(&disk, SMALL).await;
-            assert_eq!(log.damage(), None, "after {deaths} changes");
+            assert_eq!(log.damage(), None, "crash after {steps} disk operations");
             assert_eq!(
                 content(&mut log).await,
                 expected(1, if log.last_purged().is_some() { 51 } else { 0 }..60)
             );
             assert!(log.last_purged().is_some() || !is_purged);
-            assert_eq!(size_on_disk(&disk), log.size_bytes(), "what nothing needs is removed in the end");
+            assert_eq!(
+                size_on_disk(&disk),
+                log.size_bytes(),
+                "recovery removes the remaining purged segments"
+            );
             if is_done {
                 break;
             }
-            deaths += 1;
+            steps += 1;
         }
-        assert!(deaths > 10, "{deaths}");
+        assert!(steps > 10, "{steps}");
     }
 }
 
 #[tokio::test]
-async fn only_what_follows_can_be_appended() {
+async fn an_append_must_continue_from_the_last_entry() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(2, 0..3)).await.unwrap();
@@ -153,7 +157,7 @@ async fn forgetting_the_entries_keeps_the_vote() {
 }
 
 #[tokio::test]
-async fn an_empty_log_is_empty_again() {
+async fn an_empty_log_reopens_empty() {
     let disk = MemoryDisk::default();
     for _ in 0..2 {
         let mut log = Log::<InMemory>::open_with(disk.clone(), Limits::default()).unwrap();

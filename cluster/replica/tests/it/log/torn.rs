@@ -1,4 +1,4 @@
-//! A record that was being written when the machine stopped is cut, and nothing else is lost with it.
+//! Tests recovery from torn writes: a record that was partly written at a crash is truncated, and nothing else is lost.
 
 use std::fs;
 
@@ -14,36 +14,36 @@ use crate::memory_disk::Crash;
 const SEGMENT: &str = "log-00000000000000000001";
 
 #[tokio::test]
-async fn the_last_record_is_cut_wherever_it_was_torn() {
-    let (before, whole) = one_record_more().await;
-    for kept in before.len() + 1..whole.len() {
-        for rest in [0, whole.len() - kept, 5000] {
-            let torn = [&whole[..kept], &vec![0; rest]].concat();
-            assert_is_cut(&torn, &before).await;
+async fn a_last_record_torn_at_any_offset_is_truncated() {
+    let (before, complete) = segment_before_and_after_append().await;
+    for kept in before.len() + 1..complete.len() {
+        for rest in [0, complete.len() - kept, 5000] {
+            let torn = [&complete[..kept], &vec![0; rest]].concat();
+            assert_is_truncated(&torn, &before).await;
         }
     }
 }
 
 #[tokio::test]
-async fn zeros_in_place_of_the_last_bytes_are_cut() {
-    let (before, whole) = one_record_more().await;
-    for zeros in 1..=whole.len() - before.len() {
-        let mut torn = whole.clone();
-        torn[whole.len() - zeros..].fill(0);
-        assert_is_cut(&torn, &before).await;
+async fn a_last_record_with_a_zeroed_tail_is_truncated() {
+    let (before, complete) = segment_before_and_after_append().await;
+    for zeros in 1..=complete.len() - before.len() {
+        let mut torn = complete.clone();
+        torn[complete.len() - zeros..].fill(0);
+        assert_is_truncated(&torn, &before).await;
     }
 }
 
 #[tokio::test]
-async fn a_file_that_grew_before_anything_was_written_is_cut() {
-    let (before, _) = one_record_more().await;
+async fn zeros_after_the_last_record_are_truncated() {
+    let (before, _) = segment_before_and_after_append().await;
     for zeros in [1, 14, 4096, 3 << 20] {
-        assert_is_cut(&[&before[..], &vec![0; zeros]].concat(), &before).await;
+        assert_is_truncated(&[&before[..], &vec![0; zeros]].concat(), &before).await;
     }
 }
 
-/// A segment with two entries, and the same with a third.
-async fn one_record_more() -> (Vec<u8>, Vec<u8>) {
+/// Returns the bytes of a segment with two entries, and of the same segment after a third is appended.
+async fn segment_before_and_after_append() -> (Vec<u8>, Vec<u8>) {
     let dir = TempDir::new().unwrap();
     let mut log = opened::<OnFiles>(&FileDisk::open(dir.path()).unwrap(), Limits::default()).await;
     append(&mut log, entries::<OnFiles>(1, 0..2)).await.unwrap();
@@ -52,8 +52,8 @@ async fn one_record_more() -> (Vec<u8>, Vec<u8>) {
     (before, fs::read(dir.path().join(SEGMENT)).unwrap())
 }
 
-/// A log whose only segment is `torn` is the one whose segment is `before`.
-async fn assert_is_cut(torn: &[u8], before: &[u8]) {
+/// Asserts that recovery truncates the segment `torn` to `before` without reporting corruption.
+async fn assert_is_truncated(torn: &[u8], before: &[u8]) {
     let disk = MemoryDisk::default();
     drop(opened::<InMemory>(&disk, SMALL).await);
     disk.put(SEGMENT, torn);
@@ -68,14 +68,14 @@ async fn assert_is_cut(torn: &[u8], before: &[u8]) {
 }
 
 #[tokio::test]
-async fn a_torn_tail_is_cut_on_real_files() {
-    let (before, whole) = one_record_more().await;
+async fn a_torn_tail_is_truncated_on_real_files() {
+    let (before, complete) = segment_before_and_after_append().await;
     let dir = TempDir::new().unwrap();
     let disk = FileDisk::open(dir.path()).unwrap();
     drop(opened::<OnFiles>(&disk, SMALL).await);
-    for kept in [before.len() + 1, before.len() + 20, whole.len() - 1] {
+    for kept in [before.len() + 1, before.len() + 20, complete.len() - 1] {
         for zeros in [0, 4096] {
-            let torn = [&whole[..kept], &vec![0; zeros]].concat();
+            let torn = [&complete[..kept], &vec![0; zeros]].concat();
             fs::write(dir.path().join(SEGMENT), torn).unwrap();
             let mut log = opened::<OnFiles>(&disk, SMALL).await;
             assert_eq!(content(&mut log).await, expected(1, 0..2));
@@ -86,13 +86,13 @@ async fn a_torn_tail_is_cut_on_real_files() {
 }
 
 #[tokio::test]
-async fn a_new_segment_without_a_whole_head_is_removed() {
+async fn a_new_segment_with_a_torn_header_is_removed() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(1, 0..30)).await.unwrap();
     let last = names(&disk, "log-").pop().unwrap();
     let head = disk.get(&last);
-    // Entries of the last segment go with it here: what is left ends where the one before does.
+    // Tearing the header also discards the last segment's entries, so the log ends with the previous segment.
     for kept in [0, 1, 13, 14, 20] {
         for zeros in [0, 100] {
             disk.put(&last, &[&head[..kept], &vec![0; zeros]].concat());
@@ -107,11 +107,11 @@ async fn a_new_segment_without_a_whole_head_is_removed() {
 }
 
 #[tokio::test]
-async fn what_a_process_left_unsynced_is_durable_once_it_was_read_back() {
+async fn recovery_makes_unsynced_entries_durable() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(1, 0..2)).await.unwrap();
-    // The write reaches the cache of the operating system, and the process ends before it can sync.
+    // The write reaches the page cache, and the process dies before the fsync.
     disk.die_after(1);
     append(&mut log, entries::<InMemory>(1, 2..3)).await.unwrap_err();
     disk.revive();
@@ -123,7 +123,7 @@ async fn what_a_process_left_unsynced_is_durable_once_it_was_read_back() {
 }
 
 #[tokio::test]
-async fn what_was_being_written_beside_the_log_is_removed() {
+async fn recovery_removes_only_the_logs_own_partial_files() {
     let disk = MemoryDisk::default();
     drop(opened::<InMemory>(&disk, SMALL).await);
     let ours = ["log-00000000000000000001.partial", "vote-a.partial", "vote-b.partial", "suspect.partial"];
@@ -142,7 +142,7 @@ async fn what_was_being_written_beside_the_log_is_removed() {
 }
 
 #[tokio::test]
-async fn an_entry_may_be_larger_than_what_is_read_at_once() {
+async fn an_entry_larger_than_the_read_buffer_is_recovered() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     let large = super::entry_of::<InMemory>(1, 0, vec![7; 5 << 20]);

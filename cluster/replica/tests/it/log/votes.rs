@@ -1,4 +1,4 @@
-//! A vote is never forgotten: it is in two files, and a member that has lost both does not take part.
+//! Tests vote durability. The vote is stored in two files, and a member that has lost both refuses to start.
 
 use holdfast_replica::storage::log::Log;
 use holdfast_replica::types::VoteRecord;
@@ -33,7 +33,7 @@ fn flip(disk: &MemoryDisk, name: &str, at: usize) {
 }
 
 #[tokio::test]
-async fn a_vote_is_durable_once_it_was_saved() {
+async fn a_saved_vote_survives_a_crash() {
     let disk = MemoryDisk::default();
     assert_eq!(read(&disk).await, None);
     for saved in [record(1, false), record(1, true), record(7, false)] {
@@ -44,29 +44,29 @@ async fn a_vote_is_durable_once_it_was_saved() {
 }
 
 #[tokio::test]
-async fn one_damaged_or_missing_copy_is_made_good_from_the_other() {
+async fn a_corrupt_or_missing_vote_copy_is_repaired_from_the_other() {
     let disk = MemoryDisk::default();
     save(&disk, record(3, true)).await;
-    let whole = disk.get(FILES[0]);
+    let intact = disk.get(FILES[0]);
     for name in FILES {
-        for at in 0..whole.len() {
+        for at in 0..intact.len() {
             flip(&disk, name, at);
             assert_eq!(read(&disk).await, Some(record(3, true)), "byte {at} of {name}");
-            assert_eq!(disk.get(name), whole);
+            assert_eq!(disk.get(name), intact);
         }
-        for bytes in [&[][..], &whole[..whole.len() - 1], b"nonsense"] {
+        for bytes in [&[][..], &intact[..intact.len() - 1], b"nonsense"] {
             disk.put(name, bytes);
             assert_eq!(read(&disk).await, Some(record(3, true)));
-            assert_eq!(disk.get(name), whole);
+            assert_eq!(disk.get(name), intact);
         }
         disk.remove_all(name);
         assert_eq!(read(&disk).await, Some(record(3, true)));
-        assert_eq!(disk.get(name), whole);
+        assert_eq!(disk.get(name), intact);
     }
 }
 
 #[tokio::test]
-async fn of_two_different_copies_the_later_vote_counts() {
+async fn the_later_vote_wins_if_the_copies_differ() {
     let (earlier, later) = (MemoryDisk::default(), MemoryDisk::default());
     for (one, other) in [(record(3, true), record(4, false)), (record(4, false), record(4, true))] {
         save(&earlier, one).await;
@@ -76,7 +76,7 @@ async fn of_two_different_copies_the_later_vote_counts() {
             disk.put(FILES[0], &a.get(FILES[0]));
             disk.put(FILES[1], &b.get(FILES[1]));
             assert_eq!(read(&disk).await, Some(other));
-            // Now damage to either copy does not bring the earlier vote back.
+            // Opening repaired the stale copy, so corrupting one copy cannot bring the earlier vote back.
             flip(&disk, FILES[0], 3);
             assert_eq!(read(&disk).await, Some(other));
         }
@@ -84,7 +84,7 @@ async fn of_two_different_copies_the_later_vote_counts() {
 }
 
 #[tokio::test]
-async fn without_a_whole_copy_the_member_does_not_take_part() {
+async fn the_log_refuses_to_open_without_an_intact_vote_copy() {
     let disk = MemoryDisk::default();
     save(&disk, record(3, true)).await;
     flip(&disk, FILES[0], 15);
@@ -97,7 +97,7 @@ async fn without_a_whole_copy_the_member_does_not_take_part() {
 }
 
 #[tokio::test]
-async fn a_log_whose_vote_is_gone_does_not_take_part() {
+async fn a_log_with_entries_but_no_vote_refuses_to_open() {
     let disk = MemoryDisk::default();
     let mut log = opened::<InMemory>(&disk, SMALL).await;
     append(&mut log, entries::<InMemory>(1, 0..1)).await.unwrap();
@@ -108,7 +108,7 @@ async fn a_log_whose_vote_is_gone_does_not_take_part() {
 }
 
 #[tokio::test]
-async fn the_entry_that_founds_a_cluster_needs_no_vote() {
+async fn the_bootstrap_entry_needs_no_vote() {
     let disk = MemoryDisk::default();
     let mut log = Log::<InMemory>::open(disk.clone()).unwrap();
     append(&mut log, entries::<InMemory>(0, 0..1)).await.unwrap();
@@ -116,38 +116,38 @@ async fn the_entry_that_founds_a_cluster_needs_no_vote() {
 }
 
 #[tokio::test]
-async fn a_vote_does_not_outlive_an_entry_that_came_before_it() {
+async fn a_vote_is_never_durable_before_an_earlier_append() {
     let mut voted = 0;
-    for deaths in 0..20 {
+    for steps in 0..20 {
         let disk = MemoryDisk::default();
         let mut log = opened::<InMemory>(&disk, SMALL).await;
         disk.hold_lanes();
         drop(begin_append(&mut log, entries::<InMemory>(1, 0..1)).await.unwrap());
         let saving = tokio::spawn(async move { vote(&mut log, 9).await });
         tokio::task::yield_now().await;
-        disk.die_after(deaths);
+        disk.die_after(steps);
         disk.release_lanes();
         let _ = saving.await.unwrap();
         disk.crash(Crash { kept: 0, zeros: false });
         if read(&disk).await.unwrap().term == 9 {
             voted += 1;
             let mut log = opened::<InMemory>(&disk, SMALL).await;
-            assert_eq!(content(&mut log).await, expected(1, 0..1), "{deaths} changes of the disk went well");
+            assert_eq!(content(&mut log).await, expected(1, 0..1), "crash after {steps} disk operations");
         }
     }
     assert!(voted > 5, "{voted}");
 }
 
 #[tokio::test]
-async fn a_crash_while_a_vote_is_saved_leaves_the_old_one_or_the_new_one() {
+async fn a_crash_while_saving_a_vote_leaves_the_old_or_the_new_vote() {
     for kept in [0, 100, 255] {
         for zeros in [false, true] {
-            let mut deaths = 0;
+            let mut steps = 0;
             loop {
                 let disk = MemoryDisk::default();
                 save(&disk, record(3, true)).await;
                 let mut log = Log::<InMemory>::open_with(disk.clone(), SMALL).unwrap();
-                disk.die_after(deaths);
+                disk.die_after(steps);
                 let saved = vote(&mut log, 9).await;
                 disk.crash(Crash { kept, zeros });
                 let found = read(&disk).await.unwrap();
@@ -157,9 +157,9 @@ async fn a_crash_while_a_vote_is_saved_leaves_the_old_one_or_the_new_one() {
                     assert_eq!(found.term, 9);
                     break;
                 }
-                deaths += 1;
+                steps += 1;
             }
-            assert!(deaths > 5, "{deaths}");
+            assert!(steps > 5, "{steps}");
         }
     }
 }

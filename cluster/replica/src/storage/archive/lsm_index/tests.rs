@@ -22,12 +22,12 @@ fn id(number: u64) -> ArchiveId {
     ArchiveId::Order(order(number))
 }
 
-/// One of 100 references.
+/// Returns the index key for one of 100 distinct order references, chosen by `number`.
 fn reference(number: u64, cursor: u64) -> ReferenceKey {
     ReferenceKey::new(&Reference::new(format!("R{}", number % 100)).unwrap(), cursor)
 }
 
-/// The index ignores a record's body, so this one has none.
+/// Builds an archived record with an empty body, since the index ignores the body.
 fn record(position: u64, number: u64) -> ArchivedRecord {
     let fields = (Seq(position), id(number), None::<u8>, Some(reference(number, number)), Vec::<u8>::new());
     codec::decode(&codec::encode(&fields)).unwrap()
@@ -36,8 +36,8 @@ fn record(position: u64, number: u64) -> ArchivedRecord {
 /// Adds the records at `positions`. Their order numbers repeat after `orders`.
 fn add(index: &dyn Index, positions: RangeInclusive<u64>, orders: u64) {
     let records: Vec<_> = positions.map(|position| record(position, (position - 1) % orders + 1)).collect();
-    for some in records.chunks(250) {
-        index.add(some, some[some.len() - 1].position()).unwrap();
+    for batch in records.chunks(250) {
+        index.add(batch, batch[batch.len() - 1].position()).unwrap();
     }
 }
 
@@ -50,15 +50,15 @@ fn bytes_on_disk(dir: &Path) -> u64 {
     files(dir).iter().filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
 }
 
-fn eventually(what: &str, holds: impl Fn() -> bool) {
+fn eventually(what: &str, condition: impl Fn() -> bool) {
     let began = Instant::now();
-    while !holds() {
+    while !condition() {
         assert!(began.elapsed() < Duration::from_secs(30), "timed out: {what}");
         std::thread::sleep(Duration::from_millis(5));
     }
 }
 
-/// A closed index with one table.
+/// Writes an index with one table, closes it, and returns its directory.
 fn stored(records: u64) -> TempDir {
     let dir = TempDir::new().unwrap();
     let index = LsmIndex::open(dir.path()).unwrap();
@@ -68,7 +68,7 @@ fn stored(records: u64) -> TempDir {
 }
 
 #[test]
-fn it_agrees_with_the_index_in_memory_across_flushes_compactions_and_restarts() {
+fn the_lsm_index_matches_the_in_memory_index_across_flushes_compactions_and_restarts() {
     let (dir, expected, orders) = (TempDir::new().unwrap(), MemoryIndex::default(), 5000);
     for first in (1..RECORDS).step_by(3000) {
         let index = LsmIndex::open(dir.path()).unwrap();
@@ -120,7 +120,7 @@ fn a_trim_frees_disk_space_without_further_writes() {
     let (index, before) = (LsmIndex::open(dir.path()).unwrap(), bytes_on_disk(dir.path()));
     let start = RECORDS - 999;
     index.trim(Seq(start));
-    eventually("the space is freed", || bytes_on_disk(dir.path()).max(index.size_bytes()) < before / 10);
+    eventually("the disk space is freed", || bytes_on_disk(dir.path()).max(index.size_bytes()) < before / 10);
     drop(index);
     let index = LsmIndex::open(dir.path()).unwrap();
     assert_eq!(index.indexed(), Seq(RECORDS));
@@ -135,14 +135,14 @@ fn a_trim_frees_disk_space_without_further_writes() {
 fn a_bit_flip_never_makes_a_known_id_look_new() {
     let original = stored(300);
     let (mut emptied, mut refused) = (0, 0);
-    for damaged in files(original.path()) {
-        let length = usize::try_from(damaged.metadata().unwrap().len()).unwrap();
+    for corrupt_file in files(original.path()) {
+        let length = usize::try_from(corrupt_file.metadata().unwrap().len()).unwrap();
         for offset in (0..length).step_by(length.div_ceil(24)) {
             let dir = TempDir::new().unwrap();
             for file in files(original.path()) {
                 let (copy, mut bytes) =
                     (dir.path().join(file.strip_prefix(original.path()).unwrap()), fs::read(&file).unwrap());
-                if file == damaged {
+                if file == corrupt_file {
                     bytes[offset] ^= 1;
                 }
                 fs::create_dir_all(copy.parent().unwrap()).unwrap();
@@ -152,7 +152,7 @@ fn a_bit_flip_never_makes_a_known_id_look_new() {
             emptied += u64::from(index.indexed() == Seq(0));
             for number in 1..=index.indexed().0 {
                 match index.position(id(number)) {
-                    Ok(position) => assert_eq!(position, Some(Seq(number)), "{damaged:?} at {offset}"),
+                    Ok(position) => assert_eq!(position, Some(Seq(number)), "{corrupt_file:?} at {offset}"),
                     Err(error) => {
                         assert_eq!(error.kind(), io::ErrorKind::InvalidData);
                         refused += 1;
