@@ -1,8 +1,8 @@
-//! How many instructions each part takes, by valgrind: `./scripts/bench instructions [--record]`. They hardly depend on what
-//! else the machine does, so a change that makes a part dearer is seen at once.
+//! Counts the instructions of each microbenchmark under valgrind: `./scripts/bench instructions [--record]`. Counts barely depend on
+//! machine load, so a single run reveals a regression.
 //!
-//! Without `--record` it fails when a part takes 3 % more than what was recorded. The counts depend on the compiler and the
-//! processor's kind: they are recorded anew with a release of either.
+//! Without `--record`, the run fails if a count exceeds the recorded one by more than 3 %. Counts depend on the compiler and the CPU
+//! model, so record them again when either changes.
 
 mod parts;
 
@@ -11,18 +11,18 @@ use std::fs;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode};
 
-use parts::Named;
+use parts::Microbenchmark;
 
-/// What the node allocates with.
+/// The same allocator as the node's.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// A part may take so many times what was recorded.
-const MOST: f64 = 1.03;
-/// Runs before the one that is counted: what happens but once is no part's.
+/// The largest allowed ratio of a count to the recorded count.
+const MAX_RATIO: f64 = 1.03;
+/// Uncounted runs that come first, so that one-time initialisation is excluded.
 const WARM_UP: usize = 10;
 
-/// Counts by the name of a part.
+/// Instruction counts by microbenchmark name.
 type Counts = BTreeMap<String, u64>;
 
 fn main() -> ExitCode {
@@ -38,26 +38,27 @@ fn main() -> ExitCode {
     };
     match done {
         Ok(()) => ExitCode::SUCCESS,
-        Err(why) => {
-            eprintln!("instructions: {why}");
+        Err(error) => {
+            eprintln!("instructions: {error}");
             ExitCode::FAILURE
         }
     }
 }
 
-/// Under valgrind: runs a part, once of it counted.
+/// Runs in the child process under valgrind: warms up a microbenchmark, and then runs it once for the count.
 fn counted(name: &str) {
-    let named = parts::all().into_iter().find(|part| part.name == name).expect("a part of this name");
-    let mut part = (named.make)();
+    let benchmark =
+        parts::all().into_iter().find(|part| part.name == name).expect("a microbenchmark has this name");
+    let mut part = (benchmark.make)();
     for _ in 0..WARM_UP {
-        part.ready();
+        part.prepare();
         part.run();
     }
-    part.ready();
+    part.prepare();
     holdfast_bench_counted(part.as_mut());
 }
 
-/// What valgrind counts: it is told by this name.
+/// Valgrind counts only inside this function, which `--toggle-collect` selects by name.
 #[inline(never)]
 fn holdfast_bench_counted(part: &mut dyn parts::Part) {
     part.run();
@@ -73,13 +74,13 @@ fn count_all() -> Result<Counts, String> {
     Ok(counts)
 }
 
-fn count(part: &Named) -> Result<u64, String> {
+fn count(part: &Microbenchmark) -> Result<u64, String> {
     let own = std::env::current_exe().map_err(|error| error.to_string())?;
     let mut valgrind = Command::new("valgrind");
     valgrind.args(["--tool=callgrind", "--callgrind-out-file=/dev/null"]);
     valgrind.arg("--toggle-collect=*holdfast_bench_counted*");
     let output = valgrind.arg(own).args(["--counted", part.name]).output();
-    let output = output.map_err(|error| format!("valgrind does not start: {error}"))?;
+    let output = output.map_err(|error| format!("cannot start valgrind: {error}"))?;
     let text = String::from_utf8_lossy(&output.stderr);
     let found = text.lines().find_map(|line| line.split_once("Collected :")?.1.trim().parse::<u64>().ok());
     match found {
@@ -93,7 +94,7 @@ fn file() -> PathBuf {
 }
 
 fn record(counts: &Counts) -> Result<(), String> {
-    let text = serde_json::to_string_pretty(counts).expect("names are plain keys");
+    let text = serde_json::to_string_pretty(counts).expect("all map keys are strings");
     fs::write(file(), text + "\n").map_err(|error| format!("{}: {error}", file().display()))
 }
 
@@ -101,16 +102,20 @@ fn compare(counts: &Counts) -> Result<(), String> {
     let text = fs::read_to_string(file()).map_err(|error| format!("{}: {error}", file().display()))?;
     let recorded: Counts =
         serde_json::from_str(&text).map_err(|error| format!("{}: {error}", file().display()))?;
-    let mut dearer = Vec::new();
+    let mut regressions = Vec::new();
     for (name, &count) in counts {
         match recorded.get(name) {
-            None => dearer.push(format!("{name}: never recorded")),
-            Some(&was) if count as f64 > was as f64 * MOST => {
+            None => regressions.push(format!("{name}: never recorded")),
+            Some(&was) if count as f64 > was as f64 * MAX_RATIO => {
                 let percent = (count as f64 / was as f64 - 1.0) * 100.0;
-                dearer.push(format!("{name}: {count} instead of {was}, {percent:.1} % more"));
+                regressions.push(format!("{name}: {count} instead of {was}, {percent:.1} % more"));
             }
             Some(_) => {}
         }
     }
-    if dearer.is_empty() { Ok(()) } else { Err(format!("dearer than recorded:\n  {}", dearer.join("\n  "))) }
+    if regressions.is_empty() {
+        Ok(())
+    } else {
+        Err(format!("instruction counts regressed:\n  {}", regressions.join("\n  ")))
+    }
 }

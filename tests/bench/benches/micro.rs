@@ -1,4 +1,4 @@
-//! How long each part takes: `./scripts/bench micro [FILTER]`.
+//! Times each microbenchmark: `./scripts/bench micro [FILTER]`.
 
 mod parts;
 
@@ -8,13 +8,13 @@ use std::fmt;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 
-use parts::Named;
+use parts::Microbenchmark;
 
-/// What the node allocates with.
+/// The same allocator as the node's.
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-impl fmt::Display for Named {
+impl fmt::Display for Microbenchmark {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name)
     }
@@ -24,12 +24,12 @@ fn main() {
     divan::main();
 }
 
-/// One run is a sample: it changes what the next one is got ready from.
+/// Each sample is a single run, because a run changes the state from which the next one is prepared.
 #[divan::bench(args = parts::all(), sample_size = 1, sample_count = 200)]
-fn part(bencher: Bencher<'_, '_>, named: &Named) {
-    let part = RefCell::new((named.make)());
+fn part(bencher: Bencher<'_, '_>, benchmark: &Microbenchmark) {
+    let part = RefCell::new((benchmark.make)());
     bencher
-        .counter(ItemsCount::new(named.commands))
-        .with_inputs(|| part.borrow_mut().ready())
+        .counter(ItemsCount::new(benchmark.commands))
+        .with_inputs(|| part.borrow_mut().prepare())
         .bench_local_values(|()| part.borrow_mut().run());
 }

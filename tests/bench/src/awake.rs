@@ -1,5 +1,5 @@
-//! Cores that do not fall asleep. A virtual one that has nothing to do is given back to its host, and whoever is to run on it next
-//! waits until the host has room for it: that would be measured, and not the systems.
+//! Keeps the CPU cores busy at idle priority. The hypervisor deschedules an idle virtual core, and the delay of waking it would
+//! otherwise dominate the measurements.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -7,56 +7,55 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-/// Steps between two rests, about a quarter of a millisecond.
+/// Loop iterations between two pauses, which take about 0.25 ms.
 const STEPS: u32 = 300_000;
-/// Long enough for the scheduler to see that a core is free: only then it looks for something that waits on another one. The kernel
-/// makes 60 µs of it.
-const REST: Duration = Duration::from_micros(1);
+/// The scheduler migrates a waiting task to a core only once that core is idle, so the loop pauses briefly. Timer slack extends this
+/// pause to about 60 µs.
+const PAUSE: Duration = Duration::from_micros(1);
 
-/// Keeps all cores awake until it is dropped, with what nobody else wants of them.
+/// Runs one idle-priority busy loop per core until it is dropped.
 pub struct Awake {
-    is_over: Arc<AtomicBool>,
+    stop: Arc<AtomicBool>,
     threads: Vec<JoinHandle<()>>,
 }
 
 impl Awake {
-    /// Begins with it.
     pub fn begin(cores: usize) -> Self {
-        let is_over = Arc::new(AtomicBool::new(false));
+        let stop = Arc::new(AtomicBool::new(false));
         let thread = |_| {
-            let is_over = is_over.clone();
-            std::thread::spawn(move || keep_awake(&is_over))
+            let stop = stop.clone();
+            std::thread::spawn(move || keep_awake(&stop))
         };
         let threads = (0..cores).map(thread).collect();
-        Self { is_over, threads }
+        Self { stop, threads }
     }
 }
 
 impl Drop for Awake {
     fn drop(&mut self) {
-        self.is_over.store(true, Ordering::Relaxed);
+        self.stop.store(true, Ordering::Relaxed);
         for thread in self.threads.drain(..) {
-            // It cannot panic.
+            // The loop cannot panic.
             let _ = thread.join();
         }
     }
 }
 
-fn keep_awake(is_over: &AtomicBool) {
-    if !gives_way() {
-        eprintln!("  cores may fall asleep: nothing can be run here that takes only what nobody else wants");
+fn keep_awake(stop: &AtomicBool) {
+    if !set_idle_priority() {
+        eprintln!("  cores may fall asleep: the SCHED_IDLE policy is not available");
         return;
     }
-    while !is_over.load(Ordering::Relaxed) {
+    while !stop.load(Ordering::Relaxed) {
         for step in 0..STEPS {
             black_box(step);
         }
-        std::thread::sleep(REST);
+        std::thread::sleep(PAUSE);
     }
 }
 
-/// Lets everything else go before this thread. False where that cannot be had.
-fn gives_way() -> bool {
+/// Gives the calling thread the `SCHED_IDLE` policy. Returns false if that is not possible.
+fn set_idle_priority() -> bool {
     #[cfg(target_os = "linux")]
     {
         use thread_priority::{

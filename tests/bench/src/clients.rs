@@ -1,5 +1,4 @@
-//! Clients of the sdk that reserve, each its next unit when the last is answered: what programs of the chain see while
-//! something happens to the cluster.
+//! Closed-loop SDK clients that reserve one unit at a time, to measure what applications observe during a failover or restart.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -14,12 +13,11 @@ use crate::failure::{Result, fail};
 use crate::holdfast::{Holdfast, STORE};
 use crate::rounds::Sample;
 
-/// How long the cluster may take to acknowledge again.
-const PATIENCE: Duration = Duration::from_secs(20);
-/// Between two looks at how far the clients are.
-const LOOK_AGAIN: Duration = Duration::from_millis(5);
+/// How long the cluster may take to resume acknowledging writes.
+const TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
-/// What the clients share.
+/// The stop flag and counters that all clients share.
 #[derive(Default)]
 struct Load {
     ended: AtomicBool,
@@ -28,28 +26,25 @@ struct Load {
     failed: AtomicU64,
 }
 
-/// Clients that reserve until they are told to end.
+/// Clients that keep reserving until [`Self::end`] is called.
 pub struct Clients {
     count: u64,
     load: Arc<Load>,
     tasks: JoinSet<Vec<Instant>>,
 }
 
-/// What the clients were answered.
-pub struct Answers {
+/// The outcomes of the clients' reservations.
+pub struct ClientOutcomes {
     /// When each reservation was acknowledged, in order.
     times: Vec<Instant>,
-    /// Reservations of which it is not known whether they were carried out.
+    /// Reservations whose outcome is unknown.
     pub unknown: u64,
-    /// Reservations that the sdk could not make.
+    /// Reservations that definitely failed.
     pub failed: u64,
 }
 
 impl Clients {
-    /// Lets `count` clients reserve units of `rows` rows.
-    ///
-    /// # Errors
-    /// When there can be no client.
+    /// Starts `count` clients that reserve from `rows` rows.
     pub fn start(holdfast: &Holdfast, count: u64, rows: u64) -> Result<Self> {
         let (client, load) = (holdfast.client()?, Arc::new(Load::default()));
         let mut tasks = JoinSet::new();
@@ -59,24 +54,24 @@ impl Clients {
         Ok(Self { count, load, tasks })
     }
 
-    /// Waits until as many were acknowledged after now as there are clients: answers that were on their way are fewer.
+    /// Waits for more new acknowledgements than there are clients, which responses already in flight cannot account for.
     ///
     /// # Errors
-    /// When nothing is acknowledged any more.
+    /// Fails if the cluster does not resume within [`TIMEOUT`].
     pub async fn await_progress(&self) -> Result<()> {
         let acknowledged = || self.load.acknowledged.load(Ordering::Relaxed);
-        let (before, deadline) = (acknowledged(), Instant::now() + PATIENCE);
+        let (before, deadline) = (acknowledged(), Instant::now() + TIMEOUT);
         while acknowledged() <= before + self.count {
             if Instant::now() > deadline {
-                return fail("nothing is acknowledged any more");
+                return fail("the cluster has stopped acknowledging reservations");
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         Ok(())
     }
 
-    /// Lets them end, and counts what they did.
-    pub async fn end(mut self, holdfast: &mut Holdfast) -> Answers {
+    /// Stops the clients, and adds their reservations to the cluster's expected totals.
+    pub async fn end(mut self, holdfast: &mut Holdfast) -> ClientOutcomes {
         self.load.ended.store(true, Ordering::Relaxed);
         let mut times = Vec::new();
         while let Some(of_one) = self.tasks.join_next().await {
@@ -86,12 +81,12 @@ impl Clients {
         let unknown = self.load.unknown.load(Ordering::Relaxed);
         holdfast.acknowledged += self.load.acknowledged.load(Ordering::Relaxed);
         holdfast.unanswered += unknown;
-        Answers { times, unknown, failed: self.load.failed.load(Ordering::Relaxed) }
+        ClientOutcomes { times, unknown, failed: self.load.failed.load(Ordering::Relaxed) }
     }
 }
 
-impl Answers {
-    /// The longest time without an acknowledgement that ends after `since`, in milliseconds, with what else was seen.
+impl ClientOutcomes {
+    /// The longest gap between acknowledgements that ends after `since`, in milliseconds, with the outcome counts attached.
     pub fn longest_gap(&self, since: Instant) -> Sample {
         let mut sample = Sample::of(longest_gap(&self.times, since).as_secs_f64() * 1000.0);
         sample.note("acknowledged", self.times.len() as f64);
@@ -103,10 +98,10 @@ impl Answers {
 
 /// Reserves until the load ends; returns when each reservation was acknowledged.
 async fn reserve_on(client: Client, load: Arc<Load>, rows: u64) -> Vec<Instant> {
-    let store: StoreId = STORE.parse().expect("letters");
+    let store: StoreId = STORE.parse().expect("the text is valid");
     let mut times = Vec::new();
     while !load.ended.load(Ordering::Relaxed) {
-        let item: ItemId = format!("ITEM-{}", fastrand::u64(0..rows)).parse().expect("letters and digits");
+        let item: ItemId = format!("ITEM-{}", fastrand::u64(0..rows)).parse().expect("the id is valid");
         match client.reserve(&store, &item, one_unit()).await {
             Ok(_) => {
                 times.push(Instant::now());
@@ -134,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_ends_later_is_a_gap_of_it() {
+    fn longest_gap_ignores_gaps_that_end_before_the_start_time() {
         let start = Instant::now();
         let at = |millis| start + Duration::from_millis(millis);
         let times = [at(0), at(900), at(950), at(1400), at(1410)];

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use crate::failure::{During, Result, fail};
 use crate::issuer::{AUDIENCE, ISSUER, Issuer};
-use crate::room::Room;
+use crate::room::RunConfig;
 
 /// The name of the API key that load generators use. Every command carries it as its actor.
 const LOAD_KEY_NAME: &str = "storefront";
@@ -59,15 +59,15 @@ impl Credentials {
     ///
     /// # Errors
     /// Fails if the files cannot be written.
-    pub fn generate(room: &Room, dir: PathBuf, hosts: &[String]) -> Result<Option<Self>> {
-        if room.security == Security::Plaintext {
+    pub fn generate(config: &RunConfig, dir: PathBuf, hosts: &[String]) -> Result<Option<Self>> {
+        if config.security == Security::Plaintext {
             return Ok(None);
         }
         // An earlier cluster of this run may have had the same number.
         if dir.exists() {
             fs::remove_dir_all(&dir).during(dir.display())?;
         }
-        let mut command = Command::new(room.bin.join("holdfast"));
+        let mut command = Command::new(config.bin.join("holdfast"));
         command.args(["cert", "dev", "--out"]).arg(&dir);
         let output = command.args(hosts.iter().flat_map(|host| ["--host", host])).output();
         let output = output.during("holdfast cert dev")?;
@@ -75,9 +75,9 @@ impl Credentials {
             return fail(format!("holdfast cert dev: {}", String::from_utf8_lossy(&output.stderr)));
         }
         // All clusters of a run share their keys, because a restored cluster has the API keys of its backup.
-        let (admin_key_file, load_key_file) = (room.dir.join("admin-key"), room.dir.join("load-key"));
+        let (admin_key_file, load_key_file) = (config.dir.join("admin-key"), config.dir.join("load-key"));
         let (admin_key, mut load_bearer) = (secret(&admin_key_file)?, secret(&load_key_file)?);
-        let jwks_file = (room.security == Security::Jwt).then(|| dir.join("jwks.json"));
+        let jwks_file = (config.security == Security::Jwt).then(|| dir.join("jwks.json"));
         if let Some(file) = &jwks_file {
             let issuer = Issuer::generate()?;
             fs::write(file, issuer.jwks().to_string()).during(file.display())?;

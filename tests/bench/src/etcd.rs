@@ -1,4 +1,4 @@
-//! etcd: three members, asked through their JSON gateway, as wrk can.
+//! A three-member etcd cluster, accessed through its JSON gateway so that wrk can load it.
 
 use std::fs;
 use std::path::PathBuf;
@@ -11,15 +11,15 @@ use serde_json::{Value, json};
 
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
-use crate::load::{Ran, Wrk};
+use crate::load::{LoadResult, Wrk};
 use crate::process::Daemon;
-use crate::room::Room;
+use crate::room::RunConfig;
 
 const MEMBERS: u8 = 3;
-/// Addresses of the run that members have, from this one on.
+/// The last byte of the first member's address. The other members follow it.
 const FIRST_ADDRESS: u8 = 201;
-/// Rows made in one transaction: as many operations as etcd takes.
-const AT_ONCE: u64 = 128;
+/// Rows created per transaction, which is etcd's limit on operations.
+const ROWS_PER_TRANSACTION: u64 = 128;
 
 /// A cluster that runs until it is dropped.
 pub struct Etcd {
@@ -31,43 +31,40 @@ pub struct Etcd {
     leader: usize,
     rows: u64,
     seconds: u64,
-    /// Changes that were acknowledged.
+    /// The number of acknowledged writes.
     acknowledged: u64,
-    /// Changes that may have been made beside these.
+    /// Unacknowledged writes that may also have been applied.
     unanswered: u64,
     first_revision: u64,
 }
 
 impl Etcd {
-    /// Starts it with `rows` keys.
-    ///
-    /// # Errors
-    /// When it does not start.
-    pub async fn start(room: &Room, rows: u64) -> Result<Self> {
-        let addresses = (0..MEMBERS).map(|member| room.address(FIRST_ADDRESS + member)).collect();
+    /// Starts the cluster and creates `rows` keys.
+    pub async fn start(config: &RunConfig, rows: u64) -> Result<Self> {
+        let addresses = (0..MEMBERS).map(|member| config.address(FIRST_ADDRESS + member)).collect();
         let mut cluster = Self {
-            dir: room.dir.join("etcd"),
-            script: room.script(),
+            dir: config.dir.join("etcd"),
+            script: config.script(),
             addresses,
             members: Vec::new(),
             http: Http::new(None)?,
             leader: 0,
             rows,
-            seconds: room.seconds,
+            seconds: config.seconds,
             acknowledged: 0,
             unanswered: 0,
             first_revision: 0,
         };
         for member in 0..cluster.addresses.len() {
-            cluster.start_member(room, member)?;
+            cluster.start_member(config, member)?;
         }
         cluster.leader = cluster.find_leader().await?;
-        cluster.make_rows().await?;
+        cluster.create_rows().await?;
         cluster.first_revision = cluster.revision().await?;
         Ok(cluster)
     }
 
-    fn start_member(&mut self, room: &Room, member: usize) -> Result<()> {
+    fn start_member(&mut self, config: &RunConfig, member: usize) -> Result<()> {
         let data = self.dir.join(format!("member-{}", member + 1));
         fs::create_dir_all(&data).during(data.display())?;
         let peers: Vec<String> = (0..self.addresses.len())
@@ -82,7 +79,7 @@ impl Etcd {
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.arg("--data-dir").arg(&data);
         let output = data.join("output.log");
-        self.members.push(Daemon::start(command, &output, Signal::TERM, &room.register)?);
+        self.members.push(Daemon::start(command, &output, Signal::TERM, &config.registry)?);
         Ok(())
     }
 
@@ -98,15 +95,17 @@ impl Etcd {
                     return Ok(member);
                 }
             }
-            fail("nobody leads")
+            fail("no member is the leader")
         })
         .await
     }
 
-    async fn make_rows(&self) -> Result<()> {
+    async fn create_rows(&self) -> Result<()> {
         let value = base64("available=1000000000 reserved=0");
-        for first in (0..self.rows).step_by(usize::try_from(AT_ONCE).expect("a small number")) {
-            let rows = first..self.rows.min(first + AT_ONCE);
+        for first in
+            (0..self.rows).step_by(usize::try_from(ROWS_PER_TRANSACTION).expect("the constant fits in usize"))
+        {
+            let rows = first..self.rows.min(first + ROWS_PER_TRANSACTION);
             let put = |row| json!({"requestPut": {"key": base64(&format!("stock/{row}")), "value": value}});
             let body = json!({"success": rows.map(put).collect::<Vec<_>>()});
             self.http.post(&self.url(self.leader, "kv/txn"), &body).await?;
@@ -115,17 +114,17 @@ impl Etcd {
     }
 
     async fn revision(&self) -> Result<u64> {
-        let answer =
+        let response =
             self.http.post(&self.url(self.leader, "kv/range"), &json!({"key": base64("none")})).await?;
-        number(&answer["header"]["revision"])
+        number(&response["header"]["revision"])
     }
 
-    /// Writes the revisions of all rows to a file, a line each; returns it.
+    /// Writes each row's revision to a file, one per line, and returns the file's path.
     async fn write_revisions(&self) -> Result<PathBuf> {
         let body = json!({"key": base64("stock/"), "range_end": base64("stock0"), "limit": self.rows});
-        let answer = self.http.post(&self.url(self.leader, "kv/range"), &body).await?;
-        let mut revisions = vec![0; usize::try_from(self.rows).expect("as many as fit")];
-        for pair in answer["kvs"].as_array().into_iter().flatten() {
+        let response = self.http.post(&self.url(self.leader, "kv/range"), &body).await?;
+        let mut revisions = vec![0; usize::try_from(self.rows).expect("the row count fits in usize")];
+        for pair in response["kvs"].as_array().into_iter().flatten() {
             let key = pair["key"].as_str().and_then(unbase64).during("a key")?;
             let row = key.strip_prefix("stock/").and_then(|row| row.parse::<usize>().ok()).during("a row")?;
             *revisions.get_mut(row).during("a row")? = number(&pair["mod_revision"])?;
@@ -136,11 +135,11 @@ impl Etcd {
         Ok(file)
     }
 
-    /// Sends requests of wrk's script: `put`, `swap` or `range`.
+    /// Runs wrk against the leader with one kind of request: `put`, `swap` or `range`.
     ///
     /// # Errors
-    /// When any fails.
-    pub async fn load(&mut self, kind: &str, connections: u64) -> Result<Ran> {
+    /// Fails if too many requests fail.
+    pub async fn load(&mut self, kind: &str, connections: u64) -> Result<LoadResult> {
         let file = if kind == "swap" { Some(self.write_revisions().await?) } else { None };
         let address = format!("{}:2379", self.addresses[self.leader]);
         let wrk = Wrk {
@@ -154,30 +153,27 @@ impl Etcd {
             connections,
             seconds: self.seconds,
         };
-        let ran = wrk.run().await?.checked(kind)?;
+        let result = wrk.run().await?.checked(kind)?;
         if kind != "range" {
-            self.acknowledged += ran.ok;
-            self.unanswered += connections + ran.failed();
+            self.acknowledged += result.ok;
+            self.unanswered += connections + result.failed();
         }
-        Ok(ran)
+        Ok(result)
     }
 
-    /// What runs, by its part in the work.
+    /// The members' process IDs by role.
     pub fn processes(&self) -> Vec<(String, u32)> {
         let role = |member| if member == self.leader { "leader" } else { "follower" };
         let members = self.members.iter().enumerate();
         members.map(|(member, daemon)| (role(member).to_owned(), daemon.pid())).collect()
     }
 
-    /// Checks that every acknowledged change took one revision, and nothing else did.
-    ///
-    /// # Errors
-    /// When that is not so.
+    /// Checks that the revision advanced once per acknowledged write, plus at most once per unacknowledged write.
     pub async fn check(&self) -> Result<String> {
         let made = self.revision().await? - self.first_revision;
         let (least, most) = (self.acknowledged, self.acknowledged + self.unanswered);
         if !(least..=most).contains(&made) {
-            return fail(format!("etcd made {made} changes, and {least} to {most} were to be made"));
+            return fail(format!("etcd made {made} changes, expected {least} to {most}"));
         }
         Ok(format!("etcd: {least} changes acknowledged, {made} made (up to {} unanswered)", self.unanswered))
     }
@@ -192,7 +188,7 @@ impl Drop for Etcd {
 
 /// The gateway writes 64-bit numbers as strings.
 fn number(value: &Value) -> Result<u64> {
-    value.as_str().and_then(|text| text.parse().ok()).during("a number of etcd")
+    value.as_str().and_then(|text| text.parse().ok()).during("a number in etcd's response")
 }
 
 fn base64(text: &str) -> String {

@@ -1,11 +1,10 @@
-//! Why a measurement could not be made, in one line.
+//! The benchmark's error type, which is a one-line message.
 
 use std::fmt;
 
-/// What a step of the benchmark ends with.
 pub type Result<T> = std::result::Result<T, Failure>;
 
-/// Why it did not succeed.
+/// The reason why a step of the benchmark failed.
 #[derive(Debug)]
 pub struct Failure(pub String);
 
@@ -15,17 +14,14 @@ impl fmt::Display for Failure {
     }
 }
 
-/// A failure with these words.
+/// Returns an error with the message `text`.
 pub fn fail<T>(text: impl Into<String>) -> Result<T> {
     Err(Failure(text.into()))
 }
 
-/// Says what was being done when something failed.
+/// Adds context to an error or a missing value.
 pub trait During<T> {
-    /// The value, or `what` and the reason.
-    ///
-    /// # Errors
-    /// When there is no value.
+    /// Returns the value, or a [`Failure`] whose message starts with `what`.
     fn during(self, what: impl fmt::Display) -> Result<T>;
 }
 
@@ -37,6 +33,6 @@ impl<T, E: fmt::Display> During<T> for std::result::Result<T, E> {
 
 impl<T> During<T> for Option<T> {
     fn during(self, what: impl fmt::Display) -> Result<T> {
-        self.ok_or_else(|| Failure(format!("{what}: there is nothing")))
+        self.ok_or_else(|| Failure(format!("{what}: missing")))
     }
 }

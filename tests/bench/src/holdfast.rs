@@ -1,4 +1,4 @@
-//! Three nodes of Holdfast, and an order service where one is needed.
+//! Starts and controls a Holdfast cluster, and optionally an order service.
 
 mod check;
 
@@ -15,20 +15,20 @@ use crate::delays::Delays;
 use crate::endpoint::Endpoint;
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
-use crate::load::{Ran, Wrk, holdfast_bench, output};
+use crate::load::{LoadResult, Wrk, holdfast_bench, output};
 use crate::process::Daemon;
-use crate::room::Room;
+use crate::room::RunConfig;
 
-/// Members of a cluster unless it is started with others.
+/// The default cluster size.
 const NODES: usize = 3;
-/// Where `holdfast bench` makes its rows, and wrk finds them.
+/// The store in which `holdfast bench` creates its rows, and which wrk's script addresses.
 pub const STORE: &str = "BENCH";
-/// Items of a store. More rows are in further stores, which have the same items.
+/// Items per store. Further rows go into additional stores with the same items.
 const ITEMS: u64 = 10_000;
-/// How long a call of the command may take: a machine that is busy otherwise makes many rows slowly.
-const PATIENCE_SECONDS: &str = "600";
-/// Protocol durations of members that are far apart or slow: heartbeats take longer there.
-const FAR_TIMING: [&str; 6] =
+/// The timeout of the `holdfast` CLI, which is long because a busy machine creates many rows slowly.
+const CLI_TIMEOUT_SECONDS: &str = "600";
+/// Raft timeouts for clusters with injected latency, where heartbeats take longer.
+const HIGH_LATENCY_TIMEOUTS: [&str; 6] =
     ["--heartbeat-ms", "200", "--election-min-ms", "600", "--election-max-ms", "1200"];
 const HTTP_PORT: u16 = 8082;
 const PEER_PORT: u16 = 8087;
@@ -36,7 +36,7 @@ const ORDER_PORT: u16 = 8081;
 
 /// A cluster that runs until it is dropped.
 pub struct Holdfast {
-    room: Room,
+    config: RunConfig,
     dir: PathBuf,
     first_address: u8,
     count: usize,
@@ -46,60 +46,49 @@ pub struct Holdfast {
     order: Option<Daemon>,
     credentials: Option<Credentials>,
     http: Http,
-    /// The node that leads, from 0.
+    /// The zero-based index of the last known leader.
     pub leader: usize,
-    /// Reservations that were acknowledged.
+    /// The number of acknowledged reservations.
     pub acknowledged: u64,
-    /// Reservations that may have been carried out beside these: their load ended before the answer came.
+    /// Reservations that may also have been applied, because they failed or were in flight when their load stopped.
     pub unanswered: u64,
 }
 
 impl Holdfast {
-    /// Starts the `number`th cluster of this run, and makes `rows` rows.
-    ///
-    /// # Errors
-    /// When it does not start.
-    pub async fn start(room: &Room, number: u8, rows: u64) -> Result<Self> {
-        Self::start_with(room, number, rows, &[]).await
+    /// Starts the `number`th cluster of this run, and creates `rows` rows.
+    pub async fn start(config: &RunConfig, number: u8, rows: u64) -> Result<Self> {
+        Self::start_with(config, number, rows, &[]).await
     }
 
-    /// The same with settings of the nodes.
-    ///
-    /// # Errors
-    /// When it does not start.
+    /// Like [`Self::start`], with additional flags for every node.
     pub async fn start_with(
-        room: &Room,
+        config: &RunConfig,
         number: u8,
         rows: u64,
         settings: &'static [&'static str],
     ) -> Result<Self> {
-        let mut cluster = Self::new(room, number, NODES)?;
+        let mut cluster = Self::new(config, number, NODES)?;
         cluster.settings = settings;
         cluster.begin(rows).await?;
         Ok(cluster)
     }
 
-    /// The same with so many members, whose messages and syncs can be held up.
-    ///
-    /// # Errors
-    /// When it does not start.
-    pub async fn start_delayed(room: &Room, number: u8, rows: u64, count: usize) -> Result<Self> {
-        let mut cluster = Self::new(room, number, count)?;
-        cluster.settings = &FAR_TIMING;
+    /// Like [`Self::start`], with `count` members whose peer messages and fsyncs [`Self::set_delays`] can delay.
+    pub async fn start_delayed(config: &RunConfig, number: u8, rows: u64, count: usize) -> Result<Self> {
+        let mut cluster = Self::new(config, number, count)?;
+        cluster.settings = &HIGH_LATENCY_TIMEOUTS;
         let peers: Vec<String> = (0..count).map(|node| cluster.peer_address(node)).collect();
-        cluster.delays = Some(Delays::prepare(&room.dir.join(format!("delays-{number}")), &peers)?);
+        cluster.delays = Some(Delays::prepare(&config.dir.join(format!("delays-{number}")), &peers)?);
         cluster.begin(rows).await?;
         Ok(cluster)
     }
 
-    /// Restores a backup to a sequence, and starts the cluster that comes of it.
-    ///
-    /// # Errors
-    /// When it cannot be restored, or does not start.
-    pub async fn restore(room: &Room, number: u8, backup: &Path, seq: u64) -> Result<Self> {
-        let mut cluster = Self::new(room, number, NODES)?;
+    /// Restores a backup up to the sequence number `seq`, and starts a cluster from it.
+    pub async fn restore(config: &RunConfig, number: u8, backup: &Path, seq: u64) -> Result<Self> {
+        let mut cluster = Self::new(config, number, NODES)?;
         let (backup, dir, seq) = (backup.to_string_lossy(), cluster.dir.to_string_lossy(), seq.to_string());
-        let arguments = ["restore", &backup, "--into", &dir, "--cluster", &cluster.listing(), "--seq", &seq];
+        let arguments =
+            ["restore", &backup, "--into", &dir, "--cluster", &cluster.cluster_flag(), "--seq", &seq];
         let restored = cluster.command(&arguments).output().await.during("holdfast restore")?;
         if !restored.status.success() {
             return fail(format!("holdfast restore: {}", String::from_utf8_lossy(&restored.stderr)));
@@ -109,15 +98,15 @@ impl Holdfast {
         Ok(cluster)
     }
 
-    fn new(room: &Room, number: u8, count: usize) -> Result<Self> {
-        let dir = room.dir.join(format!("holdfast-{number}"));
+    fn new(config: &RunConfig, number: u8, count: usize) -> Result<Self> {
+        let dir = config.dir.join(format!("holdfast-{number}"));
         let first_address = 10 * number + 1;
         // The address after the members' is the order service's.
-        let hosts: Vec<String> = (first_address..).take(count + 1).map(|last| room.address(last)).collect();
+        let hosts: Vec<String> = (first_address..).take(count + 1).map(|last| config.address(last)).collect();
         let credentials =
-            Credentials::generate(room, room.dir.join(format!("credentials-{number}")), &hosts)?;
+            Credentials::generate(config, config.dir.join(format!("credentials-{number}")), &hosts)?;
         Ok(Self {
-            room: room.clone(),
+            config: config.clone(),
             dir,
             first_address,
             count,
@@ -147,12 +136,9 @@ impl Holdfast {
         self.grow(rows).await
     }
 
-    /// Makes the rows that are missing to `rows`.
-    ///
-    /// # Errors
-    /// When they cannot be made.
+    /// Creates rows until the cluster has `rows` of them.
     pub async fn grow(&mut self, rows: u64) -> Result<()> {
-        // A load makes them first. This one reads, so that they stand in memory by themselves, without holds.
+        // `holdfast bench` creates missing rows before its load. A read load adds no holds that would distort memory figures.
         let rows = rows.to_string();
         holdfast_bench(self.command(&["bench", "read", "--seconds", "1", "--rows", &rows])).await?;
         Ok(())
@@ -161,10 +147,10 @@ impl Holdfast {
     fn start_node(&self, node: usize) -> Result<Daemon> {
         let dir = self.node_dir(node);
         fs::create_dir_all(&dir).during(dir.display())?;
-        let mut command = Command::new(&self.room.node);
+        let mut command = Command::new(&self.config.node);
         command.args(["--id", &(node + 1).to_string(), "--stop-when-stdin-closes"]);
         command.args(["--http", &self.address(node), "--peer", &self.peer_address(node)]);
-        command.args(["--cluster", &self.listing()]).arg("--dir").arg(&dir);
+        command.args(["--cluster", &self.cluster_flag()]).arg("--dir").arg(&dir);
         command.args(self.settings);
         if let Some(credentials) = &self.credentials {
             credentials.configure_node(&mut command);
@@ -172,22 +158,22 @@ impl Holdfast {
         if let Some(delays) = &self.delays {
             command.args(["--via", delays.via(node)]).envs(delays.environment());
         }
-        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.room.register)
+        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)
     }
 
-    /// All members, as `--cluster` has them.
-    fn listing(&self) -> String {
+    /// The value of the `--cluster` flag.
+    fn cluster_flag(&self) -> String {
         let member = |node| format!("{}={}/{}", node + 1, self.peer_address(node), self.address(node));
         self.members().map(member).collect::<Vec<_>>().join(",")
     }
 
-    /// Where a node keeps its data.
+    /// The data directory of a node.
     pub fn node_dir(&self, node: usize) -> PathBuf {
         self.dir.join(format!("node-{}", node + 1))
     }
 
     fn host(&self, node: usize) -> String {
-        self.room.address(self.first_address + u8::try_from(node).expect("few nodes"))
+        self.config.address(self.first_address + u8::try_from(node).expect("the node index fits in u8"))
     }
 
     /// `host:port` of a node.
@@ -216,12 +202,11 @@ impl Holdfast {
         format!("{}:{PEER_PORT}", self.host(node))
     }
 
-    /// The port that peers are reached on.
     pub fn peer_port(&self) -> u16 {
         PEER_PORT
     }
 
-    /// All members, from 0.
+    /// The zero-based indexes of all members.
     pub fn members(&self) -> std::ops::Range<usize> {
         0..self.count
     }
@@ -231,55 +216,55 @@ impl Holdfast {
         self.members().map(|node| self.address(node)).collect()
     }
 
-    /// A node that follows.
+    /// The index of one of the followers.
     pub fn follower(&self) -> usize {
         (self.leader + 1) % self.count
     }
 
-    /// Finds out who leads now.
+    /// Waits until all running nodes agree on a leader that is ready, and stores its index in [`Self::leader`].
     ///
     /// # Errors
-    /// When nobody does.
+    /// Fails if that takes more than a minute.
     pub async fn find_leader(&mut self) -> Result<()> {
         let running: Vec<usize> = self.members().filter(|&node| self.pid(node).is_some()).collect();
         let this = &*self;
         let leader = eventually("a leader of Holdfast", async || {
-            let mut named = Vec::new();
+            let mut leaders = Vec::new();
             for &node in &running {
                 let status = this.status(node).await?;
-                named.push(status["leader"]["id"].as_u64().during("a leader")?);
+                leaders.push(status["leader"]["id"].as_u64().during("a leader")?);
             }
-            let leader = usize::try_from(named[0]).during("a leader")? - 1;
-            if named.iter().any(|&other| other != named[0]) || !running.contains(&leader) {
-                return fail("the nodes do not agree");
+            let leader = usize::try_from(leaders[0]).during("a leader")? - 1;
+            if leaders.iter().any(|&other| other != leaders[0]) || !running.contains(&leader) {
+                return fail("the nodes do not agree on a running leader");
             }
-            this.look(leader, "/readyz").await?;
+            this.get(leader, "/readyz").await?;
             Ok(leader)
         });
         self.leader = leader.await?;
         Ok(())
     }
 
-    /// Process id of a node; none while it does not run.
+    /// A node's process ID, or `None` if it is not running.
     pub fn pid(&self, node: usize) -> Option<u32> {
         self.nodes.get(node)?.as_ref().map(Daemon::pid)
     }
 
-    /// What runs, by its part in the work.
+    /// The process IDs of the nodes and the order service, by role.
     pub fn processes(&self) -> Vec<(String, u32)> {
         let role = |node| if node == self.leader { "leader" } else { "follower" };
         let nodes = self.members().filter_map(|node| Some((role(node).to_owned(), self.pid(node)?)));
         nodes.chain(self.order.iter().map(|order| ("order".to_owned(), order.pid()))).collect()
     }
 
-    /// The command `holdfast`, with the answer in JSON.
+    /// A `holdfast` CLI command for this cluster, with JSON output.
     pub fn command(&self, arguments: &[&str]) -> tokio::process::Command {
         self.command_at(&self.endpoints(), arguments)
     }
 
     fn command_at(&self, endpoints: &[String], arguments: &[&str]) -> tokio::process::Command {
-        let mut command = tokio::process::Command::new(self.room.bin.join("holdfast"));
-        command.args(["--endpoints", &endpoints.join(","), "-o", "json", "--timeout", PATIENCE_SECONDS]);
+        let mut command = tokio::process::Command::new(self.config.bin.join("holdfast"));
+        command.args(["--endpoints", &endpoints.join(","), "-o", "json", "--timeout", CLI_TIMEOUT_SECONDS]);
         if let Some(credentials) = &self.credentials {
             credentials.configure_cli(command.as_std_mut());
         }
@@ -287,18 +272,15 @@ impl Holdfast {
         command
     }
 
-    /// Sends requests of wrk's script to an address.
+    /// Runs wrk against `address` with one kind of request from its script.
     ///
     /// # Errors
-    /// When any fails.
-    pub async fn wrk(&self, address: &str, kind: &str, rows: u64, connections: u64) -> Result<Ran> {
+    /// Fails if too many requests fail.
+    pub async fn wrk(&self, address: &str, kind: &str, rows: u64, connections: u64) -> Result<LoadResult> {
         self.wrk_of_size(address, kind, rows, connections, 1).await
     }
 
-    /// The same, with so many commands in a request.
-    ///
-    /// # Errors
-    /// When any fails.
+    /// Like [`Self::wrk`], with `size` commands per request. The result counts commands.
     pub async fn wrk_of_size(
         &self,
         address: &str,
@@ -306,14 +288,14 @@ impl Holdfast {
         rows: u64,
         connections: u64,
         size: u64,
-    ) -> Result<Ran> {
-        let (script, seconds) = (self.room.script(), self.room.seconds);
+    ) -> Result<LoadResult> {
+        let (script, seconds) = (self.config.script(), self.config.seconds);
         let credentials = self.credentials.as_ref();
         let wrk =
             Wrk { script: &script, address, credentials, kind, rows, size, file: None, connections, seconds };
-        let mut ran = wrk.run().await?.checked(kind)?;
-        ran.ok *= size;
-        Ok(ran)
+        let mut result = wrk.run().await?.checked(kind)?;
+        result.ok *= size;
+        Ok(result)
     }
 
     /// Posts `bodies` to `path` on the leader, in random order.
@@ -325,11 +307,12 @@ impl Holdfast {
         path: &str,
         bodies: &[serde_json::Value],
         connections: u64,
-    ) -> Result<Ran> {
+    ) -> Result<LoadResult> {
         let file = self.dir.join("requests.txt");
         let lines: Vec<String> = bodies.iter().map(ToString::to_string).collect();
         fs::write(&file, format!("{path}\n{}\n", lines.join("\n"))).during(file.display())?;
-        let (script, address, seconds) = (&self.room.script(), &self.address(self.leader), self.room.seconds);
+        let (script, address, seconds) =
+            (&self.config.script(), &self.address(self.leader), self.config.seconds);
         let wrk = Wrk {
             script,
             address,
@@ -344,48 +327,41 @@ impl Holdfast {
         wrk.run().await?.checked(path)
     }
 
-    /// Counts what a load was told, and what it may have done beside that.
-    pub fn count(&mut self, ran: &Ran, unanswered: u64) {
-        self.acknowledged += ran.ok;
-        self.unanswered += ran.failed() + unanswered;
+    /// Adds a load's reservations to the expected totals. `unanswered` is how many may have been in flight when it stopped.
+    pub fn count(&mut self, result: &LoadResult, unanswered: u64) {
+        self.acknowledged += result.ok;
+        self.unanswered += result.failed() + unanswered;
     }
 
-    /// Starts the order service; returns its `host:port`.
-    ///
-    /// # Errors
-    /// When it does not start.
+    /// Starts the order service and returns its `host:port`.
     pub async fn start_order(&mut self) -> Result<String> {
         let dir = self.dir.join("order");
         fs::create_dir_all(&dir).during(dir.display())?;
         let address = format!("{}:{ORDER_PORT}", self.host(self.count));
-        let mut command = Command::new(self.room.bin.join("holdfast-order"));
+        let mut command = Command::new(self.config.bin.join("holdfast-order"));
         command.args(["--endpoints", &self.endpoints().join(","), "--http", &address]);
         command.arg("--stop-when-stdin-closes").arg("--log-dir").arg(dir.join("log"));
         if let Some(credentials) = &self.credentials {
             credentials.configure_service(&mut command);
         }
         self.order =
-            Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.room.register)?);
+            Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)?);
         let url = format!("{}://{address}/readyz", self.scheme());
         eventually("the order service", async || self.http.get(&url).await).await?;
         Ok(address)
     }
 
-    /// Kills the leader at once; it stays dead.
-    ///
-    /// # Errors
-    /// When it does not run.
+    /// Kills the leader with SIGKILL, without restarting it, and returns its index.
     pub fn kill_leader(&mut self) -> Result<usize> {
         let leader = self.leader;
         self.kill(leader)?;
         Ok(leader)
     }
 
-    /// Lets the leader stand still for a time, as a busy core or a machine that is moved does; returns whether that cost it the
-    /// leadership.
+    /// Pauses the leader with SIGSTOP for `time`, as a CPU stall or a VM migration would. Returns whether that caused an election.
     ///
     /// # Errors
-    /// When nobody leads afterwards.
+    /// Fails if the cluster has no leader afterwards.
     pub async fn stall_leader(&mut self, time: Duration) -> Result<bool> {
         let term = async |this: &Self| this.status(this.leader).await?["term"].as_u64().during("a term");
         let before = term(self).await?;
@@ -397,18 +373,12 @@ impl Holdfast {
         Ok(term(self).await? != before)
     }
 
-    /// Kills a node at once; it stays dead.
-    ///
-    /// # Errors
-    /// When it does not run.
+    /// Kills a node with SIGKILL, without restarting it.
     pub fn kill(&mut self, node: usize) -> Result<()> {
         self.nodes[node].take().during("a node")?.kill()
     }
 
-    /// Ends every node, starts all again, and waits until they lead and read.
-    ///
-    /// # Errors
-    /// When they do not.
+    /// Stops all nodes and starts them again. Returns the time from their start until a leader is ready.
     pub async fn restart(&mut self) -> Result<Duration> {
         self.nodes.iter_mut().for_each(|node| *node = None);
         let began = Instant::now();
@@ -419,40 +389,34 @@ impl Holdfast {
         Ok(began.elapsed())
     }
 
-    /// Starts a node that was killed.
-    ///
-    /// # Errors
-    /// When it does not start.
-    pub fn revive(&mut self, node: usize) -> Result<()> {
+    /// Restarts a node that was killed or stopped.
+    pub fn restart_node(&mut self, node: usize) -> Result<()> {
         self.nodes[node] = Some(self.start_node(node)?);
         Ok(())
     }
 
-    /// Asks a node to stop, and waits until it has.
-    ///
-    /// # Errors
-    /// When it does not run.
+    /// Stops a node gracefully and waits for it to exit.
     pub async fn stop(&mut self, node: usize) -> Result<()> {
         let daemon = self.nodes[node].take().during("a node")?;
-        // Its guard waits, which would hold up the load of this program.
+        // Dropping a `Daemon` blocks until the process exits, which would stall the load generators on this runtime.
         tokio::task::spawn_blocking(move || drop(daemon)).await.during("stop")
     }
 
     /// Waits until a node is ready.
     ///
     /// # Errors
-    /// When it is not for a minute.
+    /// Fails if that takes more than a minute.
     pub async fn until_ready(&self, node: usize) -> Result<()> {
         let url = self.url(node, "/readyz");
         eventually("a node that is ready", async || self.http.get(&url).await.map(drop)).await
     }
 
-    /// Waits until all members have applied the same.
+    /// Waits until all members have the same applied index.
     ///
     /// # Errors
-    /// When they have not for a minute.
-    pub async fn until_even(&self) -> Result<()> {
-        eventually("members that have applied the same", async || {
+    /// Fails if that takes more than a minute.
+    pub async fn until_converged(&self) -> Result<()> {
+        eventually("equal applied indexes on all members", async || {
             let mut applied = Vec::new();
             for node in self.members() {
                 applied.push(self.status(node).await?["appliedIndex"].as_u64().during("an index")?);
@@ -466,28 +430,25 @@ impl Holdfast {
         .await
     }
 
-    /// Lets a node take a snapshot.
+    /// Makes a node take a snapshot.
     ///
     /// # Errors
-    /// When it does not, or takes longer than a request may.
+    /// Fails if the snapshot fails or outlasts the request timeout.
     pub async fn snapshot(&self, node: usize) -> Result<()> {
         let url = self.url(node, "/cluster/snapshot");
         self.http.post(&url, &serde_json::Value::Null).await.map(drop)
     }
 
-    /// Holds up messages and syncs from now on, when it was started for that.
+    /// Sets the latency that is added to each peer round trip and to each fsync.
     ///
     /// # Errors
-    /// When it was not.
-    pub fn hold_up(&self, round_trip: Duration, sync: Duration) -> Result<()> {
+    /// Fails unless the cluster was started by [`Self::start_delayed`].
+    pub fn set_delays(&self, round_trip: Duration, sync: Duration) -> Result<()> {
         self.delays.as_ref().during("delays")?.set(round_trip, sync)
     }
 
-    /// What a node answers to a GET.
-    ///
-    /// # Errors
-    /// When it is no success.
-    pub async fn look(&self, node: usize, path: &str) -> Result<serde_json::Value> {
+    /// Sends a GET request to a node and returns the JSON response.
+    pub async fn get(&self, node: usize, path: &str) -> Result<serde_json::Value> {
         self.http.get(&self.url(node, path)).await
     }
 
@@ -497,9 +458,6 @@ impl Holdfast {
     }
 
     /// An SDK client. It has the admin key, because parts also use it for setup.
-    ///
-    /// # Errors
-    /// When there can be none.
     pub fn client(&self) -> Result<Client> {
         let credentials = self.credentials.as_ref();
         let options = Options {
@@ -510,12 +468,9 @@ impl Holdfast {
         Client::new(self.endpoints(), options).during("a client of Holdfast")
     }
 
-    /// What a node says of itself.
-    ///
-    /// # Errors
-    /// When it does not answer.
+    /// A node's response to `GET /cluster`.
     pub async fn status(&self, node: usize) -> Result<serde_json::Value> {
-        self.look(node, "/cluster").await
+        self.get(node, "/cluster").await
     }
 }
 
@@ -523,7 +478,7 @@ fn store_of(number: u64) -> String {
     if number == 0 { STORE.to_owned() } else { format!("{STORE}-{number}") }
 }
 
-/// The path of a row.
+/// The URL path of the row with this number.
 pub fn path_of(row: u64) -> String {
     format!("/inventory/{}/items/ITEM-{}", store_of(row / ITEMS), row % ITEMS)
 }
@@ -531,9 +486,9 @@ pub fn path_of(row: u64) -> String {
 impl Drop for Holdfast {
     fn drop(&mut self) {
         self.order = None;
-        // Nobody needs its data any more. One that cannot be killed is asked to stop by its guard.
+        // The data is discarded, so a graceful stop is unnecessary. If the kill fails, dropping the `Daemon` stops the node.
         self.nodes.drain(..).flatten().for_each(|node| drop(node.kill()));
-        // What is left behind is removed with the run's directory.
+        // Anything left behind is removed with the run's directory.
         let _ = fs::remove_dir_all(&self.dir);
     }
 }

@@ -1,4 +1,4 @@
-//! Single requests in JSON, for what is asked beside the measurements.
+//! A JSON HTTP client for setup and verification. It does not generate the measured load.
 
 use std::time::Duration;
 
@@ -9,20 +9,17 @@ use serde_json::Value;
 use crate::credentials::Credentials;
 use crate::failure::{During, Result, fail};
 
-/// How long an answer may take.
-const PATIENCE: Duration = Duration::from_secs(60);
+/// The timeout of a request, and of [`eventually`].
+const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Asks.
+/// An HTTP client that sends and receives JSON.
 #[derive(Debug, Clone)]
 pub struct Http(reqwest::Client);
 
 impl Http {
     /// A client for servers on loopback. With `credentials`, it trusts their CA and authenticates as the administrator.
-    ///
-    /// # Errors
-    /// When there can be none.
     pub fn new(credentials: Option<&Credentials>) -> Result<Self> {
-        let mut client = reqwest::Client::builder().timeout(PATIENCE).no_proxy();
+        let mut client = reqwest::Client::builder().timeout(TIMEOUT).no_proxy();
         if let Some(credentials) = credentials {
             let pem = std::fs::read(credentials.ca()).during("the CA certificate")?;
             let bearer = format!("Bearer {}", credentials.admin_key).parse().during("the admin key")?;
@@ -33,23 +30,23 @@ impl Http {
         client.build().during("a client").map(Self)
     }
 
-    /// What a GET answers.
+    /// Sends a GET request and returns the response body.
     ///
     /// # Errors
-    /// When the answer is no success, or there is none.
+    /// Fails on a transport error or a status other than 2xx.
     pub async fn get(&self, url: &str) -> Result<Value> {
-        Self::answer(url, self.0.get(url)).await
+        Self::send(url, self.0.get(url)).await
     }
 
-    /// What a POST answers.
+    /// Sends a POST request and returns the response body.
     ///
     /// # Errors
     /// As [`Self::get`].
     pub async fn post(&self, url: &str, body: &Value) -> Result<Value> {
-        Self::answer(url, self.0.post(url).json(body)).await
+        Self::send(url, self.0.post(url).json(body)).await
     }
 
-    async fn answer(url: &str, request: reqwest::RequestBuilder) -> Result<Value> {
+    async fn send(url: &str, request: reqwest::RequestBuilder) -> Result<Value> {
         let response = request.send().await.during(url)?;
         let status = response.status();
         let text = response.text().await.during(url)?;
@@ -60,17 +57,17 @@ impl Http {
     }
 }
 
-/// Waits until `look` gives a value, at most a minute.
+/// Retries `attempt` until it succeeds, for at most a minute.
 ///
 /// # Errors
-/// When it has given none: what it said last.
-pub async fn eventually<T>(what: &str, mut look: impl AsyncFnMut() -> Result<T>) -> Result<T> {
-    let deadline = tokio::time::Instant::now() + PATIENCE;
+/// Fails with the last attempt's error on timeout.
+pub async fn eventually<T>(what: &str, mut attempt: impl AsyncFnMut() -> Result<T>) -> Result<T> {
+    let deadline = tokio::time::Instant::now() + TIMEOUT;
     loop {
-        match look().await {
+        match attempt().await {
             Ok(value) => return Ok(value),
             Err(failure) if tokio::time::Instant::now() > deadline => {
-                return fail(format!("{what}: waited in vain: {failure}"));
+                return fail(format!("{what}: timed out: {failure}"));
             }
             Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
         }

@@ -1,4 +1,4 @@
-//! What makes requests: wrk, pgbench and `holdfast bench`, and what they say of them.
+//! Runs the external load generators (wrk, pgbench and the `holdfast` CLI) and parses their output.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -11,96 +11,96 @@ use crate::credentials::Credentials;
 use crate::failure::{During, Result, fail};
 use crate::process::reaped_micros;
 
-/// The requests that wrk makes.
+/// The Lua script that builds wrk's requests.
 pub const SCRIPT: &str = include_str!("load.lua");
 
 /// wrk's OpenSSL settings, and the name of their file beside the script.
 pub const OPENSSL_CONF: (&str, &str) = ("openssl.cnf", include_str!("openssl.cnf"));
 
-/// So many requests must be carried out for each one that is not: a busy machine may cost an election, whose requests are
-/// told of beside the figure.
-const OK_FOR_EACH_FAILED: u64 = 1000;
+/// A run needs more than this many successful requests per failed one. A few failures are tolerated, and reported with the result,
+/// because a busy machine can cause an election.
+const MIN_OK_PER_FAILURE: u64 = 1000;
 
 /// wrk's duration includes its TLS handshakes, so a run gets one more second for each multiple of this many connections. The
 /// script leaves the time spent connecting out of the rate.
 const HANDSHAKES_PER_SECOND: u64 = 1000;
 
-/// What a run of requests came to.
+/// The result of one run of a load generator.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Ran {
-    /// Acknowledged.
+pub struct LoadResult {
+    /// The number of acknowledged requests.
     pub ok: u64,
-    /// Transactions that found the row changed, and did nothing.
+    /// etcd transactions that did nothing because the row's revision had changed.
     pub missed: u64,
-    /// Refused.
+    /// Requests that received an error response.
     pub refused: u64,
-    /// Connections that could not be made, or broke off.
+    /// Connections that could not be opened or were reset.
     pub broken: u64,
     /// Requests that took longer than ten seconds.
     pub late: u64,
-    /// How long it took.
+    /// The duration of the run.
     pub seconds: f64,
-    /// Bytes of the answers; 0 where they are not counted.
+    /// The total size of the responses, or 0 if the generator does not report it.
     pub bytes: u64,
     /// Median latency in milliseconds.
     pub p50_ms: f64,
     /// 99th percentile of latency in milliseconds; 0 where it is not measured.
     pub p99_ms: f64,
-    /// Processor time of the load itself, in microseconds.
+    /// The load generator's own CPU time, in microseconds.
     #[serde(skip)]
     pub cpu_micros: u64,
 }
 
-impl Ran {
-    /// Acknowledged in a second.
+impl LoadResult {
+    /// Acknowledged requests per second.
     pub fn per_second(&self) -> f64 {
         self.ok as f64 / self.seconds
     }
 
-    /// Requests that were not carried out, or of which that is not known.
+    /// The number of requests that failed or whose outcome is unknown.
     pub fn failed(&self) -> u64 {
         self.refused + self.broken + self.late
     }
 
-    /// Itself, when nearly all requests were carried out.
+    /// Returns this result if nearly all requests succeeded.
     ///
     /// # Errors
-    /// When too many were not: a failed request costs less than one that is carried out, so no figure is right then.
+    /// Fails otherwise, because failed requests are cheaper than successful ones and would distort the figures.
     pub fn checked(self, what: &str) -> Result<Self> {
-        if self.ok > self.failed() * OK_FOR_EACH_FAILED {
+        if self.ok > self.failed() * MIN_OK_PER_FAILURE {
             return Ok(self);
         }
         let Self { ok, refused, broken, late, .. } = self;
-        fail(format!("{what}: of {ok} requests {refused} were refused, {broken} broken off and {late} late"))
+        fail(format!(
+            "{what}: {ok} requests succeeded, {refused} were refused, {broken} lost their connection and {late} timed out"
+        ))
     }
 }
 
-/// A run of wrk.
+/// The parameters of one wrk run.
 pub struct Wrk<'a> {
-    /// Where [`SCRIPT`] lies.
+    /// The path of the file that holds [`SCRIPT`].
     pub script: &'a Path,
-    /// `host:port`.
+    /// The server's `host:port`.
     pub address: &'a str,
     /// The server's credentials, or `None` for plaintext.
     pub credentials: Option<&'a Credentials>,
-    /// One of the kinds in the script.
+    /// The kind of request, as named in the script.
     pub kind: &'a str,
     /// Rows that the requests are spread over.
     pub rows: u64,
-    /// Commands in a batch.
+    /// Commands per batch.
     pub size: u64,
     /// The revisions of the rows for `swap`, or the requests for `listed`.
     pub file: Option<&'a Path>,
-    /// Connections.
     pub connections: u64,
-    /// How long.
+    /// The duration of the run.
     pub seconds: u64,
 }
 
 impl Wrk<'_> {
-    /// Runs it.
-    pub async fn run(&self) -> Result<Ran> {
+    pub async fn run(&self) -> Result<LoadResult> {
         let mut command = Command::new("wrk");
         command.args(["-t1", "--timeout", "10"]);
         let (mut scheme, mut seconds) = ("http", self.seconds);
@@ -114,87 +114,86 @@ impl Wrk<'_> {
         command.args([self.kind.to_owned(), self.rows.to_string(), self.size.to_string()]);
         command.arg(self.connections.to_string()).args(self.file);
         let (output, cpu_micros) = output(command, &[0]).await?;
-        Ok(Ran { cpu_micros, ..of_wrk(&output)? })
+        Ok(LoadResult { cpu_micros, ..parse_wrk(&output)? })
     }
 }
 
-fn of_wrk(output: &str) -> Result<Ran> {
+fn parse_wrk(output: &str) -> Result<LoadResult> {
     let line = output.lines().rev().find(|line| line.starts_with('{'));
-    serde_json::from_str(line.during("what wrk counted")?).during("what wrk counted")
+    serde_json::from_str(line.during("wrk's output")?).during("wrk's output")
 }
 
-/// Runs pgbench.
-pub async fn pgbench(command: Command) -> Result<Ran> {
+pub async fn pgbench(command: Command) -> Result<LoadResult> {
     let (output, cpu_micros) = output(command, &[0]).await?;
-    Ok(Ran { cpu_micros, ..of_pgbench(&output)? })
+    Ok(LoadResult { cpu_micros, ..parse_pgbench(&output)? })
 }
 
-fn of_pgbench(output: &str) -> Result<Ran> {
+fn parse_pgbench(output: &str) -> Result<LoadResult> {
     let number = |start: &str| {
         let rest = output.lines().find_map(|line| line.strip_prefix(start));
         let word = rest.and_then(|rest| rest.split([' ', '/']).find(|word| !word.is_empty()));
         word.and_then(|word| word.parse::<f64>().ok())
     };
-    let ok = number("number of transactions actually processed:").during("what pgbench counted")?;
+    let ok = number("number of transactions actually processed:").during("pgbench's output")?;
     let per_second = number("tps =").filter(|rate| *rate > 0.0);
-    let per_second = per_second.during("what pgbench counted, no transaction was done in time")?;
-    Ok(Ran {
+    let per_second = per_second.during("the rate in pgbench's output (no transaction completed)")?;
+    Ok(LoadResult {
         ok: ok as u64,
         refused: number("number of failed transactions:").unwrap_or(0.0) as u64,
         seconds: ok / per_second,
-        // It tells the mean; percentiles would need a log of every transaction.
+        // pgbench reports only the mean. Percentiles would need a log of every transaction.
         p50_ms: number("latency average =").unwrap_or(0.0),
-        ..Ran::default()
+        ..LoadResult::default()
     })
 }
 
-/// Runs `holdfast bench`, which prints JSON; what it does is counted in commands. It ends with 1 when requests failed, and
-/// tells how many.
-pub async fn holdfast_bench(command: Command) -> Result<Ran> {
+/// Runs `holdfast bench` and parses its JSON output, counting commands. Exit code 1 means that some requests failed, and the output
+/// says how many.
+pub async fn holdfast_bench(command: Command) -> Result<LoadResult> {
     let (output, cpu_micros) = output(command, &[0, 1]).await?;
-    Ok(Ran { cpu_micros, ..of_holdfast_bench(&output)? })
+    Ok(LoadResult { cpu_micros, ..parse_holdfast_bench(&output)? })
 }
 
-/// Runs `holdfast replay`, which prints JSON and ends with 1 when anything is not accounted for. What it does is counted in
-/// requests, each of them one command.
-pub async fn holdfast_replay(command: Command) -> Result<Ran> {
+/// Runs `holdfast replay` and parses its JSON output, counting requests of one command each. It fails if the replay's stock does not
+/// reconcile.
+pub async fn holdfast_replay(command: Command) -> Result<LoadResult> {
     let (output, cpu_micros) = output(command, &[0]).await?;
-    Ok(Ran { cpu_micros, ..of_holdfast_replay(&output)? })
+    Ok(LoadResult { cpu_micros, ..parse_holdfast_replay(&output)? })
 }
 
-fn of_holdfast_replay(output: &str) -> Result<Ran> {
-    let told: Value = serde_json::from_str(output).during("what holdfast replay counted")?;
-    let number = |value: &Value| value.as_f64().during("what holdfast replay counted");
-    Ok(Ran {
-        ok: number(&told["requests"])? as u64,
-        seconds: number(&told["seconds"])?,
-        p50_ms: number(&told["latencyMs"]["p50"])?,
-        p99_ms: number(&told["latencyMs"]["p99"])?,
-        ..Ran::default()
+fn parse_holdfast_replay(output: &str) -> Result<LoadResult> {
+    let report: Value = serde_json::from_str(output).during("the output of holdfast replay")?;
+    let number = |value: &Value| value.as_f64().during("the output of holdfast replay");
+    Ok(LoadResult {
+        ok: number(&report["requests"])? as u64,
+        seconds: number(&report["seconds"])?,
+        p50_ms: number(&report["latencyMs"]["p50"])?,
+        p99_ms: number(&report["latencyMs"]["p99"])?,
+        ..LoadResult::default()
     })
 }
 
-fn of_holdfast_bench(output: &str) -> Result<Ran> {
-    let told: Value = serde_json::from_str(output).during("what holdfast bench counted")?;
-    let number = |value: &Value| value.as_f64().during("what holdfast bench counted");
-    let seconds = number(&told["seconds"])?;
-    Ok(Ran {
-        ok: (number(&told["commandsPerSecond"])? * seconds).round() as u64,
-        refused: told["failed"]
+fn parse_holdfast_bench(output: &str) -> Result<LoadResult> {
+    let report: Value = serde_json::from_str(output).during("the output of holdfast bench")?;
+    let number = |value: &Value| value.as_f64().during("the output of holdfast bench");
+    let seconds = number(&report["seconds"])?;
+    Ok(LoadResult {
+        ok: (number(&report["commandsPerSecond"])? * seconds).round() as u64,
+        refused: report["failed"]
             .as_object()
             .into_iter()
             .flatten()
             .filter_map(|(_, count)| count.as_u64())
             .sum(),
         seconds,
-        p50_ms: number(&told["latencyMs"]["p50"])?,
-        p99_ms: number(&told["latencyMs"]["p99"])?,
-        ..Ran::default()
+        p50_ms: number(&report["latencyMs"]["p50"])?,
+        p99_ms: number(&report["latencyMs"]["p99"])?,
+        ..LoadResult::default()
     })
 }
 
-/// What a program printed, and the processor time that it took in microseconds. It must end with one of `codes`, and is
-/// killed when nobody waits any more.
+/// Runs a program and returns its stdout and its CPU time in microseconds. It must exit with one of `codes`, and is killed if the
+/// future is dropped.
 pub async fn output(mut command: Command, codes: &[i32]) -> Result<(String, u64)> {
     let program = command.as_std().get_program().to_string_lossy().into_owned();
     let before = reaped_micros();
@@ -205,7 +204,7 @@ pub async fn output(mut command: Command, codes: &[i32]) -> Result<(String, u64)
         return Ok((String::from_utf8_lossy(&output.stdout).into_owned(), taken));
     }
     fail(format!(
-        "{program} ended with {}: {}",
+        "{program} exited with {}: {}",
         output.status,
         String::from_utf8_lossy(&output.stderr).trim()
     ))
@@ -216,46 +215,49 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_of_wrk_is_read() {
+    fn wrk_output_is_parsed() {
         let line = r#"{"ok":10,"missed":1,"refused":2,"seconds":2.5,"bytes":99,"p50Ms":1.5,"p99Ms":3.0}"#;
-        let ran = of_wrk(&format!("Running 3s test\n  10 requests\n\n{line}\n")).unwrap();
-        assert_eq!((ran.ok, ran.missed, ran.refused, ran.bytes, ran.p99_ms), (10, 1, 2, 99, 3.0));
-        assert_eq!(ran.per_second(), 4.0);
-        assert_eq!(ran.failed(), 2);
-        assert!(of_wrk("unable to connect\n").is_err());
+        let result = parse_wrk(&format!("Running 3s test\n  10 requests\n\n{line}\n")).unwrap();
+        assert_eq!(
+            (result.ok, result.missed, result.refused, result.bytes, result.p99_ms),
+            (10, 1, 2, 99, 3.0)
+        );
+        assert_eq!(result.per_second(), 4.0);
+        assert_eq!(result.failed(), 2);
+        assert!(parse_wrk("unable to connect\n").is_err());
     }
 
     #[test]
-    fn the_lines_of_pgbench_are_read() {
+    fn pgbench_output_is_parsed() {
         let text = "duration: 3 s\nnumber of transactions actually processed: 39000\n\
                     number of failed transactions: 0 (0.000%)\nlatency average = 1.225 ms\n\
                     tps = 13000.5 (without initial connection time)\n";
-        let ran = of_pgbench(text).unwrap();
-        assert_eq!((ran.ok, ran.refused, ran.p50_ms), (39_000, 0, 1.225));
-        assert!((ran.per_second() - 13_000.5).abs() < 0.01);
-        assert!(of_pgbench("pgbench: error: connection failed").is_err());
+        let result = parse_pgbench(text).unwrap();
+        assert_eq!((result.ok, result.refused, result.p50_ms), (39_000, 0, 1.225));
+        assert!((result.per_second() - 13_000.5).abs() < 0.01);
+        assert!(parse_pgbench("pgbench: error: connection failed").is_err());
     }
 
     #[test]
-    fn the_value_of_holdfast_bench_is_read() {
+    fn holdfast_bench_output_is_parsed() {
         let text = r#"{"seconds": 2.0, "commandsPerSecond": 1000.0, "latencyMs": {"p50": 1.0, "p99": 2.0},
                        "failed": {"unavailable": 3}}"#;
-        let ran = of_holdfast_bench(text).unwrap();
-        assert_eq!((ran.ok, ran.refused, ran.p50_ms, ran.p99_ms), (2000, 3, 1.0, 2.0));
+        let result = parse_holdfast_bench(text).unwrap();
+        assert_eq!((result.ok, result.refused, result.p50_ms, result.p99_ms), (2000, 3, 1.0, 2.0));
     }
 
     #[test]
-    fn the_value_of_holdfast_replay_is_read() {
+    fn holdfast_replay_output_is_parsed() {
         let text = r#"{"requests": 6406, "seconds": 2.0, "latencyMs": {"p50": 1.5, "p99": 3.0}}"#;
-        let ran = of_holdfast_replay(text).unwrap();
-        assert_eq!((ran.ok, ran.per_second(), ran.p50_ms, ran.p99_ms), (6406, 3203.0, 1.5, 3.0));
-        assert!(of_holdfast_replay(r#"{"seconds": 2.0}"#).is_err());
+        let result = parse_holdfast_replay(text).unwrap();
+        assert_eq!((result.ok, result.per_second(), result.p50_ms, result.p99_ms), (6406, 3203.0, 1.5, 3.0));
+        assert!(parse_holdfast_replay(r#"{"seconds": 2.0}"#).is_err());
     }
 
     #[test]
-    fn a_run_of_nothing_or_of_many_failures_is_one() {
-        let ran = |ok, late| Ran { seconds: 1.0, ok, late, ..Ran::default() };
-        assert!(ran(0, 0).checked("x").is_err() && ran(1, 0).checked("x").is_ok());
-        assert!(ran(1000, 1).checked("x").is_err() && ran(1001, 1).checked("x").is_ok());
+    fn a_load_with_no_successes_or_too_many_failures_is_rejected() {
+        let result = |ok, late| LoadResult { seconds: 1.0, ok, late, ..LoadResult::default() };
+        assert!(result(0, 0).checked("x").is_err() && result(1, 0).checked("x").is_ok());
+        assert!(result(1000, 1).checked("x").is_err() && result(1001, 1).checked("x").is_ok());
     }
 }

@@ -1,4 +1,4 @@
-//! Where figures come from: the machine, and the releases of everything that was measured.
+//! Describes the machine and the program versions that a run was measured on.
 
 use std::fs;
 use std::path::Path;
@@ -8,55 +8,53 @@ use std::time::Duration;
 use serde::Serialize;
 
 use crate::postgres;
-use crate::room::Room;
+use crate::room::RunConfig;
 
-/// How often, and after how long again, it is looked at who wants to run: a second in all.
-const LOOKS: u32 = 50;
-const LOOK_AGAIN: Duration = Duration::from_millis(20);
+/// Background load is sampled this many times, at the interval below, for one second in total.
+const LOAD_SAMPLES: u32 = 50;
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// A machine and what is installed on it. What cannot be found out is empty.
+/// The hardware and software of a run. Values that cannot be determined are empty.
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Machine {
     /// When the run began, in UTC.
     pub at: String,
-    /// The processor.
+    /// The CPU model.
     pub processor: String,
-    /// How many of it.
     pub cores: usize,
-    /// Memory in GiB.
     pub memory_gib: u64,
-    /// The kernel.
+    /// The kernel's name and version.
     pub kernel: String,
-    /// The kind of file system that data was on.
+    /// The file system type of the data directory.
     pub file_system: String,
-    /// What was measured: a name, and its release.
+    /// The name and version of each measured program.
     pub versions: Vec<(String, String)>,
-    /// How many others wanted to run in the second before, on average.
+    /// The mean number of other runnable processes in the second before the run.
     pub busy: f64,
 }
 
 impl Machine {
-    /// This one.
-    pub fn look(room: &Room) -> Self {
+    /// Inspects the current machine, which takes one second.
+    pub fn detect(config: &RunConfig) -> Self {
         let postgres = postgres::programs().map(|dir| dir.join("postgres")).unwrap_or_default();
         let postgres = postgres.display().to_string();
         let versions = [
-            ("Holdfast", said("git", &["describe", "--always", "--dirty"])),
-            ("PostgreSQL", said(&postgres, &["--version"])),
+            ("Holdfast", first_output_line("git", &["describe", "--always", "--dirty"])),
+            ("PostgreSQL", first_output_line(&postgres, &["--version"])),
             ("Valkey", valkey_version()),
-            ("etcd", said("etcd", &["--version"])),
-            ("wrk", said("wrk", &["--version"])),
-            ("rustc", said("rustc", &["--version"])),
+            ("etcd", first_output_line("etcd", &["--version"])),
+            ("wrk", first_output_line("wrk", &["--version"])),
+            ("rustc", first_output_line("rustc", &["--version"])),
         ];
         Self {
-            at: said("date", &["-u", "+%Y-%m-%d %H:%M"]),
+            at: first_output_line("date", &["-u", "+%Y-%m-%d %H:%M"]),
             processor: field("/proc/cpuinfo", "model name"),
             cores: std::thread::available_parallelism().map_or(0, usize::from),
             memory_gib: kibibytes(&field("/proc/meminfo", "MemTotal")) >> 20,
-            // Without what its builder calls it.
-            kernel: said("uname", &["-sr"]).split('-').next().unwrap_or_default().to_owned(),
-            file_system: file_system(&room.dir),
+            // Drops the distribution's suffix from the version.
+            kernel: first_output_line("uname", &["-sr"]).split('-').next().unwrap_or_default().to_owned(),
+            file_system: file_system(&config.dir),
             versions: versions
                 .into_iter()
                 .filter(|(_, version)| !version.is_empty())
@@ -67,20 +65,20 @@ impl Machine {
     }
 }
 
-/// How many others want to run while this is looked at. An average of the kernel's would tell of what was compiled before.
+/// Samples the number of other runnable processes. The kernel's load average would still reflect the preceding build.
 fn busy() -> f64 {
     let others = |_| {
-        std::thread::sleep(LOOK_AGAIN);
+        std::thread::sleep(POLL_INTERVAL);
         let text = fs::read_to_string("/proc/stat").unwrap_or_default();
         let running = text.lines().find_map(|line| line.strip_prefix("procs_running ")?.parse::<f64>().ok());
-        // Whoever looks is one of them.
+        // The count includes this process.
         running.map_or(0.0, |running| running - 1.0)
     };
-    (0..LOOKS).map(others).sum::<f64>() / f64::from(LOOKS)
+    (0..LOAD_SAMPLES).map(others).sum::<f64>() / f64::from(LOAD_SAMPLES)
 }
 
-/// The first line that a program prints, whatever it ends with: some tell their release with their usage.
-fn said(program: &str, arguments: &[&str]) -> String {
+/// The first line of a program's stdout. The exit code is ignored, because some programs print their version with a usage error.
+fn first_output_line(program: &str, arguments: &[&str]) -> String {
     let output = Command::new(program).args(arguments).output();
     let text = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).unwrap_or_default();
     text.lines().next().unwrap_or_default().trim().to_owned()
@@ -88,15 +86,15 @@ fn said(program: &str, arguments: &[&str]) -> String {
 
 /// The version without the build details that `valkey-server` prints around it.
 fn valkey_version() -> String {
-    let line = said("valkey-server", &["--version"]);
+    let line = first_output_line("valkey-server", &["--version"]);
     line.split(' ').find_map(|word| word.strip_prefix("v=")).unwrap_or_default().to_owned()
 }
 
 fn file_system(dir: &Path) -> String {
-    said("stat", &["-f", "-c", "%T", &dir.display().to_string()])
+    first_output_line("stat", &["-f", "-c", "%T", &dir.display().to_string()])
 }
 
-/// The value of the first line of a file that starts with a name and a colon.
+/// The value of the first `name: value` line in a file.
 fn field(file: &str, name: &str) -> String {
     let text = fs::read_to_string(file).unwrap_or_default();
     let line = text.lines().find_map(|line| line.strip_prefix(name)?.split_once(':'));

@@ -1,5 +1,5 @@
-//! Holdfast measured beside PostgreSQL, Valkey and etcd on one machine, with the same work in alternating rounds. `scripts/bench`
-//! builds it, gives it a directory and cleans up after it; `docs/performance.md` says what the figures mean.
+//! Benchmarks Holdfast against PostgreSQL, Valkey and etcd on one machine, with the same workload in alternating rounds.
+//! `scripts/bench` builds it, gives it a directory and cleans up afterwards. `docs/performance.md` explains the method and results.
 
 mod awake;
 mod clients;
@@ -39,11 +39,11 @@ use crate::machine::Machine;
 use crate::parts::trading::FULL_COMMANDS;
 use crate::parts::trading::chain::Chain;
 use crate::parts::{Figures, Part, ROUNDS};
-use crate::process::Register;
+use crate::process::ProcessRegistry;
 use crate::report::Report;
-use crate::room::Room;
+use crate::room::RunConfig;
 
-/// Rounds of each part with `--quick`, unless it is told.
+/// The default number of rounds with `--quick`.
 const QUICK_ROUNDS: u16 = 1;
 
 /// Measures Holdfast beside PostgreSQL, Valkey and etcd.
@@ -74,28 +74,28 @@ struct Cli {
     /// Size on disk of each store of `ledger`, in GB [default: 10, or 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     ledger_gb: Option<u64>,
-    /// An empty directory for the data of everything that is started
+    /// An empty directory for the data of all servers
     #[arg(long)]
     dir: PathBuf,
-    /// Where the programs of Holdfast lie
+    /// The directory with Holdfast's programs
     #[arg(long)]
     bin: PathBuf,
     /// Another build of holdfast-node for `baseline` and `fulfillment` to compare with
     #[arg(long, required_if_eq("parts", "baseline"))]
     baseline_node: Option<PathBuf>,
-    /// Where the report goes
+    /// The directory to write the report to
     #[arg(long)]
     out: PathBuf,
 }
 
 impl Cli {
-    /// How many rounds there are, where so many are usual.
+    /// The number of rounds of a part whose default is `usual`, after applying `--rounds` and `--quick`.
     fn rounds(&self, usual: u16) -> usize {
         usize::from(self.rounds.unwrap_or(if self.quick { usual.min(QUICK_ROUNDS) } else { usual }))
     }
 
-    fn room(&self) -> Room {
-        Room {
+    fn config(&self) -> RunConfig {
+        RunConfig {
             dir: self.dir.clone(),
             bin: self.bin.clone(),
             node: self.bin.join("holdfast-node"),
@@ -108,7 +108,7 @@ impl Cli {
             commands: self.commands.unwrap_or(if self.quick { FULL_COMMANDS / 10 } else { FULL_COMMANDS }),
             ledger_gb: self.ledger_gb.unwrap_or(if self.quick { 1 } else { 10 }),
             is_quick: self.quick,
-            register: Register::new(self.dir.join("processes")),
+            registry: ProcessRegistry::new(self.dir.join("processes")),
         }
     }
 }
@@ -116,7 +116,7 @@ impl Cli {
 fn main() -> ExitCode {
     parts::ledger::run_step_if_child();
     let cli = Cli::parse();
-    // One thread for all requests that are made here: of two, one is asleep more often, and whoever answers it pays for waking it.
+    // One worker thread sends all requests. With two, each would sleep more often, and the servers would pay for waking them.
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
     let done = match runtime {
         Ok(runtime) => runtime.block_on(until_interrupted(&cli)),
@@ -131,21 +131,21 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs; what was started ends with the run, when it is interrupted, too.
+/// Runs the benchmark until SIGINT or SIGTERM. Cancelling it drops, and so stops, every process that it started.
 async fn until_interrupted(cli: &Cli) -> Result<()> {
     let mut interrupt = signal(SignalKind::interrupt()).during("signals")?;
     let mut terminate = signal(SignalKind::terminate()).during("signals")?;
     tokio::select! {
         done = run(cli) => done,
         _ = interrupt.recv() => fail("interrupted"),
-        _ = terminate.recv() => fail("asked to stop"),
+        _ = terminate.recv() => fail("terminated"),
     }
 }
 
 async fn run(cli: &Cli) -> Result<()> {
-    let room = cli.room();
-    room.prepare()?;
-    let machine = Machine::look(&room);
+    let config = cli.config();
+    config.prepare()?;
+    let machine = Machine::detect(&config);
     let _awake = Awake::begin(machine.cores);
     let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
     parts.retain(|&part| part != Part::Ledger || !cli.parts.is_empty());
@@ -156,11 +156,11 @@ async fn run(cli: &Cli) -> Result<()> {
         parts.sort_by_key(|&part| (part == Part::Archive, part == Part::Trading));
     }
     let mut traded = None;
-    let mut report = Report::new(machine, &room);
+    let mut report = Report::new(machine, &config);
     let mut failed = Vec::new();
     for part in parts {
-        let room = Room { rounds: cli.rounds(part.rounds()), ..room.clone() };
-        match measured(part, &room, &mut traded).await {
+        let config = RunConfig { rounds: cli.rounds(part.rounds()), ..config.clone() };
+        match measure_part(part, &config, &mut traded).await {
             Ok(figures) => report.add(figures),
             Err(failure) => {
                 eprintln!("  FAILED: {failure}");
@@ -176,10 +176,10 @@ async fn run(cli: &Cli) -> Result<()> {
     if failed.is_empty() { Ok(()) } else { fail(format!("not measured: {}", failed.join("; "))) }
 }
 
-async fn measured(part: Part, room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
+async fn measure_part(part: Part, config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
     let began = Instant::now();
     eprintln!("{}", part.name());
-    let figures = part.measure(room, traded).await.during(part.name())?;
+    let figures = part.measure(config, traded).await.during(part.name())?;
     for check in &figures.checks {
         eprintln!("  {check}");
     }
@@ -192,17 +192,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_command_line_is_read() {
+    fn command_line_is_parsed_with_defaults_and_validated() {
         let line =
             ["holdfast-bench", "reserve", "failover", "--quick", "--dir", "d", "--bin", "b", "--out", "o"];
         let cli = Cli::try_parse_from(line).unwrap();
         assert_eq!(cli.parts, [Part::Reserve, Part::Failover]);
-        assert_eq!(cli.room().rounds, 1);
+        assert_eq!(cli.config().rounds, 1);
         let full = Cli::try_parse_from(["holdfast-bench", "--dir", "d", "--bin", "b", "--out", "o"]).unwrap();
-        assert_eq!(full.room().rounds, 5);
-        assert_eq!(full.room().security, Security::ApiKey);
+        assert_eq!(full.config().rounds, 5);
+        assert_eq!(full.config().security, Security::ApiKey);
         let plaintext = Cli::try_parse_from([&line[..], &["--plaintext"]].concat()).unwrap();
-        assert_eq!(plaintext.room().security, Security::Plaintext);
+        assert_eq!(plaintext.config().security, Security::Plaintext);
         assert_eq!([Part::Hot, Part::Delay].map(|part| full.rounds(part.rounds())), [10, 5]);
         assert!(Cli::try_parse_from([&line[..], &["--rounds", "0"]].concat()).is_err());
         let baseline = [&line[..], &["baseline"]].concat();

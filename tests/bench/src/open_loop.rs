@@ -1,5 +1,5 @@
-//! Reservations at fixed times, whatever becomes of those before them: what clients see while something goes on in the
-//! cluster, told by when each was to start. Requests go straight onto connections, so that they cost little.
+//! An open-loop load generator, which sends reservations on a fixed schedule regardless of earlier responses. Latency counts from each
+//! request's scheduled start, which avoids coordinated omission. It writes raw HTTP/1.1 to keep its own cost low.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, mpsc};
@@ -14,19 +14,20 @@ use crate::endpoint::{Connection, Endpoint};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::{Holdfast, path_of};
 
-/// Connections: more than are ever busy, so that none waits for another.
+/// More connections than are ever busy, so that no request waits for a free one.
 const CONNECTIONS: usize = 256;
-/// So many of a thousand reservations may fail: a failed one costs less than one that is carried out.
+/// The failures tolerated per thousand reservations. Failed requests are cheaper than successful ones and would distort the result.
 const FAILED_PERMILLE: u64 = 1;
-/// An answer is far shorter.
-const MAX_ANSWER_BYTES: usize = 64 << 10;
+/// A bound far above the size of any valid response.
+const MAX_RESPONSE_BYTES: usize = 64 << 10;
 
-/// A load that goes on until it is told to end.
+/// A load that runs until [`Self::end`] is called.
 pub struct OpenLoop {
     shared: Arc<Shared>,
     tasks: JoinSet<()>,
-    /// Nothing is copied while it grows. Lists of the connections would all double at one moment, and stop the load for 20 ms and more.
-    answered: mpsc::Receiver<Answered>,
+    /// A channel grows without copying. Per-connection vectors would all reallocate at the same moment and stall the load for 20 ms or
+    /// more.
+    completed: mpsc::Receiver<Completion>,
 }
 
 struct Shared {
@@ -39,19 +40,19 @@ struct Shared {
     has_ended: AtomicBool,
 }
 
-/// When a reservation was to start, and how long after that it was acknowledged.
+/// An acknowledged reservation's scheduled start, and its latency from that time.
 #[derive(Debug, Clone, Copy)]
-struct Answered {
+struct Completion {
     due: Instant,
     latency: Duration,
 }
 
-/// All that was acknowledged.
+/// All acknowledged reservations of one load.
 #[derive(Debug)]
-pub struct Timeline(Vec<Answered>);
+pub struct Timeline(Vec<Completion>);
 
 impl OpenLoop {
-    /// Sends so many reservations a second to the leader.
+    /// Starts sending `per_second` reservations per second to the leader.
     ///
     /// # Errors
     /// Fails if a connection cannot be opened.
@@ -68,35 +69,35 @@ impl OpenLoop {
             failed: AtomicU64::new(0),
             has_ended: AtomicBool::new(false),
         });
-        let (mut tasks, (seen, answered)) = (JoinSet::new(), mpsc::channel());
+        let (mut tasks, (completions, completed)) = (JoinSet::new(), mpsc::channel());
         for stream in streams {
-            tasks.spawn(shared.clone().connection(stream, seen.clone()));
+            tasks.spawn(shared.clone().connection(stream, completions.clone()));
         }
-        Ok(Self { shared, tasks, answered })
+        Ok(Self { shared, tasks, completed })
     }
 
-    /// Ends it, and counts what it did.
+    /// Stops the load, and adds its reservations to the cluster's expected totals.
     ///
     /// # Errors
-    /// When too many failed.
+    /// Fails if too many reservations failed.
     pub async fn end(mut self, holdfast: &mut Holdfast) -> Result<Timeline> {
         self.shared.has_ended.store(true, Ordering::Relaxed);
         while let Some(ended) = self.tasks.join_next().await {
             ended.during("a connection")?;
         }
-        let all: Vec<Answered> = self.answered.try_iter().collect();
+        let all: Vec<Completion> = self.completed.try_iter().collect();
         let failed = self.shared.failed.load(Ordering::Relaxed);
         holdfast.acknowledged += all.len() as u64;
         holdfast.unanswered += failed;
         if failed * 1000 > all.len() as u64 * FAILED_PERMILLE {
-            return fail(format!("{failed} reservations failed, and {} did not", all.len()));
+            return fail(format!("{failed} reservations failed and {} succeeded", all.len()));
         }
         Ok(Timeline(all))
     }
 }
 
 impl Shared {
-    async fn connection(self: Arc<Self>, stream: Connection, seen: mpsc::Sender<Answered>) {
+    async fn connection(self: Arc<Self>, stream: Connection, completions: mpsc::Sender<Completion>) {
         let mut stream = Some(stream);
         loop {
             let number = self.next.fetch_add(1, Ordering::Relaxed);
@@ -106,8 +107,8 @@ impl Shared {
                 return;
             }
             if self.reserve(&mut stream).await.is_ok() {
-                // Nobody wants it when the run was broken off.
-                let _ = seen.send(Answered { due, latency: due.elapsed() });
+                // The receiver is gone if the run was cancelled.
+                let _ = completions.send(Completion { due, latency: due.elapsed() });
             } else {
                 stream = None;
                 self.failed.fetch_add(1, Ordering::Relaxed);
@@ -129,37 +130,39 @@ impl Shared {
         );
         stream.write_all(request.as_bytes()).await.during("a request")?;
         stream.flush().await.during("a request")?;
-        let mut answer = Vec::with_capacity(1024);
-        while !is_whole(&answer)? {
-            if stream.read_buf(&mut answer).await.during("an answer")? == 0 || answer.len() > MAX_ANSWER_BYTES
+        let mut response = Vec::with_capacity(1024);
+        while !is_complete(&response)? {
+            if stream.read_buf(&mut response).await.during("a response")? == 0
+                || response.len() > MAX_RESPONSE_BYTES
             {
-                return fail("an answer without an end");
+                return fail("the response is truncated or too long");
             }
         }
-        if answer.starts_with(b"HTTP/1.1 201 ") { Ok(()) } else { fail("refused") }
+        if response.starts_with(b"HTTP/1.1 201 ") { Ok(()) } else { fail("refused") }
     }
 }
 
-/// Whether an answer has come whole.
-fn is_whole(answer: &[u8]) -> Result<bool> {
-    let Some(end) = answer.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(false) };
-    let head = String::from_utf8_lossy(&answer[..end]).to_lowercase();
+/// Whether `response` has its complete head and body.
+fn is_complete(response: &[u8]) -> Result<bool> {
+    let Some(end) = response.windows(4).position(|window| window == b"\r\n\r\n") else { return Ok(false) };
+    let head = String::from_utf8_lossy(&response[..end]).to_lowercase();
     let length =
         head.lines().find_map(|line| line.strip_prefix("content-length:")?.trim().parse::<usize>().ok());
-    Ok(answer.len() >= end + 4 + length.during("the length of an answer")?)
+    Ok(response.len() >= end + 4 + length.during("the response's Content-Length")?)
 }
 
 impl Timeline {
-    /// A quantile of the latencies of what was to start in a span of time, in milliseconds.
+    /// A latency quantile in milliseconds, over the reservations that were scheduled in `from..to`.
     ///
     /// # Errors
-    /// When nothing was.
+    /// Fails if there are none.
     pub fn millis(&self, from: Instant, to: Instant, quantile: f64) -> Result<f64> {
-        let within = self.0.iter().filter(|answered| answered.due >= from && answered.due < to);
-        let mut latencies: Vec<Duration> = within.map(|answered| answered.latency).collect();
+        let within = self.0.iter().filter(|completed| completed.due >= from && completed.due < to);
+        let mut latencies: Vec<Duration> = within.map(|completed| completed.latency).collect();
         latencies.sort_unstable();
-        let place = (latencies.len() as f64 * quantile).ceil() as usize;
-        let latency = latencies.get(place.saturating_sub(1)).during("a reservation in that time")?;
+        let rank = (latencies.len() as f64 * quantile).ceil() as usize;
+        let latency =
+            latencies.get(rank.saturating_sub(1)).during("a reservation scheduled in the period")?;
         Ok(latency.as_secs_f64() * 1000.0)
     }
 }
@@ -169,12 +172,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quantile_is_of_what_was_to_start_in_that_time() {
+    fn quantiles_cover_only_requests_scheduled_in_the_period() {
         let start = Instant::now();
         let at = |millis| start + Duration::from_millis(millis);
-        let answered = |due, latency| Answered { due: at(due), latency: Duration::from_millis(latency) };
-        let mut all: Vec<Answered> = (0..100).map(|number| answered(number, number + 1)).collect();
-        all.push(answered(1000, 5000));
+        let completed = |due, latency| Completion { due: at(due), latency: Duration::from_millis(latency) };
+        let mut all: Vec<Completion> = (0..100).map(|number| completed(number, number + 1)).collect();
+        all.push(completed(1000, 5000));
         let timeline = Timeline(all);
         assert_eq!(timeline.millis(at(0), at(100), 0.99).unwrap(), 99.0);
         assert_eq!(timeline.millis(at(0), at(100), 0.5).unwrap(), 50.0);
@@ -183,10 +186,10 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_whole_with_its_body() {
+    fn a_response_is_complete_only_with_its_whole_body() {
         let text = b"HTTP/1.1 201 Created\r\nContent-Length: 2\r\n\r\n{}";
-        assert!(is_whole(text).unwrap() && !is_whole(&text[..text.len() - 1]).unwrap());
-        assert!(!is_whole(b"HTTP/1.1 201").unwrap());
-        assert!(is_whole(b"HTTP/1.1 201 Created\r\n\r\n").is_err());
+        assert!(is_complete(text).unwrap() && !is_complete(&text[..text.len() - 1]).unwrap());
+        assert!(!is_complete(b"HTTP/1.1 201").unwrap());
+        assert!(is_complete(b"HTTP/1.1 201 Created\r\n\r\n").is_err());
     }
 }

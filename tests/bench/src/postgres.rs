@@ -1,4 +1,4 @@
-//! PostgreSQL: a primary and two standbys of which one must have each commit on disk before it is acknowledged.
+//! A PostgreSQL primary with two standbys. A commit is acknowledged once the primary and one standby have fsynced it.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -11,78 +11,75 @@ use rustix::process::Signal;
 
 use crate::failure::{During, Failure, Result, fail};
 use crate::http::eventually;
-use crate::load::{Ran, pgbench};
+use crate::load::{LoadResult, pgbench};
 use crate::process::Daemon;
-use crate::room::Room;
+use crate::room::RunConfig;
 
 const SCHEMA: &str = include_str!("schema.sql");
-/// Sockets alone are used, in a directory of the run: the port is but a part of their names.
+/// The servers listen only on Unix sockets in the run's directory, so the port is just part of the socket's name.
 const PORT: u16 = 6500;
-/// What a row has at the start: more than any run takes.
+/// The opening stock of a row, which is more than any run consumes.
 const OPENING: u64 = 1_000_000_000;
 
-/// What differs from the defaults; the report shows it.
+/// The settings that differ from the defaults. They are recorded with the results.
 pub const SETTINGS: &str = "synchronous_commit = on, synchronous_standby_names = 'ANY 1 (s1, s2)', shared_buffers = 1GB, \
                             max_wal_size = 4GB, max_connections = 200";
 
-/// A user of the system that the servers run as.
+/// The system user that the servers run as.
 #[derive(Debug, Clone, Copy)]
 struct User {
     uid: u32,
     gid: u32,
 }
 
-/// A primary and its standbys, until it is dropped.
+/// A primary and its standbys, which run until this is dropped.
 pub struct Postgres {
     dir: PathBuf,
     programs: PathBuf,
     user: Option<User>,
     seconds: u64,
     servers: Vec<Daemon>,
-    /// Reservations that were acknowledged.
+    /// The number of acknowledged reservations.
     pub acknowledged: u64,
 }
 
 impl Postgres {
-    /// Starts it with `rows` rows.
-    ///
-    /// # Errors
-    /// When it does not start.
-    pub async fn start(room: &Room, rows: u64) -> Result<Self> {
-        let dir = room.dir.join("postgres");
+    /// Starts the servers and creates `rows` rows.
+    pub async fn start(config: &RunConfig, rows: u64) -> Result<Self> {
+        let dir = config.dir.join("postgres");
         fs::create_dir_all(&dir).during(dir.display())?;
-        let (programs, user, seconds) = (programs()?, user()?, room.seconds);
+        let (programs, user, seconds) = (programs()?, user()?, config.seconds);
         if let Some(user) = user {
             chown(&dir, Some(user.uid), Some(user.gid)).during(dir.display())?;
         }
         let mut cluster = Self { dir, programs, user, seconds, servers: Vec::new(), acknowledged: 0 };
-        cluster.start_primary(room).await?;
+        cluster.start_primary(config).await?;
         for standby in 1..=2 {
-            cluster.start_standby(room, standby).await?;
+            cluster.start_standby(config, standby).await?;
         }
-        cluster.make_rows(rows)?;
+        cluster.create_rows(rows)?;
         Ok(cluster)
     }
 
-    async fn start_primary(&mut self, room: &Room) -> Result<()> {
+    async fn start_primary(&mut self, config: &RunConfig) -> Result<()> {
         let data = self.dir.join("primary");
         let data_dir = data.display().to_string();
         self.run("initdb", ["-D", &data_dir, "-A", "trust", "-U", "postgres"])?;
         let settings = SETTINGS.replace(", ", "\n").replace("(s1\n", "(s1, ");
         self.configure(&data, &format!("{settings}\nport = {PORT}\n"))?;
-        self.serve(room, &data, "primary")?;
+        self.serve(config, &data, "primary")?;
         self.wait_for(PORT).await
     }
 
-    async fn start_standby(&mut self, room: &Room, number: u16) -> Result<()> {
+    async fn start_standby(&mut self, config: &RunConfig, number: u16) -> Result<()> {
         let data = self.dir.join(format!("standby-{number}"));
         let source =
             format!("host={} port={PORT} user=postgres application_name=s{number}", self.dir.display());
         self.run("pg_basebackup", ["-R", "-c", "fast", "-D", &data.display().to_string(), "-d", &source])?;
         self.configure(&data, &format!("port = {}\nprimary_conninfo = '{source}'\n", PORT + number))?;
-        // The name that pg_basebackup writes there is its own.
+        // pg_basebackup writes its own `primary_conninfo` there, which would override the one above.
         self.overwrite(&data.join("postgresql.auto.conf"), "")?;
-        self.serve(room, &data, &format!("standby-{number}"))?;
+        self.serve(config, &data, &format!("standby-{number}"))?;
         self.wait_for(PORT + number).await
     }
 
@@ -93,17 +90,17 @@ impl Postgres {
         self.overwrite(&file, &format!("{was}\n{place}{settings}"))
     }
 
-    /// A file keeps its owner when it is written again.
+    /// Overwriting an existing file keeps its owner, so the server can still read it.
     fn overwrite(&self, file: &Path, text: &str) -> Result<()> {
         fs::write(file, text).during(file.display())
     }
 
-    fn serve(&mut self, room: &Room, data: &Path, name: &str) -> Result<()> {
+    fn serve(&mut self, config: &RunConfig, data: &Path, name: &str) -> Result<()> {
         let mut command = self.program("postgres");
         command.arg("-D").arg(data);
         let output = self.dir.join(format!("{name}.log"));
-        // SIGQUIT ends it without a checkpoint, which nobody needs any more.
-        self.servers.push(Daemon::start(command, &output, Signal::QUIT, &room.register)?);
+        // SIGQUIT stops the server without a checkpoint. Its data is discarded anyway.
+        self.servers.push(Daemon::start(command, &output, Signal::QUIT, &config.registry)?);
         Ok(())
     }
 
@@ -115,7 +112,7 @@ impl Postgres {
         .await
     }
 
-    fn make_rows(&self, rows: u64) -> Result<()> {
+    fn create_rows(&self, rows: u64) -> Result<()> {
         self.sql(SCHEMA)?;
         self.sql(&format!("insert into stock select i, {OPENING} from generate_series(1, {rows}) i"))?;
         self.sql("vacuum analyze stock")?;
@@ -131,14 +128,14 @@ impl Postgres {
         fs::write(&file, text).during(file.display())
     }
 
-    /// Runs one of the scripts `spread`, `hot` and `read` with so many clients.
+    /// Runs the pgbench script `spread`, `hot` or `read` with `clients` connections.
     ///
     /// # Errors
-    /// When a transaction fails.
-    pub async fn load(&mut self, script: &str, clients: u64) -> Result<Ran> {
+    /// Fails if too many transactions fail.
+    pub async fn load(&mut self, script: &str, clients: u64) -> Result<LoadResult> {
         let mut command = self.program("pgbench");
         command.args(["-n", "-M", "prepared", "-j", "2", "-U", "postgres", "-p", &PORT.to_string()]);
-        // Every client's server prepares and compiles first: a second more, so that this does not weigh.
+        // Each backend first prepares and compiles its statements. An extra second reduces the weight of that startup cost.
         command.args(["-c", &clients.to_string(), "-T", &(self.seconds + 1).to_string()]);
         command
             .arg("-h")
@@ -146,21 +143,18 @@ impl Postgres {
             .arg("-f")
             .arg(self.dir.join(format!("{script}.sql")))
             .arg("postgres");
-        let ran = pgbench(command.into()).await?.checked("pgbench")?;
-        self.acknowledged += if script == "read" { 0 } else { ran.ok };
-        Ok(ran)
+        let result = pgbench(command.into()).await?.checked("pgbench")?;
+        self.acknowledged += if script == "read" { 0 } else { result.ok };
+        Ok(result)
     }
 
-    /// What runs, by its part in the work.
+    /// The servers' process IDs by role.
     pub fn processes(&self) -> Vec<(String, u32)> {
         let roles = ["leader", "follower", "follower"].map(str::to_owned);
         roles.into_iter().zip(self.servers.iter().map(Daemon::pid)).collect()
     }
 
-    /// Checks that every acknowledged reservation is there, with its hold and its movement.
-    ///
-    /// # Errors
-    /// When that is not so.
+    /// Checks that the database has exactly the acknowledged reservations, each with its hold and its movement.
     pub fn check(&self) -> Result<String> {
         let found = self.sql(&format!(
             "select (select sum({OPENING} - available) from stock), (select sum(reserved) from stock), \
@@ -203,7 +197,7 @@ impl Postgres {
 
 impl Drop for Postgres {
     fn drop(&mut self) {
-        // Standbys first: a primary that ends waits for none then.
+        // Standbys stop first, so that the primary does not wait for them.
         while let Some(server) = self.servers.pop() {
             drop(server);
         }
@@ -211,10 +205,10 @@ impl Drop for Postgres {
     }
 }
 
-/// The directory of the newest release that is installed.
+/// The `bin` directory of the newest installed PostgreSQL version.
 ///
 /// # Errors
-/// When there is none.
+/// Fails if PostgreSQL is not installed.
 pub fn programs() -> Result<PathBuf> {
     let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
     let mut dirs: Vec<PathBuf> = releases.map(|release| release.path().join("bin")).collect();
@@ -223,7 +217,7 @@ pub fn programs() -> Result<PathBuf> {
     dirs.pop().ok_or_else(|| Failure("PostgreSQL is missing: apt-get install postgresql".to_owned()))
 }
 
-/// Whom the servers run as: root they refuse.
+/// The user to run the servers as if this process is root, because PostgreSQL refuses to run as root.
 fn user() -> Result<Option<User>> {
     if !rustix::process::geteuid().is_root() {
         return Ok(None);
@@ -233,6 +227,6 @@ fn user() -> Result<Option<User>> {
     let ids: Vec<u32> = line.split(':').skip(2).take(2).filter_map(|id| id.parse().ok()).collect();
     match ids[..] {
         [uid, gid] => Ok(Some(User { uid, gid })),
-        _ => fail("the user postgres has no number"),
+        _ => fail("the user postgres has no numeric uid and gid"),
     }
 }

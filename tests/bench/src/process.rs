@@ -1,5 +1,4 @@
-//! Processes that a measurement needs: each is ended by its id when its guard is dropped, and its processor time is read
-//! from `/proc`.
+//! Child processes that are stopped when their guard is dropped, and CPU and memory readings from `/proc`.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -12,17 +11,17 @@ use rustix::process::{Pid, Signal, kill_process};
 
 use crate::failure::{During, Result};
 
-/// How long a process may take to end when it is asked to, before it is killed.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// Microseconds in a tick of `/proc`: the kernel counts a hundred a second for programs, whatever it counts itself.
+/// How long a process may take to stop gracefully before it is killed.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// Microseconds per clock tick in `/proc`. `USER_HZ` is 100 regardless of the kernel's own tick rate.
 const TICK_MICROS: u64 = 10_000;
 
-/// Where processes are noted, so that whoever started this program can end them when it cannot itself.
+/// A file that lists the child processes, so that `scripts/bench` can kill them if this program dies.
 #[derive(Debug, Clone)]
-pub struct Register(PathBuf);
+pub struct ProcessRegistry(PathBuf);
 
-impl Register {
-    /// Notes processes in this file, a line each: process id, and when it started in ticks since the machine did.
+impl ProcessRegistry {
+    /// Each line of `file` has a process ID and that process's start time in ticks since boot.
     pub fn new(file: PathBuf) -> Self {
         Self(file)
     }
@@ -41,44 +40,41 @@ pub struct Daemon {
 }
 
 impl Daemon {
-    /// Starts it, with what it writes going to `output`. Dropping it sends `stop`, and kills it when that does not help.
-    ///
-    /// # Errors
-    /// When it cannot be started.
-    pub fn start(mut command: Command, output: &Path, stop: Signal, register: &Register) -> Result<Self> {
+    /// Starts the process with stdout and stderr appended to `output`. Dropping it sends `stop`, and SIGKILL after [`TIMEOUT`].
+    pub fn start(
+        mut command: Command,
+        output: &Path,
+        stop: Signal,
+        registry: &ProcessRegistry,
+    ) -> Result<Self> {
         let program = command.get_program().to_string_lossy().into_owned();
         let file = File::options().create(true).append(true).open(output).during(output.display())?;
         let errors = file.try_clone().during(output.display())?;
-        // A group of its own: an interrupt from the keyboard reaches this program alone, which ends the rest in order.
+        // A separate process group keeps Ctrl-C from reaching the child, so that this program stops its children in order.
         command.stdin(Stdio::piped()).stdout(file).stderr(errors).process_group(0);
-        let daemon = Self { child: command.spawn().during(format!("{program} does not start"))?, stop };
-        register.note(daemon.pid()).during("the list of processes")?;
+        let daemon = Self { child: command.spawn().during(format!("cannot start {program}"))?, stop };
+        registry.note(daemon.pid()).during("the list of processes")?;
         Ok(daemon)
     }
 
-    /// Its process id.
     pub fn pid(&self) -> u32 {
         self.child.id()
     }
 
-    /// Whether it has ended by itself.
+    /// Whether the process has exited.
     pub fn has_ended(&mut self) -> bool {
         !matches!(self.child.try_wait(), Ok(None))
     }
 
-    /// Ends it at once, as `kill -9` does.
-    ///
-    /// # Errors
-    /// When the system does not let it.
+    /// Kills the process with SIGKILL and waits for it.
     pub fn kill(mut self) -> Result<()> {
         self.child.kill().during("kill")?;
         self.child.wait().during("wait").map(drop)
     }
 
-    /// Sends it a signal.
     pub fn signal(&self, signal: Signal) {
         if let Some(pid) = i32::try_from(self.pid()).ok().and_then(Pid::from_raw) {
-            // It may have ended already.
+            // The process may have exited already.
             let _ = kill_process(pid, signal);
         }
     }
@@ -90,7 +86,7 @@ impl Drop for Daemon {
             return;
         }
         self.signal(self.stop);
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while !self.has_ended() {
             if Instant::now() > deadline {
                 self.signal(Signal::KILL);
@@ -102,7 +98,7 @@ impl Drop for Daemon {
     }
 }
 
-/// What `/proc/PID/stat` says.
+/// The fields of `/proc/PID/stat` that the benchmark uses.
 struct Stat {
     parent: u32,
     own_ticks: u64,
@@ -116,7 +112,7 @@ impl Stat {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        // The name in parentheses may have anything in it; the fields after it are numbered from 3 by proc(5).
+        // The name in parentheses may contain any character. proc(5) numbers the fields after it from 3.
         let fields: Vec<&str> = text.rsplit_once(") ")?.1.split(' ').collect();
         let field = |number: usize| fields.get(number - 3).and_then(|field| field.trim().parse::<u64>().ok());
         Some(Self {
@@ -128,7 +124,7 @@ impl Stat {
     }
 }
 
-/// Processor time of a process, and of its children that live or were waited for, in microseconds.
+/// The CPU time of a process and of its running and reaped children, in microseconds.
 pub fn cpu_micros(pid: u32) -> u64 {
     let Some(stat) = Stat::of(pid) else { return 0 };
     let mut ticks = stat.own_ticks + stat.reaped_ticks;
@@ -138,33 +134,32 @@ pub fn cpu_micros(pid: u32) -> u64 {
     ticks * TICK_MICROS
 }
 
-/// Processor time of the children of this process that were waited for, in microseconds.
+/// The CPU time of this process's reaped children, in microseconds.
 pub fn reaped_micros() -> u64 {
     Stat::of(std::process::id()).map_or(0, |stat| stat.reaped_ticks * TICK_MICROS)
 }
 
-/// Where the time of all cores went since the machine started, in ticks of `/proc`.
+/// The CPU time of all cores since boot, by category, in `/proc` ticks.
 #[derive(Debug, Clone, Copy, Default, PartialEq)]
 pub struct CoreTime {
-    /// To nobody: they slept, or this process kept them awake.
+    /// Idle and I/O wait time, plus this process's own time, which is mostly its keep-awake loops.
     pub unused: u64,
-    /// To interrupts and what follows from them, such as packets.
+    /// Time in hardware and software interrupts, which includes packet processing.
     pub interrupts: u64,
-    /// To the host, while something here wanted to run.
+    /// Steal time, in which the hypervisor ran something else.
     pub host: u64,
-    /// All of it.
+    /// The total of all of the kernel's categories.
     pub all: u64,
 }
 
 impl CoreTime {
-    /// Up to now.
     pub fn now() -> Self {
         let awake = Stat::of(std::process::id()).map_or(0, |stat| stat.own_ticks);
         Self::parse(&fs::read_to_string("/proc/stat").unwrap_or_default(), awake).unwrap_or_default()
     }
 
     fn parse(text: &str, awake: u64) -> Option<Self> {
-        // user, nice, system, idle, waiting for a disk, interrupts, what follows from them, host: see proc(5).
+        // The columns are user, nice, system, idle, iowait, irq, softirq and steal; see proc(5).
         let ticks = text.lines().next()?.strip_prefix("cpu ")?.split_whitespace().take(8);
         let ticks: Vec<u64> = ticks.filter_map(|ticks| ticks.parse().ok()).collect();
         let &[_, _, _, idle, waiting, interrupts, after, host] = ticks.as_slice() else { return None };
@@ -176,20 +171,20 @@ impl CoreTime {
         })
     }
 
-    /// The share of what has passed since `before` that went one way.
-    pub fn share_since(&self, before: &Self, way: impl Fn(&Self) -> u64) -> f64 {
-        (way(self) - way(before)) as f64 / (self.all - before.all).max(1) as f64
+    /// The fraction of all CPU time since `before` that was spent in `category`.
+    pub fn share_since(&self, before: &Self, category: impl Fn(&Self) -> u64) -> f64 {
+        (category(self) - category(before)) as f64 / (self.all - before.all).max(1) as f64
     }
 }
 
-/// How long some process of this machine has waited for memory so far, in milliseconds; 0 where the kernel does not tell.
-pub fn waited_for_memory() -> f64 {
+/// The total time for which any process has stalled on memory, in milliseconds, or 0 if the kernel has no pressure information.
+pub fn memory_stall_ms() -> f64 {
     let text = fs::read_to_string("/proc/pressure/memory").unwrap_or_default();
     let micros = text.lines().next().and_then(|some| some.rsplit_once("total=")?.1.parse::<f64>().ok());
     micros.unwrap_or_default() / 1000.0
 }
 
-/// Memory of a process that is not shared with files, in bytes.
+/// The anonymous resident memory of a process, in bytes.
 pub fn resident_bytes(pid: u32) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/status")).unwrap_or_default();
     let line = status.lines().find_map(|line| line.strip_prefix("RssAnon:"));
@@ -207,7 +202,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stat_is_read_whatever_the_name() {
+    fn proc_stat_is_parsed_when_the_name_contains_parentheses() {
         let line = "42 (a ) b (c)) S 7 42 42 0 -1 4194560 1 2 3 4 11 22 33 44 20 0 1 0 999 1 2";
         let stat = Stat::parse(line).unwrap();
         assert_eq!((stat.parent, stat.own_ticks, stat.reaped_ticks, stat.started), (7, 33, 77, 999));
@@ -215,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn the_time_of_all_cores_is_read() {
+    fn cpu_time_of_all_cores_is_parsed_by_category() {
         let before = CoreTime::parse("cpu  1 2 3 10 5 6 7 8 0 0\ncpu0 1 2 3 4\n", 3).unwrap();
         assert_eq!(before, CoreTime { unused: 18, interrupts: 13, host: 8, all: 42 });
         let after = CoreTime { unused: 28, interrupts: 13, host: 13, all: 62 };
@@ -225,13 +220,13 @@ mod tests {
     }
 
     #[test]
-    fn a_daemon_ends_with_its_guard() {
+    fn dropping_a_daemon_stops_its_process() {
         let dir = std::env::temp_dir().join(format!("holdfast-bench-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
-        let register = Register::new(dir.join("processes"));
+        let registry = ProcessRegistry::new(dir.join("processes"));
         let mut command = Command::new("sleep");
         command.arg("600");
-        let daemon = Daemon::start(command, &dir.join("output"), Signal::TERM, &register).unwrap();
+        let daemon = Daemon::start(command, &dir.join("output"), Signal::TERM, &registry).unwrap();
         let pid = daemon.pid();
         assert!(fs::read_to_string(dir.join("processes")).unwrap().starts_with(&format!("{pid} ")));
         assert!(Stat::of(pid).is_some());

@@ -1,5 +1,5 @@
-//! Where the time of processes goes: `perf` samples them, and each sample is put down to a stage of a command's way. In the kernel
-//! that goes by the call which led there, elsewhere by the function that ran, with all that the compiler has made part of it.
+//! Samples processes with `perf` and attributes each sample to a stage of command processing. Kernel samples are attributed by their
+//! system call, and others by the running function, including everything inlined into it.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,10 +11,10 @@ use tokio::process::Command;
 use crate::failure::{During, Result, fail};
 use crate::load;
 
-/// Processor time that a sample stands for, in microseconds; no divisor of the period of any timer.
+/// The sampling period in microseconds. It is prime, so that sampling does not run in lockstep with a timer.
 const PERIOD_MICROS: u32 = 499;
 
-/// Stages, each with pieces of the names of its functions. The first that fits counts; the last fits all.
+/// Stage names, each with substrings of its function names. The first match wins, and the last stage matches everything.
 type Stages = [(&'static str, &'static [&'static str])];
 
 const IN_KERNEL: &Stages = &[
@@ -49,27 +49,27 @@ pub fn stages() -> impl Iterator<Item = &'static str> {
     IN_KERNEL.iter().chain(IN_PROGRAM).map(|(name, _)| *name)
 }
 
-/// Samples by process and stage.
+/// Sample counts by process ID and stage.
 #[derive(Debug, Default)]
 pub struct Profile(BTreeMap<(u32, &'static str), u32>);
 
 impl Profile {
-    /// Reads what [`record`] has written.
+    /// Reads the file that [`record`] wrote.
     ///
     /// # Errors
-    /// When perf fails, or may not look into the kernel.
+    /// Fails if perf fails or lacks permission to sample the kernel.
     pub async fn read(file: &Path) -> Result<Self> {
         let mut perf = Command::new("perf");
         perf.args(["script", "--no-inline", "-F", "pid,ip,sym", "-i"]).arg(file);
         let (text, _) = load::output(perf, &[0]).await?;
         if !text.contains("_sys_") {
-            return fail("perf sees nothing of the kernel: it needs root, or kernel.perf_event_paranoid=1");
+            return fail("perf cannot sample the kernel: it needs root, or kernel.perf_event_paranoid=1");
         }
-        Self::of_script(&text)
+        Self::parse_script(&text)
     }
 
-    /// A paragraph for each sample: its process, then address and name of each function, the innermost first.
-    fn of_script(text: &str) -> Result<Self> {
+    /// Parses the output of `perf script`. Each sample is a paragraph: the process ID, and then one frame per line, innermost first.
+    fn parse_script(text: &str) -> Result<Self> {
         let mut profile = Self::default();
         for sample in text.split("\n\n").map(str::trim).filter(|sample| !sample.is_empty()) {
             let mut lines = sample.lines().map(str::trim);
@@ -87,18 +87,15 @@ impl Profile {
 
 fn stage_of(frames: &[&str]) -> &'static str {
     let is_kernel = |frame: &&&str| frame.starts_with("ffff") && frame.find(' ') == Some(16);
-    let (stages, telling) = match frames.iter().take_while(is_kernel).count() {
+    let (stages, symbols) = match frames.iter().take_while(is_kernel).count() {
         0 => (IN_PROGRAM, frames.first().copied().unwrap_or_default().to_owned()),
         depth => (IN_KERNEL, frames[..depth].join("\n")),
     };
-    let found = stages.iter().find(|(_, pieces)| pieces.iter().any(|piece| telling.contains(piece)));
-    found.expect("the last stage fits all").0
+    let found = stages.iter().find(|(_, patterns)| patterns.iter().any(|pattern| symbols.contains(pattern)));
+    found.expect("the last stage matches every symbol").0
 }
 
-/// Samples processes into `file` from before a load begins until it has ended.
-///
-/// # Errors
-/// When perf or the load fails.
+/// Samples the processes `pids` into `file` for the whole duration of `load`.
 pub async fn record<T>(pids: &[u32], file: &Path, load: impl Future<Output = Result<T>>) -> Result<T> {
     let pids: Vec<String> = pids.iter().map(u32::to_string).collect();
     let mut perf = Command::new("perf");
@@ -113,14 +110,14 @@ pub async fn record<T>(pids: &[u32], file: &Path, load: impl Future<Output = Res
         "cpu-clock",
     ]);
     perf.args(["-c", &(PERIOD_MICROS * 1000).to_string(), "-p", &pids.join(","), "-o"]).arg(file);
-    // perf samples while its command runs. This one says that it has begun, and ends with its input.
+    // perf samples while its command runs. This command prints a line once it has started, and exits when its stdin closes.
     perf.args(["--", "sh", "-c", "echo; exec cat"]).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut perf = perf.kill_on_drop(true).spawn().during("perf (Debian's linux-perf)")?;
-    perf.stdout.as_mut().during("perf")?.read_u8().await.during("perf did not begin")?;
-    let ran = load.await;
-    // To wait closes its input.
+    perf.stdout.as_mut().during("perf")?.read_u8().await.during("waiting for perf to start")?;
+    let result = load.await;
+    // `wait` closes the child's stdin, which ends the recording.
     let status = perf.wait().await.during("perf")?;
-    if status.success() { ran } else { fail(format!("perf: {status}")) }
+    if status.success() { result } else { fail(format!("perf: {status}")) }
 }
 
 #[cfg(test)]
@@ -128,13 +125,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_goes_by_its_call_and_the_program_by_its_innermost_function() {
+    fn kernel_samples_are_attributed_by_system_call_and_others_by_innermost_frame() {
         let text = "7 \n\tffffffff821e37a9 tcp_ack\n\tffffffff82219e58 __x64_sys_sendto\n\t 10aba4 __send\n\n\
                     7 \n\tffffffff823dd7a4 do_syscall_64\n\t 10a974 epoll_wait\n\n\
                     8 \n\t ffff21 sled::tree::Tree::insert\n\t 7e61db http::header::map::find\n\n\
                     8 \n\t f37721 lz4_flex::block::compress\n\n\
                     8 \n\n";
-        let profile = Profile::of_script(text).unwrap();
+        let profile = Profile::parse_script(text).unwrap();
         let expected = [
             ((7, "kernel: sockets, sending"), 1),
             ((7, "kernel: entering, leaving, other"), 1),
@@ -143,6 +140,6 @@ mod tests {
         ];
         assert_eq!(profile.0, expected.into());
         assert_eq!([7, 8].map(|pid| profile.micros(pid, "ledger")), [0.0, 998.0]);
-        assert!(Profile::of_script("something else").is_err());
+        assert!(Profile::parse_script("something else").is_err());
     }
 }

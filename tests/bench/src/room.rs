@@ -1,4 +1,4 @@
-//! Where a run takes place: a directory, addresses of its own, programs, and how long and often it measures.
+//! The configuration of a run: its directory, loopback addresses, programs and workload sizes.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -7,14 +7,14 @@ use std::path::{Path, PathBuf};
 use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::load::{OPENSSL_CONF, SCRIPT};
-use crate::process::Register;
+use crate::process::ProcessRegistry;
 
-/// What all parts of a run share.
+/// The settings that all parts of a run share.
 #[derive(Debug, Clone)]
-pub struct Room {
-    /// Data, logs and sockets of everything that is started.
+pub struct RunConfig {
+    /// The directory for the data, logs and sockets of all servers.
     pub dir: PathBuf,
-    /// Where Holdfast's programs lie.
+    /// The directory with Holdfast's programs.
     pub bin: PathBuf,
     /// The node program that clusters run.
     pub node: PathBuf,
@@ -22,29 +22,26 @@ pub struct Room {
     pub baseline_node: Option<PathBuf>,
     /// Rounds of each part.
     pub rounds: usize,
-    /// Seconds of one measurement.
+    /// The duration of one measurement.
     pub seconds: u64,
     /// How Holdfast's clusters are secured.
     pub security: Security,
     /// Rows of the larger cluster of `growth`, and of `backup`.
     pub growth_rows: u64,
-    /// Holds of `expiry`.
+    /// The number of holds that `expiry` makes due at once.
     pub due_holds: u64,
     /// Commands of `trading`, and archived records of `archive`.
     pub commands: u64,
     /// Size on disk of each store of `ledger`, in GB.
     pub ledger_gb: u64,
-    /// Whether less is measured.
+    /// Whether `--quick` was given.
     pub is_quick: bool,
-    /// Where processes are noted.
-    pub register: Register,
+    /// The list of child processes, for cleanup by `scripts/bench`.
+    pub registry: ProcessRegistry,
 }
 
-impl Room {
-    /// Prepares the directory: other users' servers need to pass through it.
-    ///
-    /// # Errors
-    /// What the file system says.
+impl RunConfig {
+    /// Creates the directory and writes wrk's files into it. It is world-readable, because PostgreSQL may run as another user.
     pub fn prepare(&self) -> Result<()> {
         let what = self.dir.display();
         fs::create_dir_all(&self.dir).during(what)?;
@@ -54,27 +51,24 @@ impl Room {
         fs::write(self.script(), SCRIPT).during(self.dir.display())
     }
 
-    /// wrk's script.
+    /// The path of wrk's script.
     pub fn script(&self) -> PathBuf {
         self.dir.join("load.lua")
     }
 
-    /// An address of 127.0.0.0/8 that nothing else of this run has, and no other run that goes on at the same time.
+    /// A loopback address that ends in `number`. Its middle bytes come from the process ID, so that concurrent runs do not collide.
     pub fn address(&self, number: u8) -> String {
         let process = std::process::id();
         format!("127.{}.{}.{number}", 1 + (process >> 8) % 254, process & 0xff)
     }
 }
 
-/// Bytes of all files in a directory, as they are allotted.
-///
-/// # Errors
-/// When it cannot be read.
+/// The disk space allocated to all files under a directory, in bytes.
 pub fn bytes_under(dir: &Path) -> Result<u64> {
     use std::os::unix::fs::MetadataExt;
     let mut bytes = 0;
     for entry in fs::read_dir(dir).during(dir.display())?.flatten() {
-        // One that was removed a moment ago takes nothing.
+        // The file may have been deleted since it was listed.
         let Ok(metadata) = entry.metadata() else { continue };
         bytes += if metadata.is_dir() { bytes_under(&entry.path())? } else { metadata.blocks() * 512 };
     }

@@ -1,26 +1,24 @@
-//! What several rounds come to.
+//! Summary statistics over the rounds of a measurement.
 
 use serde::{Deserialize, Serialize};
 
-/// The least, the middle and the most of some figures.
+/// The minimum, median and maximum of a set of values.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
-    /// The least.
     pub min: f64,
-    /// The middle one, or the mean of the two in the middle.
+    /// For an even number of values, the mean of the middle two.
     pub median: f64,
-    /// The most.
     pub max: f64,
 }
 
 impl Spread {
-    /// That of figures; none of no figures.
+    /// Returns `None` if there are no values.
     ///
     /// # Panics
-    /// When one is not a number.
+    /// If a value is NaN.
     pub fn of(figures: impl IntoIterator<Item = f64>) -> Option<Self> {
         let mut sorted: Vec<f64> = figures.into_iter().collect();
-        sorted.sort_by(|left, right| left.partial_cmp(right).expect("a measurement is a number"));
+        sorted.sort_by(|left, right| left.partial_cmp(right).expect("no measurement is NaN"));
         let (&min, &max) = (sorted.first()?, sorted.last()?);
         let middle = sorted.len() / 2;
         let median = if sorted.len() % 2 == 1 {
@@ -31,8 +29,8 @@ impl Spread {
         Some(Self { min, median, max })
     }
 
-    /// That of the ratios of two series, round by round: what both had in common with the machine cancels out. Rounds in
-    /// which only one was measured, or the second was 0, count for nothing.
+    /// The spread of the per-round ratios of two series, which cancels out changes in the machine's speed. Rounds that lack a value or
+    /// have a denominator of 0 are skipped.
     pub fn of_ratios(left: &[f64], right: &[f64]) -> Option<Self> {
         let pairs = left.iter().zip(right).filter(|(_, right)| **right > 0.0);
         Self::of(pairs.map(|(left, right)| left / right))
@@ -44,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_median_is_the_middle() {
+    fn spread_handles_odd_even_and_empty_inputs() {
         let of = |figures: &[f64]| Spread::of(figures.iter().copied()).unwrap();
         assert_eq!(of(&[3.0, 1.0, 2.0]), Spread { min: 1.0, median: 2.0, max: 3.0 });
         assert_eq!(of(&[4.0, 1.0, 2.0, 3.0]), Spread { min: 1.0, median: 2.5, max: 4.0 });
@@ -54,7 +52,7 @@ mod tests {
 
     #[test]
     fn ratios_are_taken_within_a_round() {
-        // The machine was half as fast in the second round, and the ratio does not tell.
+        // The machine was half as fast in the second round, which must not affect the ratio.
         let ratios = Spread::of_ratios(&[100.0, 50.0], &[10.0, 5.0]).unwrap();
         assert_eq!(ratios, Spread { min: 10.0, median: 10.0, max: 10.0 });
         assert_eq!(Spread::of_ratios(&[1.0, 2.0, 3.0], &[1.0, 0.0]).unwrap().max, 1.0);

@@ -1,4 +1,4 @@
-//! Those who read the feed: they look for cursors in what comes and parse nothing else, so that they cost little.
+//! Feed subscribers that parse only the cursors in the stream, to keep their own cost low.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -9,21 +9,21 @@ use tokio::task::JoinSet;
 use crate::endpoint::{Connection, Endpoint};
 use crate::failure::{During, Result, fail};
 
-/// What is read at once.
+/// The size of each subscriber's read buffer.
 const BUFFER_BYTES: usize = 256 << 10;
-/// More than a line with a cursor has.
+/// An upper bound on the length of a cursor line.
 const LINE_BYTES: usize = 128;
 /// The start of the response. A subscriber that was refused would otherwise pass for an idle one.
 const ACCEPTED: &str = "HTTP/1.1 200";
 
-/// Subscribers until this is dropped.
+/// Feed subscribers that keep reading until this is dropped.
 pub struct Subscribers {
     last: Vec<Arc<AtomicU64>>,
     _tasks: JoinSet<()>,
 }
 
 impl Subscribers {
-    /// Lets `count` of them read `path` at `endpoint`; they are there when this returns, so that what follows sees no arrivals.
+    /// Subscribes `count` clients to `path`. It returns once all are accepted, so that connection setup is not measured.
     ///
     /// # Errors
     /// Fails if one cannot connect or is refused.
@@ -43,34 +43,34 @@ impl Subscribers {
             if status != ACCEPTED.as_bytes() {
                 return fail(format!("{path}: {}", String::from_utf8_lossy(&status)));
             }
-            let seen = Arc::new(AtomicU64::new(0));
-            last.push(seen.clone());
-            tasks.spawn(read(stream, seen));
+            let last_seq = Arc::new(AtomicU64::new(0));
+            last.push(last_seq.clone());
+            tasks.spawn(read(stream, last_seq));
         }
         Ok(Self { last, _tasks: tasks })
     }
 
-    /// Up to where the one that is furthest behind has come.
-    pub fn all_have(&self) -> u64 {
-        self.last.iter().map(|seen| seen.load(Ordering::Relaxed)).min().unwrap_or(0)
+    /// The sequence number that the slowest subscriber has reached.
+    pub fn min_seq(&self) -> u64 {
+        self.last.iter().map(|last_seq| last_seq.load(Ordering::Relaxed)).min().unwrap_or(0)
     }
 }
 
-async fn read(mut stream: Connection, seen: Arc<AtomicU64>) {
+async fn read(mut stream: Connection, last_seq: Arc<AtomicU64>) {
     let mut buffer = vec![0; BUFFER_BYTES];
     let mut kept = 0;
     while let Ok(read @ 1..) = stream.read(&mut buffer[kept..]).await {
         let end = kept + read;
         if let Some(seq) = last_cursor(&buffer[..end]) {
-            seen.store(seq, Ordering::Relaxed);
+            last_seq.store(seq, Ordering::Relaxed);
         }
-        // A line that was cut off is found with what follows.
+        // Keeps the end of the buffer, so that a line split across two reads is still found.
         kept = end.min(LINE_BYTES);
         buffer.copy_within(end - kept..end, 0);
     }
 }
 
-/// The sequence of the last whole `id:` line.
+/// The sequence number in the last complete `id:` line.
 fn last_cursor(bytes: &[u8]) -> Option<u64> {
     let end = bytes.iter().rposition(|&byte| byte == b'\n')?;
     let whole = &bytes[..end];
@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_whole_cursor_counts() {
+    fn last_cursor_ignores_an_incomplete_line() {
         assert_eq!(last_cursor(b"\nid: ab.7\ndata: {}\n\nid: ab.8\ndata: {}\n\n"), Some(8));
         assert_eq!(last_cursor(b"\nid: ab.7\ndata: {}\n\nid: ab.81"), Some(7));
         assert_eq!(last_cursor(b"data: {}\n"), None);

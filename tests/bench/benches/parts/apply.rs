@@ -1,4 +1,4 @@
-//! `Inventory::apply`, by command, on ten thousand rows.
+//! Microbenchmarks of `Inventory::apply` for each kind of command, on 10,000 rows.
 
 use std::hint::black_box;
 
@@ -8,24 +8,28 @@ use holdfast_sdk::model::{
 };
 use uuid::Uuid;
 
-use super::{COMMANDS, Named, Part};
+use super::{COMMANDS, Microbenchmark, Part};
 
 /// Rows that commands are spread over.
 pub const ROWS: u64 = 10_000;
 /// Milliseconds between two entries.
 const STEP_MS: u64 = 1;
-/// A hold that does not end while anything is measured.
-const LONG_MS: u64 = 3_600_000;
-/// Opening stock: more than any run takes.
-const PLENTY: u64 = 1 << 40;
+/// A TTL long enough that no hold expires during a benchmark.
+const LONG_TTL_MS: u64 = 3_600_000;
+/// The opening stock of a row, which is more than any run consumes.
+const OPENING_STOCK: u64 = 1 << 40;
 
-/// A command, made from a number that is not used again.
+/// Builds a command from a unique number.
 type Make = fn(u64) -> Command;
 
-pub fn parts() -> Vec<Named> {
+pub fn parts() -> Vec<Microbenchmark> {
     macro_rules! part {
         ($name:literal, $before:expr, $measured:expr) => {
-            Named { name: $name, commands: COMMANDS, make: || Box::new(Apply::new($before, $measured, None)) }
+            Microbenchmark {
+                name: $name,
+                commands: COMMANDS,
+                make: || Box::new(Apply::new($before, $measured, None)),
+            }
         };
     }
     vec![
@@ -34,7 +38,7 @@ pub fn parts() -> Vec<Named> {
         part!("apply reserve on one row", None, reserve_hot),
         part!("apply reserve of three lines", None, reserve_three),
         part!("apply reserve refused", None, reserve_too_much),
-        Named {
+        Microbenchmark {
             name: "apply reserve with a key",
             commands: COMMANDS,
             make: || Box::new(Apply::new(None, reserve, Some(keyed))),
@@ -50,7 +54,7 @@ pub fn parts() -> Vec<Named> {
             lines: None,
             reason: None
         }),
-        part!("apply extend", Some(reserve), |n| Command::Extend { hold: hold(n), ttl_ms: 2 * LONG_MS }),
+        part!("apply extend", Some(reserve), |n| Command::Extend { hold: hold(n), ttl_ms: 2 * LONG_TTL_MS }),
         part!("apply expire", Some(reserve_briefly), |_| Command::Tick),
         part!("apply adjust", None, adjust),
         part!("apply count", None, count),
@@ -63,7 +67,7 @@ pub fn parts() -> Vec<Named> {
     ]
 }
 
-/// Entries of one kind of command.
+/// Applies entries of one kind of command, each optionally preceded by an unmeasured setup entry.
 struct Apply {
     inventory: Inventory,
     before: Option<Make>,
@@ -80,7 +84,7 @@ impl Apply {
 }
 
 impl Part for Apply {
-    fn ready(&mut self) {
+    fn prepare(&mut self) {
         let numbers = self.next..self.next + COMMANDS;
         self.next = numbers.end;
         let stamp = self.inventory.now().0 + STEP_MS;
@@ -100,34 +104,33 @@ impl Part for Apply {
     }
 }
 
-/// A state with all rows.
+/// An inventory in which all rows exist.
 pub fn stocked() -> Inventory {
     let mut inventory = Inventory::new();
     stocking().for_each(|entry| drop(inventory.apply(&entry)));
     inventory
 }
 
-/// The entries that make all rows.
+/// The entries that create all rows.
 pub fn stocking() -> impl Iterator<Item = Entry> {
     let at_once = 1000;
     (0..ROWS / at_once).map(move |part| entry(0, (part * at_once..(part + 1) * at_once).map(create)))
 }
 
-/// An entry of commands.
 pub fn entry(stamp: u64, commands: impl Iterator<Item = Command>) -> Entry {
     let request = |command| Request { command, key: None, actor: None };
     Entry { stamp: ClusterTime(stamp), utc_offset_ms: None, requests: commands.map(request).collect() }
 }
 
 pub fn store() -> StoreId {
-    "S1".parse().expect("letters and digits")
+    "S1".parse().expect("the id is valid")
 }
 
 pub fn item(number: u64) -> ItemId {
-    format!("ITEM-{number}").parse().expect("letters and digits")
+    format!("ITEM-{number}").parse().expect("the id is valid")
 }
 
-/// A row that is there, other ones for numbers that follow each other.
+/// An existing row. Consecutive numbers map to rows that are far apart.
 fn row(number: u64) -> ItemId {
     item(number * 7919 % ROWS)
 }
@@ -149,7 +152,7 @@ fn line(item: ItemId) -> Line {
 }
 
 fn create(number: u64) -> Command {
-    Command::CreateSku { store: store(), item: item(number), opening: PLENTY }
+    Command::CreateSku { store: store(), item: item(number), opening: OPENING_STOCK }
 }
 
 fn reserve_lines(number: u64, lines: Vec<Line>, ttl_ms: u64) -> Command {
@@ -157,7 +160,7 @@ fn reserve_lines(number: u64, lines: Vec<Line>, ttl_ms: u64) -> Command {
 }
 
 pub fn reserve(number: u64) -> Command {
-    reserve_lines(number, vec![line(row(number))], LONG_MS)
+    reserve_lines(number, vec![line(row(number))], LONG_TTL_MS)
 }
 
 fn reserve_briefly(number: u64) -> Command {
@@ -165,16 +168,16 @@ fn reserve_briefly(number: u64) -> Command {
 }
 
 fn reserve_hot(number: u64) -> Command {
-    reserve_lines(number, vec![line(item(0))], LONG_MS)
+    reserve_lines(number, vec![line(item(0))], LONG_TTL_MS)
 }
 
 fn reserve_three(number: u64) -> Command {
-    reserve_lines(number, (0..3).map(|more| line(row(number + more))).collect(), LONG_MS)
+    reserve_lines(number, (0..3).map(|more| line(row(number + more))).collect(), LONG_TTL_MS)
 }
 
 fn reserve_too_much(number: u64) -> Command {
-    let qty = Quantity::new(2 * PLENTY).expect("within the largest total");
-    reserve_lines(number, vec![Line { qty, ..line(row(number)) }], LONG_MS)
+    let qty = Quantity::new(2 * OPENING_STOCK).expect("the quantity is within the limit");
+    reserve_lines(number, vec![Line { qty, ..line(row(number)) }], LONG_TTL_MS)
 }
 
 fn keyed(number: u64, command: &Command) -> Key {
@@ -182,7 +185,7 @@ fn keyed(number: u64, command: &Command) -> Key {
 }
 
 fn adjust(number: u64) -> Command {
-    let reason: Reason = "found".parse().expect("letters");
+    let reason: Reason = "found".parse().expect("the text is valid");
     Command::Adjust {
         store: store(),
         item: row(number),
@@ -198,7 +201,7 @@ fn count(number: u64) -> Command {
     Command::Count {
         store,
         item,
-        counted: PLENTY - number,
+        counted: OPENING_STOCK - number,
         as_of: None,
         reason: None,
         reference: None,
@@ -216,9 +219,9 @@ fn receive(number: u64) -> Command {
     Command::Receive { store, item, qty: one(), kind, reason: None, reference: None, event: None }
 }
 
-/// Both stores need the row: it goes and comes between rows that the first command of a run makes.
+/// A transfer needs the row in both stores, so even numbers create the destination row and odd numbers transfer to it.
 fn transfer(number: u64) -> Command {
-    let to: StoreId = "S2".parse().expect("letters and digits");
+    let to: StoreId = "S2".parse().expect("the id is valid");
     if number.is_multiple_of(2) {
         return Command::CreateSku { store: to, item: row(number), opening: 0 };
     }
@@ -240,11 +243,11 @@ fn order(number: u64, action: OrderAction) -> Command {
 
 fn place(number: u64) -> Command {
     let (hold, lines) = (hold(number), vec![line(row(number))]);
-    order(number, OrderAction::Place { hold, lines, ttl_ms: Some(LONG_MS), owner: None, reference: None })
+    order(number, OrderAction::Place { hold, lines, ttl_ms: Some(LONG_TTL_MS), owner: None, reference: None })
 }
 
 fn pay(number: u64) -> Command {
-    let payment: PaymentId = format!("P{number}").parse().expect("letters and digits");
+    let payment: PaymentId = format!("P{number}").parse().expect("the id is valid");
     let outcome = PaymentOutcome::Succeeded;
     order(number, OrderAction::Pay { payment, outcome, amount: None, reacquire: false })
 }

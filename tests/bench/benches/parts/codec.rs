@@ -1,15 +1,15 @@
-//! An entry as bytes, and bytes as an entry.
+//! Microbenchmarks of encoding and decoding a log entry.
 
 use std::hint::black_box;
 
 use holdfast_sdk::model::{Entry, codec};
 
 use super::apply::{entry, reserve};
-use super::{COMMANDS, Named, Work};
+use super::{COMMANDS, Microbenchmark, Work};
 
-pub fn parts() -> Vec<Named> {
+pub fn parts() -> Vec<Microbenchmark> {
     vec![
-        Named {
+        Microbenchmark {
             name: "encode an entry",
             commands: COMMANDS,
             make: || {
@@ -17,13 +17,13 @@ pub fn parts() -> Vec<Named> {
                 Box::new(Work(move || drop(black_box(codec::encode_fast(black_box(&entry))))))
             },
         },
-        Named {
+        Microbenchmark {
             name: "decode an entry",
             commands: COMMANDS,
             make: || {
                 let bytes = codec::encode_fast(&reservations());
                 Box::new(Work(move || {
-                    black_box(codec::decode_fast::<Entry>(black_box(&bytes)).expect("an entry"));
+                    black_box(codec::decode_fast::<Entry>(black_box(&bytes)).expect("the entry decodes"));
                 }))
             },
         },

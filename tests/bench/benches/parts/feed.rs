@@ -1,4 +1,4 @@
-//! The feed: a block of records published and taken by those who subscribe.
+//! Microbenchmarks of publishing a block of records to the feed's subscribers.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -9,13 +9,17 @@ use holdfast_sdk::model::{Inventory, Record, Seq};
 use tokio::sync::Notify;
 
 use super::apply::{entry, reserve, stocked};
-use super::{COMMANDS, Named, Part};
+use super::{COMMANDS, Microbenchmark, Part};
 
-pub fn parts() -> Vec<Named> {
+pub fn parts() -> Vec<Microbenchmark> {
     vec![
-        Named { name: "feed to nobody", commands: COMMANDS, make: || Box::new(FanOut::new(0, "")) },
-        Named { name: "feed to 10 who want all", commands: COMMANDS, make: || Box::new(FanOut::new(10, "")) },
-        Named {
+        Microbenchmark { name: "feed to nobody", commands: COMMANDS, make: || Box::new(FanOut::new(0, "")) },
+        Microbenchmark {
+            name: "feed to 10 who want all",
+            commands: COMMANDS,
+            make: || Box::new(FanOut::new(10, "")),
+        },
+        Microbenchmark {
             name: "feed past 1,000 of another store",
             commands: COMMANDS,
             make: || Box::new(FanOut::new(1000, "NOBODY")),
@@ -23,11 +27,11 @@ pub fn parts() -> Vec<Named> {
     ]
 }
 
-/// Subscribers of one store, or of all.
+/// Publishes to subscribers that either filter on one store or receive everything.
 struct FanOut {
     inventory: Inventory,
     ring: Ring,
-    seats: Vec<(u64, Seq)>,
+    subscribers: Vec<(u64, Seq)>,
     filter: Arc<Filter>,
     epoch: Epoch,
     next: u64,
@@ -43,14 +47,14 @@ impl FanOut {
         let after = inventory.last_seq();
         ring.restart(after);
         let mut join = |_| (ring.join(filter.clone(), Arc::new(Notify::new()), after), after);
-        let seats = (0..count).map(&mut join).collect();
-        let epoch = "0197f1d2".parse().expect("an epoch");
-        Self { inventory, ring, seats, filter, epoch, next: 0, records: Vec::new() }
+        let subscribers = (0..count).map(&mut join).collect();
+        let epoch = "0197f1d2".parse().expect("the epoch is valid");
+        Self { inventory, ring, subscribers, filter, epoch, next: 0, records: Vec::new() }
     }
 }
 
 impl Part for FanOut {
-    fn ready(&mut self) {
+    fn prepare(&mut self) {
         let numbers = self.next..self.next + COMMANDS;
         self.next = numbers.end;
         self.records = self.inventory.apply(&entry(self.inventory.now().0 + 1, numbers.map(reserve))).records;
@@ -59,7 +63,7 @@ impl Part for FanOut {
     fn run(&mut self) {
         let block = Block::new(std::mem::take(&mut self.records)).expect("there are records");
         self.ring.publish(Arc::new(block));
-        for (key, after) in &mut self.seats {
+        for (key, after) in &mut self.subscribers {
             while let TakeResult::Block(block) = self.ring.take(*key) {
                 black_box(block.bytes(Format::Events, &self.epoch, &self.filter, *after));
                 *after = block.last();

@@ -1,4 +1,4 @@
-//! The parts of a reservation's way, each by itself: what `micro` times and `instructions` counts.
+//! Microbenchmarks of each step of a reservation, which `micro` times and `instructions` counts.
 
 mod apply;
 mod codec;
@@ -7,35 +7,34 @@ mod json;
 mod state;
 mod storage;
 
-/// One part: got ready, then run, by turns.
+/// A microbenchmark. The harness calls [`Self::prepare`] before every [`Self::run`].
 pub trait Part {
-    /// What is not measured: makes what the next [`Self::run`] takes.
-    fn ready(&mut self) {}
+    /// Builds the input of the next [`Self::run`], and is not measured.
+    fn prepare(&mut self) {}
 
-    /// What is measured.
+    /// Performs the measured work.
     fn run(&mut self);
 }
 
-/// A part by its name, before anything was made for it.
+/// A microbenchmark's name and constructor.
 #[derive(Clone, Copy)]
-pub struct Named {
-    /// Its name: a family and what is done.
+pub struct Microbenchmark {
+    /// The name in the output and in `instructions.json`.
     pub name: &'static str,
-    /// How many commands or records one run is about.
+    /// The number of commands or records that one run processes.
     pub commands: u64,
-    /// Makes it.
+    /// Builds the microbenchmark and its initial state.
     pub make: fn() -> Box<dyn Part>,
 }
 
-/// Commands or records in one run of most parts.
+/// The number of commands or records per run in most microbenchmarks.
 pub const COMMANDS: u64 = 100;
 
-/// All of them.
-pub fn all() -> Vec<Named> {
+pub fn all() -> Vec<Microbenchmark> {
     [apply::parts(), codec::parts(), state::parts(), storage::parts(), json::parts(), feed::parts()].concat()
 }
 
-/// A part that needs nothing ready.
+/// A microbenchmark that needs no preparation between runs.
 struct Work<F: FnMut()>(F);
 
 impl<F: FnMut()> Part for Work<F> {

@@ -1,13 +1,13 @@
-//! The state as a whole: its digest, and a look at a row.
+//! Microbenchmarks of computing the state digest and reading a row.
 
 use std::hint::black_box;
 
 use super::apply::{item, stocked, store};
-use super::{Named, Work};
+use super::{Microbenchmark, Work};
 
-pub fn parts() -> Vec<Named> {
+pub fn parts() -> Vec<Microbenchmark> {
     vec![
-        Named {
+        Microbenchmark {
             name: "digest",
             commands: 1,
             make: || {
@@ -17,7 +17,7 @@ pub fn parts() -> Vec<Named> {
                 }))
             },
         },
-        Named {
+        Microbenchmark {
             name: "look at a row",
             commands: 1,
             make: || {

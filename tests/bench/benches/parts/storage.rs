@@ -1,5 +1,4 @@
-//! What goes to disk: an entry to the log, records to the ledger, a state to a snapshot and back. Files are in memory
-//! where `/dev/shm` is there.
+//! Microbenchmarks of appending to the log and the ledger, and of writing and loading a snapshot. Files are on `/dev/shm` if it exists.
 
 use std::hint::black_box;
 use std::path::Path;
@@ -16,29 +15,33 @@ use tempfile::TempDir;
 
 use super::apply::{ROWS, entry, reserve, stocked};
 use super::codec::reservations;
-use super::{COMMANDS, Named, Part, Work};
+use super::{COMMANDS, Microbenchmark, Part, Work};
 
-pub fn parts() -> Vec<Named> {
+pub fn parts() -> Vec<Microbenchmark> {
     vec![
-        Named { name: "append an entry to the log", commands: COMMANDS, make: || Box::new(LogAppend::new()) },
-        Named {
+        Microbenchmark {
+            name: "append an entry to the log",
+            commands: COMMANDS,
+            make: || Box::new(LogAppend::new()),
+        },
+        Microbenchmark {
             name: "append a block to the ledger",
             commands: COMMANDS,
             make: || Box::new(LedgerAppend::new()),
         },
-        Named { name: "write a snapshot", commands: ROWS, make: || Box::new(write_snapshot()) },
-        Named { name: "load a snapshot", commands: ROWS, make: || Box::new(load_snapshot()) },
-        Named { name: "read its chunks", commands: ROWS, make: || Box::new(read_chunks()) },
+        Microbenchmark { name: "write a snapshot", commands: ROWS, make: || Box::new(write_snapshot()) },
+        Microbenchmark { name: "load a snapshot", commands: ROWS, make: || Box::new(load_snapshot()) },
+        Microbenchmark { name: "read its chunks", commands: ROWS, make: || Box::new(read_chunks()) },
     ]
 }
 
 fn directory() -> TempDir {
     let memory = Path::new("/dev/shm");
     let made = if memory.is_dir() { TempDir::new_in(memory) } else { TempDir::new() };
-    made.expect("room for a directory")
+    made.expect("a temporary directory can be created")
 }
 
-/// One entry after another, each written and synced.
+/// Appends and fsyncs one log entry per run.
 struct LogAppend {
     log: Workbench,
     bytes: Bytes,
@@ -48,22 +51,22 @@ struct LogAppend {
 impl LogAppend {
     fn new() -> Self {
         let dir = directory();
-        let log = Workbench::open(dir.path()).expect("an empty log");
+        let log = Workbench::open(dir.path()).expect("a new log opens");
         Self { log, bytes: codec::encode(&reservations()).into(), _dir: dir }
     }
 }
 
 impl Part for LogAppend {
-    fn ready(&mut self) {
+    fn prepare(&mut self) {
         self.log.prepare(self.bytes.clone());
     }
 
     fn run(&mut self) {
-        self.log.append().expect("it is durable");
+        self.log.append().expect("the append succeeds");
     }
 }
 
-/// The records of one entry after another.
+/// Appends the ledger records of one entry per run.
 struct LedgerAppend {
     inventory: Inventory,
     ledger: Ledger,
@@ -75,19 +78,19 @@ struct LedgerAppend {
 impl LedgerAppend {
     fn new() -> Self {
         let dir = directory();
-        let (ledger, _) = Ledger::open(dir.path()).expect("an empty ledger");
+        let (ledger, _) = Ledger::open(dir.path()).expect("a new ledger opens");
         let mut inventory = Inventory::new();
         let mut records = Vec::new();
         for applied in super::apply::stocking().map(|entry| inventory.apply(&entry)) {
             records.extend(applied.records);
         }
-        ledger.append(&records).expect("room");
+        ledger.append(&records).expect("the write succeeds");
         Self { inventory, ledger, next: 0, records: Vec::new(), _dir: dir }
     }
 }
 
 impl Part for LedgerAppend {
-    fn ready(&mut self) {
+    fn prepare(&mut self) {
         let numbers = self.next..self.next + COMMANDS;
         self.next = numbers.end;
         let entry: Entry = entry(self.inventory.now().0 + 1, numbers.map(reserve));
@@ -95,22 +98,22 @@ impl Part for LedgerAppend {
     }
 
     fn run(&mut self) {
-        self.ledger.append(black_box(&self.records)).expect("room");
+        self.ledger.append(black_box(&self.records)).expect("the write succeeds");
     }
 }
 
-/// A state, and where its snapshots go.
-struct Kept {
+/// An inventory and a directory for its snapshots.
+struct SnapshotFixture {
     snapshots: Snapshots<FileDisk>,
     inventory: Inventory,
     head: SnapshotHead,
     dir: TempDir,
 }
 
-impl Kept {
+impl SnapshotFixture {
     fn new() -> Self {
         let dir = directory();
-        let disk = FileDisk::open(dir.path()).expect("a directory");
+        let disk = FileDisk::open(dir.path()).expect("the directory opens");
         let inventory = stocked();
         let head = SnapshotHead {
             last: Some(LogIdRecord { term: 1, index: 1 }),
@@ -118,35 +121,38 @@ impl Kept {
             seq: inventory.last_seq(),
             digest: inventory.digest(),
         };
-        Self { snapshots: Snapshots::open(disk).expect("an empty directory"), inventory, head, dir }
+        Self { snapshots: Snapshots::open(disk).expect("a new snapshot store opens"), inventory, head, dir }
     }
 }
 
 fn write_snapshot() -> impl Part {
-    let kept = Kept::new();
+    let fixture = SnapshotFixture::new();
     Work(move || {
-        let Kept { snapshots, inventory, head, dir } = &kept;
-        let _stays = dir;
-        black_box(snapshots.write(head.clone(), &inventory.freeze()).expect("room"));
+        let SnapshotFixture { snapshots, inventory, head, dir } = &fixture;
+        let _keep_dir = dir;
+        black_box(snapshots.write(head.clone(), &inventory.freeze()).expect("the write succeeds"));
     })
 }
 
 fn load_snapshot() -> impl Part {
-    let kept = Kept::new();
-    let file = kept.snapshots.write(kept.head.clone(), &kept.inventory.freeze()).expect("room");
-    let (snapshots, dir) = (Arc::new(kept.snapshots), kept.dir);
+    let fixture = SnapshotFixture::new();
+    let file = fixture
+        .snapshots
+        .write(fixture.head.clone(), &fixture.inventory.freeze())
+        .expect("the write succeeds");
+    let (snapshots, dir) = (Arc::new(fixture.snapshots), fixture.dir);
     Work(move || {
-        let _stays = &dir;
-        black_box(snapshots.load(&file.name).expect("it is whole"));
+        let _keep_dir = &dir;
+        black_box(snapshots.load(&file.name).expect("the snapshot is intact"));
     })
 }
 
-/// What another thread does while a snapshot is loaded: valgrind counts one thread of a part.
+/// A snapshot load decodes chunks on a second thread. Valgrind counts only the calling thread, so decoding is measured separately.
 fn read_chunks() -> impl Part {
     let chunks: Vec<Vec<u8>> = stocked().freeze().chunks().collect();
     Work(move || {
         for chunk in &chunks {
-            drop(black_box(Piece::read(chunk).expect("it is whole")));
+            drop(black_box(Piece::read(chunk).expect("the snapshot is intact")));
         }
     })
 }

@@ -1,6 +1,5 @@
-//! Proxies between members: what comes in goes out the time of half a round trip later, in order, and with as much under
-//! way at once as there is. Each direction has threads of its own, since a timer of the async runtime counts in
-//! milliseconds.
+//! TCP proxies between members that delay data by half a round trip, preserving its order and without limiting bandwidth. Each
+//! direction has its own threads, because the async runtime's timers have only millisecond resolution.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -15,12 +14,12 @@ use rustix::thread::set_current_timer_slack;
 
 use crate::failure::{During, Result};
 
-/// Bytes that travel in one piece.
-const PIECE_BYTES: usize = 64 << 10;
-/// Pieces under way in one direction of a connection: 64 MiB, more than a link between places holds.
-const PIECES: usize = 1024;
+/// The largest chunk that is read and forwarded at once.
+const CHUNK_BYTES: usize = 64 << 10;
+/// The limit on chunks in flight in one direction of a connection: 64 MiB, more than a WAN link holds.
+const MAX_CHUNKS_IN_FLIGHT: usize = 1024;
 
-/// All links of a cluster, until they are dropped.
+/// The proxies of one cluster, which run until this is dropped.
 pub struct Links {
     via: Vec<String>,
     listeners: Vec<SocketAddr>,
@@ -40,10 +39,10 @@ impl State {
 }
 
 impl Links {
-    /// A proxy for each member on its way to each other one, by their addresses.
+    /// Starts a proxy for each ordered pair of members, given their peer addresses.
     ///
     /// # Errors
-    /// When no port is free.
+    /// Fails if no port is free.
     pub fn between(peers: &[String]) -> Result<Self> {
         let state = Arc::new(State::default());
         let mut links = Self { via: vec![String::new(); peers.len()], listeners: Vec::new(), state };
@@ -62,12 +61,12 @@ impl Links {
         Ok(links)
     }
 
-    /// What a member is told to dial.
+    /// The value of a member's `--via` flag.
     pub fn via(&self, member: usize) -> &str {
         &self.via[member]
     }
 
-    /// How long a piece travels from now on.
+    /// Sets the one-way delay of data that is read from now on.
     pub fn set(&self, one_way: Duration) {
         let nanos = u64::try_from(one_way.as_nanos()).unwrap_or(u64::MAX);
         self.state.one_way_nanos.store(nanos, Ordering::Relaxed);
@@ -78,62 +77,62 @@ impl Drop for Links {
     fn drop(&mut self) {
         self.state.has_ended.store(true, Ordering::Relaxed);
         for listener in &self.listeners {
-            // Wakes whoever waits there; connections end with the members.
+            // Unblocks the thread in `accept`. Established connections close when the members stop.
             let _ = TcpStream::connect(listener);
         }
     }
 }
 
 fn serve(listener: &TcpListener, target: &str, state: &Arc<State>) {
-    for near in listener.incoming() {
+    for client in listener.incoming() {
         if state.has_ended.load(Ordering::Relaxed) {
             return;
         }
-        let (Ok(near), target, state) = (near, target.to_owned(), state.clone()) else { continue };
+        let (Ok(client), target, state) = (client, target.to_owned(), state.clone()) else { continue };
         spawn(move || {
             // Opening a connection takes a round trip.
             sleep(state.one_way() * 2);
-            // When the member does not listen, the connection breaks off.
-            if let Ok(far) = TcpStream::connect(target) {
-                let _ = carry(&near, &far, &state);
+            // If the target member is not listening, the client's connection is closed.
+            if let Ok(upstream) = TcpStream::connect(target) {
+                let _ = forward(&client, &upstream, &state);
             }
         });
     }
 }
 
-/// Carries both directions of a connection.
-fn carry(near: &TcpStream, far: &TcpStream, state: &Arc<State>) -> std::io::Result<()> {
-    for (from, to) in [(near, far), (far, near)] {
+/// Starts the threads that forward both directions of a connection.
+fn forward(client: &TcpStream, upstream: &TcpStream, state: &Arc<State>) -> std::io::Result<()> {
+    for (from, to) in [(client, upstream), (upstream, client)] {
         to.set_nodelay(true)?;
-        let (sender, receiver) = sync_channel(PIECES);
+        let (sender, receiver) = sync_channel(MAX_CHUNKS_IN_FLIGHT);
         let (from, state) = (from.try_clone()?, state.clone());
-        spawn(move || take(from, &sender, &state));
+        spawn(move || read_chunks(from, &sender, &state));
         let to = to.try_clone()?;
-        spawn(move || give(to, &receiver));
+        spawn(move || deliver_chunks(to, &receiver));
     }
     Ok(())
 }
 
-/// A piece, and when it arrives.
-type Piece = (Instant, Vec<u8>);
+/// A chunk of data and the time at which to deliver it.
+type Chunk = (Instant, Vec<u8>);
 
-fn take(mut from: TcpStream, pieces: &SyncSender<Piece>, state: &State) {
-    let mut buffer = vec![0; PIECE_BYTES];
+fn read_chunks(mut from: TcpStream, chunks: &SyncSender<Chunk>, state: &State) {
+    let mut buffer = vec![0; CHUNK_BYTES];
     while let Ok(read @ 1..) = from.read(&mut buffer) {
-        if pieces.send((Instant::now() + state.one_way(), buffer[..read].to_vec())).is_err() {
+        if chunks.send((Instant::now() + state.one_way(), buffer[..read].to_vec())).is_err() {
             break;
         }
     }
     let _ = from.shutdown(Shutdown::Read);
 }
 
-fn give(mut to: TcpStream, pieces: &Receiver<Piece>) {
-    // The kernel may wake a sleeper 50 µs late, half of the shortest way that is measured; with this it does not. Where it
-    // is not allowed, ways take that much longer.
+fn deliver_chunks(mut to: TcpStream, chunks: &Receiver<Chunk>) {
+    // The default timer slack of 50 µs is half of the shortest one-way delay that is measured. If it cannot be reduced, delays are that
+    // much longer.
     let _ = set_current_timer_slack(NonZeroU64::new(1));
-    for (due, piece) in pieces {
+    for (due, chunk) in chunks {
         sleep(due.saturating_duration_since(Instant::now()));
-        if to.write_all(&piece).is_err() {
+        if to.write_all(&chunk).is_err() {
             break;
         }
     }
@@ -145,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_and_its_answer_take_a_round_trip_and_many_travel_at_once() {
+    fn proxy_adds_round_trip_latency_without_serialising_messages() {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = server.local_addr().unwrap().to_string();
         spawn(move || {
@@ -166,7 +165,7 @@ mod tests {
             sleep(Duration::from_millis(1));
         }
         stream.read_exact(&mut [0; 20]).unwrap();
-        // One after another they would take two seconds.
+        // Twenty sequential round trips would take two seconds.
         let took = began.elapsed();
         assert!((Duration::from_millis(100)..Duration::from_millis(1500)).contains(&took), "{took:?}");
     }

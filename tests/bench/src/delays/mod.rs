@@ -1,6 +1,5 @@
-//! Messages between members and syncs to disk, held up on purpose for as long as is said while the cluster runs. The
-//! product knows nothing of it: messages go by way of proxies, which a node takes for a translation of addresses, and
-//! syncs through a library that is loaded before the C library.
+//! Injects adjustable network and fsync latency into a running cluster. The nodes are unmodified: peer traffic passes through proxies
+//! (`--via`), and an `LD_PRELOAD` library delays fsyncs.
 
 mod links;
 
@@ -13,10 +12,10 @@ use self::links::Links;
 use crate::failure::{During, Result, fail};
 
 const SOURCE: &str = include_str!("../slow_sync.c");
-/// Which file the library looks into.
+/// The environment variable that names the file from which the library reads the fsync delay.
 const FILE: &str = "HOLDFAST_BENCH_SYNC_FILE";
 
-/// What holds up a cluster.
+/// The latency injection of one cluster.
 pub struct Delays {
     links: Links,
     library: PathBuf,
@@ -24,10 +23,10 @@ pub struct Delays {
 }
 
 impl Delays {
-    /// Prepares it for members with these addresses for peers, in a directory of its own. Nothing is held up yet.
+    /// Compiles the library into `dir` and starts proxies for the members at `peers`. Both delays start at zero.
     ///
     /// # Errors
-    /// When there is no C compiler, or no port is free.
+    /// Fails if there is no C compiler or no free port.
     pub fn prepare(dir: &Path, peers: &[String]) -> Result<Self> {
         fs::create_dir_all(dir).during(dir.display())?;
         let [source, library, file] =
@@ -43,24 +42,24 @@ impl Delays {
         Ok(Self { links: Links::between(peers)?, library, file })
     }
 
-    /// What a member is told to dial for its peers.
+    /// The value of a member's `--via` flag.
     pub fn via(&self, member: usize) -> &str {
         self.links.via(member)
     }
 
-    /// What a member finds in its environment.
+    /// The environment variables that load the library into a node.
     pub fn environment(&self) -> [(&'static str, &Path); 2] {
         [("LD_PRELOAD", &self.library), (FILE, &self.file)]
     }
 
-    /// From now on a message and its answer together take so much longer, and a sync takes so much longer.
+    /// Sets the latency that is added to each peer round trip and to each fsync.
     ///
     /// # Errors
-    /// When the file cannot be written.
+    /// Fails if the delay file cannot be written.
     pub fn set(&self, round_trip: Duration, sync: Duration) -> Result<()> {
         self.links.set(round_trip / 2);
-        let micros = u64::try_from(sync.as_micros()).during("a sync")?;
-        // In place: the nodes have the file mapped.
+        let micros = u64::try_from(sync.as_micros()).during("the fsync delay")?;
+        // The file is overwritten in place, because the nodes have it memory-mapped.
         let file = fs::File::options().write(true).open(&self.file).during(self.file.display())?;
         std::os::unix::fs::FileExt::write_all_at(&file, &micros.to_ne_bytes(), 0).during(self.file.display())
     }
@@ -73,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sync_takes_as_long_as_is_said() {
+    fn preloaded_library_delays_fsync_by_the_configured_time() {
         let dir = std::env::temp_dir().join(format!("holdfast-bench-delays-{}", std::process::id()));
         let delays = Delays::prepare(&dir, &[]).unwrap();
         let synced = || {

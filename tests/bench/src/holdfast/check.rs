@@ -7,15 +7,12 @@ use super::{Holdfast, store_of};
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 
-/// With more rows than these nodes are audited one after another, since each takes a copy of much of its state.
+/// Above this many rows, nodes are audited one at a time to limit the machine's peak memory.
 const MANY_ROWS: usize = 2_000_000;
 
 impl Holdfast {
-    /// Checks that every acknowledged reservation is there and nothing beyond those that may be, that no row is oversold,
-    /// that the invariants hold on every node, and that their digests are equal.
-    ///
-    /// # Errors
-    /// When any of it is not so.
+    /// Checks that the reserved units match the acknowledged and in-flight reservations, that no row is oversold, that the invariants
+    /// hold on every node, and that all digests are equal.
     pub async fn check(&self) -> Result<String> {
         let client = self.client()?;
         let (mut reserved, mut all) = (0, 0);
@@ -33,7 +30,7 @@ impl Holdfast {
         }
         let (least, most) = (self.acknowledged, self.acknowledged + self.unanswered);
         if !(least..=most).contains(&reserved) {
-            return fail(format!("{reserved} units are reserved, and {least} to {most} should be"));
+            return fail(format!("{reserved} units are reserved, expected {least} to {most}"));
         }
         self.audit(if all > MANY_ROWS { 1 } else { self.count }).await?;
         Ok(format!(
@@ -43,8 +40,8 @@ impl Holdfast {
         ))
     }
 
-    /// Checks the invariants on every node, on so many at once, and then the digests.
-    async fn audit(&self, at_once: usize) -> Result<()> {
+    /// Audits every node, `concurrency` at a time, and then waits for equal digests.
+    async fn audit(&self, concurrency: usize) -> Result<()> {
         let audits = self.members().map(async |node| {
             let audit = self.command_at(&[self.address(node)], &["audit", "--only-endpoints"]).output().await;
             let audit = audit.during("holdfast audit")?;
@@ -53,15 +50,15 @@ impl Holdfast {
             }
             fail(format!("holdfast audit: {}", String::from_utf8_lossy(&audit.stderr)))
         });
-        stream::iter(audits).buffer_unordered(at_once).try_collect::<Vec<()>>().await?;
-        eventually("members in the same state", async || {
+        stream::iter(audits).buffer_unordered(concurrency).try_collect::<Vec<()>>().await?;
+        eventually("equal digests on all members", async || {
             let mut states = Vec::new();
             for node in self.members() {
                 let status = self.status(node).await?;
                 states.push((status["appliedIndex"].clone(), status["digest"]["total"].clone()));
             }
-            let is_told = states[0].1.is_string();
-            if is_told && states.windows(2).all(|two| two[0] == two[1]) {
+            let has_digest = states[0].1.is_string();
+            if has_digest && states.windows(2).all(|two| two[0] == two[1]) {
                 Ok(())
             } else {
                 fail(format!("{states:?}"))

@@ -1,5 +1,5 @@
-//! Reservations over many rows while backups of them are made, and while none is; then one that was made under load, checked
-//! and restored to a sequence in its past.
+//! Reservation throughput on many rows with and without concurrent backups. One backup taken under load is then verified, and restored
+//! to an earlier sequence number.
 
 use std::path::{Path, PathBuf};
 use std::time::Instant;
@@ -8,67 +8,70 @@ use futures_util::FutureExt;
 use serde_json::Value;
 use tokio::process::Command;
 
-use super::growth::one;
+use super::growth::single_value;
 use super::peers::reserve;
 use super::{Figures, Part};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::room::Room;
-use crate::rounds::{Case, Sample, alternate, tell};
+use crate::room::RunConfig;
+use crate::rounds::{Case, Sample, alternate, print_sample};
 
 const CONNECTIONS: u64 = 64;
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let (rows, file) = (room.growth_rows, room.dir.join("backup"));
-    let beside = file.with_extension("beside");
-    let mut holdfast = Holdfast::start(room, 0, rows).await?;
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let (rows, file) = (config.growth_rows, config.dir.join("backup"));
+    let scratch_file = file.with_extension("beside");
+    let mut holdfast = Holdfast::start(config, 0, rows).await?;
     let cases = [
         Case::rate("no backup", |holdfast: &mut Holdfast| reserve(holdfast, rows, CONNECTIONS).boxed_local()),
         Case::rate("during backups", move |holdfast: &mut Holdfast| {
-            during_backups(holdfast, rows, beside.clone()).boxed_local()
+            during_backups(holdfast, rows, scratch_file.clone()).boxed_local()
         }),
     ];
-    let mut series = alternate(room.rounds, &mut holdfast, &cases).await?;
-    let past = Past::of(&holdfast).await?;
-    // So that there is something to leave out.
+    let mut series = alternate(config.rounds, &mut holdfast, &cases).await?;
+    let checkpoint = Checkpoint::of(&holdfast).await?;
+    // Writes records after the restore point, which the restore must omit.
     reserve(&mut holdfast, rows, CONNECTIONS).await?;
     let made = under_load(&mut holdfast, rows, &file).await?;
     let size = made["sizeBytes"].as_f64().during("a size")?;
-    series.push(one("a backup under load takes", "ms", made["seconds"].as_f64().during("a time")? * 1000.0));
-    series.push(one("size of a backup, for each row", "bytes", size / rows as f64));
+    series.push(single_value(
+        "a backup under load takes",
+        "ms",
+        made["seconds"].as_f64().during("a time")? * 1000.0,
+    ));
+    series.push(single_value("size of a backup, for each row", "bytes", size / rows as f64));
     let began = Instant::now();
-    let checked = told(&mut holdfast.command(&["backup", "verify", &file.to_string_lossy()])).await?;
-    series.push(one("checking it takes", "ms", began.elapsed().as_secs_f64() * 1000.0));
+    let checked = json_output(&mut holdfast.command(&["backup", "verify", &file.to_string_lossy()])).await?;
+    series.push(single_value("checking it takes", "ms", began.elapsed().as_secs_f64() * 1000.0));
     let began = Instant::now();
-    let restored = Holdfast::restore(room, 1, &file, past.seq).await?;
-    series.push(one(
+    let restored = Holdfast::restore(config, 1, &file, checkpoint.seq).await?;
+    series.push(single_value(
         "restoring it for three nodes, until they lead, takes",
         "ms",
         began.elapsed().as_secs_f64() * 1000.0,
     ));
-    series[cases.len()..].iter().for_each(|series| tell(0, series, &series.samples[0]));
-    let again = Past::of(&restored).await?;
-    if again != past {
-        return fail(format!("restored was {again:?}, and there had been {past:?}"));
+    series[cases.len()..].iter().for_each(|series| print_sample(0, series, &series.samples[0]));
+    let after_restore = Checkpoint::of(&restored).await?;
+    if after_restore != checkpoint {
+        return fail(format!("the restored cluster is at {after_restore:?}, expected {checkpoint:?}"));
     }
     let restored = format!(
         "backup of {} rows up to record {}: whole; restored to record {}, where the stock has the digest that it had",
-        checked["rows"], checked["seq"], past.seq
+        checked["rows"], checked["seq"], checkpoint.seq
     );
     let mut figures = Figures::new(Part::Backup, series, vec![restored, holdfast.check().await?]);
     figures.compare("during backups", "no backup", None);
     Ok(figures)
 }
 
-/// Reservations while one backup is made after another. The last one is broken off.
+/// Measures reservations during back-to-back backups. The last backup is cancelled.
 async fn during_backups(holdfast: &mut Holdfast, rows: u64, file: PathBuf) -> Result<Sample> {
     let mut command = holdfast.command(&["backup", &file.to_string_lossy()]);
     let backups = async {
         loop {
-            // The one before, when there was one.
+            // Removes the previous backup, if any.
             let _ = std::fs::remove_file(&file);
-            told(&mut command).await?;
+            json_output(&mut command).await?;
         }
     };
     tokio::select! {
@@ -77,39 +80,39 @@ async fn during_backups(holdfast: &mut Holdfast, rows: u64, file: PathBuf) -> Re
     }
 }
 
-/// A backup that is made while reservations go on from its beginning to its end.
+/// Takes one backup, with reservations running for its whole duration.
 async fn under_load(holdfast: &mut Holdfast, rows: u64, file: &Path) -> Result<Value> {
     let mut command = holdfast.command(&["backup", &file.to_string_lossy()]);
-    let backup = tokio::spawn(async move { told(&mut command).await });
+    let backup = tokio::spawn(async move { json_output(&mut command).await });
     while !backup.is_finished() {
         reserve(holdfast, rows, CONNECTIONS).await?;
     }
     backup.await.during("a backup")?
 }
 
-/// What the command says, in JSON. It is killed when nobody waits any more.
-async fn told(command: &mut Command) -> Result<Value> {
+/// Runs a CLI command and parses its JSON output. The process is killed if the future is dropped.
+async fn json_output(command: &mut Command) -> Result<Value> {
     let output = command.kill_on_drop(true).output().await.during("holdfast")?;
     if !output.status.success() {
         return fail(format!("holdfast: {}", String::from_utf8_lossy(&output.stderr)));
     }
-    serde_json::from_slice(&output.stdout).during("what holdfast says")
+    serde_json::from_slice(&output.stdout).during("the output of holdfast")
 }
 
-/// A moment of a cluster.
+/// A cluster's sequence number and stock digest at one point in time.
 #[derive(Debug, PartialEq)]
-struct Past {
+struct Checkpoint {
     seq: u64,
     stock: Value,
 }
 
-impl Past {
-    /// How it is now, while nothing happens.
+impl Checkpoint {
+    /// Reads the current state of an idle cluster.
     async fn of(holdfast: &Holdfast) -> Result<Self> {
-        holdfast.until_even().await?;
+        holdfast.until_converged().await?;
         let status = holdfast.status(holdfast.leader).await?;
         Ok(Self {
-            seq: status["appliedSeq"].as_u64().during("a sequence")?,
+            seq: status["appliedSeq"].as_u64().during("the applied sequence number")?,
             stock: status["digest"]["stock"].clone(),
         })
     }

@@ -6,7 +6,7 @@ use super::peers::{ROWS, reserve};
 use super::{Figures, Goal, Part, batch};
 use crate::failure::{During, Result};
 use crate::holdfast::Holdfast;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Series, merge, one_round};
 
 /// The share of the baseline's rate that a change must keep.
@@ -23,7 +23,7 @@ const JSON: [&str; 2] = ["JSON batches", "baseline JSON batches"];
 type Clusters = [Holdfast; 2];
 
 /// Measures single reservations and batches on both builds.
-pub async fn measure(room: &Room) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut cases = Vec::from(single_cases());
     cases.extend([0, 1].map(|build| {
         Case::rate(BINCODE[build], move |both: &mut Clusters| {
@@ -36,9 +36,9 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         })
     }));
     let (mut all, mut checks) = (Vec::new(), Vec::new());
-    for round in 0..room.rounds {
+    for round in 0..config.rounds {
         let series;
-        (series, checks) = measure_round(room, round, &cases).await?;
+        (series, checks) = measure_round(config, round, &cases).await?;
         merge(&mut all, series);
     }
     let mut figures = Figures::new(Part::Baseline, all, checks);
@@ -59,13 +59,13 @@ pub fn single_cases<'a>() -> [Case<'a, Clusters>; 2] {
 
 /// Measures one round on fresh clusters, so that holds do not accumulate. Returns its series and what was checked.
 pub async fn measure_round(
-    room: &Room,
+    config: &RunConfig,
     round: usize,
     cases: &[Case<'_, Clusters>],
 ) -> Result<(Vec<Series>, Vec<String>)> {
-    let node = room.baseline_node.clone().during("--baseline-node")?;
-    let baseline = Room { node, ..room.clone() };
-    let mut both = [Holdfast::start(room, 0, ROWS).await?, Holdfast::start(&baseline, 1, ROWS).await?];
+    let node = config.baseline_node.clone().during("--baseline-node")?;
+    let baseline = RunConfig { node, ..config.clone() };
+    let mut both = [Holdfast::start(config, 0, ROWS).await?, Holdfast::start(&baseline, 1, ROWS).await?];
     let series = one_round(round, &mut both, cases).await?;
     Ok((series, vec![both[0].check().await?, format!("Baseline {}", both[1].check().await?)]))
 }

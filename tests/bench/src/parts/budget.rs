@@ -1,5 +1,5 @@
-//! What a reservation costs along its way: processor time, bytes and calls of the kernel, on the leader, a follower and the
-//! load. Counting the calls slows them down, so they are counted in runs of their own.
+//! The cost of one reservation in CPU time, bytes and system calls, on the leader, a follower and the load generator. Counting system
+//! calls slows them down, so they are counted in separate runs.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -12,99 +12,106 @@ use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::load::holdfast_bench;
 use crate::process::CoreTime;
-use crate::room::Room;
-use crate::rounds::{Sample, Series, tell};
+use crate::room::RunConfig;
+use crate::rounds::{Sample, Series, print_sample};
 
 const CONNECTIONS: u64 = 64;
-/// Loads until one has the same leader all along.
+/// How often a load is attempted before giving up on one without a leader change.
 const ATTEMPTS: usize = 3;
-/// What else the cores did, what it is called here, and how it is counted.
-type Way = (&'static str, fn(&CoreTime) -> u64);
-const ELSEWHERE: [Way; 3] = [
+/// A category of CPU time that is not attributed to a measured process: its series name and its accessor.
+type CpuCategory = (&'static str, fn(&CoreTime) -> u64);
+const CPU_CATEGORIES: [CpuCategory; 3] = [
     ("unused, kept awake", |time| time.unused),
     ("interrupts and packets", |time| time.interrupts),
     ("taken by the host", |time| time.host),
 ];
-/// What perf counts, and what it is called here.
+/// The perf events that are counted, each with its series name.
 const EVENTS: [(&str, &str); 2] =
     [("raw_syscalls:sys_enter", "system calls"), ("context-switches", "context switches")];
 
-/// Series by name, in the order in which they came up.
+/// Collects samples into series by name, in order of first use.
 #[derive(Default)]
-struct Book(Vec<Series>);
+struct SeriesSet(Vec<Series>);
 
-impl Book {
+impl SeriesSet {
     fn note(&mut self, round: usize, name: &str, unit: &'static str, value: f64) {
-        let place = self.0.iter().position(|series| series.name == name).unwrap_or_else(|| {
+        let index = self.0.iter().position(|series| series.name == name).unwrap_or_else(|| {
             self.0.push(Series::new(name, unit));
             self.0.len() - 1
         });
         let sample = Sample::of(value);
-        tell(round, &self.0[place], &sample);
-        self.0[place].samples.push(sample);
+        print_sample(round, &self.0[index], &sample);
+        self.0[index].samples.push(sample);
     }
 }
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut holdfast = Holdfast::start(room, 0, ROWS).await?;
-    let mut book = Book::default();
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
+    let mut results = SeriesSet::default();
     let mut counts = "system calls and context switches: by perf, in runs of their own".to_owned();
-    for round in 0..room.rounds {
-        costs(&mut holdfast, round, &mut book).await?;
-        if let Err(failure) = calls(&mut holdfast, room, round, &mut book).await {
+    for round in 0..config.rounds {
+        costs(&mut holdfast, round, &mut results).await?;
+        if let Err(failure) = calls(&mut holdfast, config, round, &mut results).await {
             counts = format!("system calls were not counted: {failure}");
         }
     }
-    Ok(Figures::new(Part::Budget, book.0, vec![counts, holdfast.check().await?]))
+    Ok(Figures::new(Part::Budget, results.0, vec![counts, holdfast.check().await?]))
 }
 
-/// Processor time, bytes and commands in an entry.
-async fn costs(holdfast: &mut Holdfast, round: usize, book: &mut Book) -> Result<()> {
-    let other = other_load(holdfast).await?;
+/// Records CPU time and bytes per reservation, and reservations per log entry.
+async fn costs(holdfast: &mut Holdfast, round: usize, results: &mut SeriesSet) -> Result<()> {
+    let other = cli_load_micros(holdfast).await?;
     let (before, sample, after) = under_one_leader(holdfast).await?;
-    let seen = |name: &str| sample.beside.get(name).copied().unwrap_or_default();
-    let (leader, follower, load) = (seen("leaderMicros"), seen("followerMicros"), seen("loadMicros"));
+    let secondary = |name: &str| sample.beside.get(name).copied().unwrap_or_default();
+    let (leader, follower, load) =
+        (secondary("leaderMicros"), secondary("followerMicros"), secondary("loadMicros"));
     let cores = std::thread::available_parallelism().map_or(1, usize::from) as f64;
-    book.note(round, "leader", "µs", leader);
-    book.note(round, "each follower", "µs", follower);
-    book.note(round, "load (wrk)", "µs", load);
-    book.note(round, "load (holdfast bench)", "µs", other);
-    book.note(round, "sum: leader, 2 followers, load", "µs", leader + 2.0 * follower + load);
+    results.note(round, "leader", "µs", leader);
+    results.note(round, "each follower", "µs", follower);
+    results.note(round, "load (wrk)", "µs", load);
+    results.note(round, "load (holdfast bench)", "µs", other);
+    results.note(round, "sum: leader, 2 followers, load", "µs", leader + 2.0 * follower + load);
     let all = cores * 1e6 / sample.value;
-    for (name, _) in ELSEWHERE {
-        book.note(round, name, "µs", seen(name) * all);
+    for (name, _) in CPU_CATEGORIES {
+        results.note(round, name, "µs", secondary(name) * all);
     }
-    book.note(round, "all cores, for each reservation", "µs", all);
+    results.note(round, "all cores, for each reservation", "µs", all);
     let commands = (after.seq - before.seq).max(1) as f64;
     let each = |after: u64, before: u64| after.saturating_sub(before) as f64 / commands;
-    book.note(round, "reservations in an entry", "", commands / (after.index - before.index).max(1) as f64);
-    // A snapshot in between may have cut the log.
+    results.note(
+        round,
+        "reservations in an entry",
+        "",
+        commands / (after.index - before.index).max(1) as f64,
+    );
+    // A snapshot during the load may have compacted the log.
     if before.snapshot == after.snapshot {
-        book.note(round, "log, each node", "bytes", each(after.log, before.log));
+        results.note(round, "log, each node", "bytes", each(after.log, before.log));
     }
-    book.note(round, "ledger, each node", "bytes", each(after.ledger, before.ledger));
+    results.note(round, "ledger, each node", "bytes", each(after.ledger, before.ledger));
     if let (Some(before), Some(after)) = (&before.sent, &after.sent) {
-        book.note(round, "leader to both followers", "bytes", sent_since(before, after) as f64 / commands);
+        results.note(round, "leader to both followers", "bytes", sent_since(before, after) as f64 / commands);
     }
-    book.note(round, "answer to the client", "bytes", seen("answerBytes"));
+    results.note(round, "answer to the client", "bytes", secondary("answerBytes"));
     Ok(())
 }
 
-/// A load from its beginning to its end under the same leader: what another one did is nobody's cost.
+/// Runs a load between two readings of the leader's counters. It retries after a leader change, which makes them incomparable.
 async fn under_one_leader(holdfast: &mut Holdfast) -> Result<(Counters, Sample, Counters)> {
     for _ in 0..ATTEMPTS {
         holdfast.find_leader().await?;
-        holdfast.until_even().await?;
-        // The ledger's database keeps records back until its pages are full, and writes all of them before a snapshot.
+        holdfast.until_converged().await?;
+        // The ledger buffers records, and a snapshot flushes them to disk.
         holdfast.snapshot(holdfast.leader).await?;
         let before = Counters::of(holdfast).await?;
         let began = CoreTime::now();
         let mut sample = reserve(holdfast, ROWS, CONNECTIONS).await?;
         let ended = CoreTime::now();
-        ELSEWHERE.iter().for_each(|(name, way)| sample.note(name, ended.share_since(&began, way)));
-        // What a member that lags has not been sent yet would be missing.
-        holdfast.until_even().await?;
+        CPU_CATEGORIES
+            .iter()
+            .for_each(|(name, category)| sample.note(name, ended.share_since(&began, category)));
+        // The byte counts would miss entries that a lagging follower has not been sent yet.
+        holdfast.until_converged().await?;
         let mut after = Counters::of(holdfast).await?;
         holdfast.snapshot(holdfast.leader).await?;
         after.ledger = Counters::of(holdfast).await?.ledger;
@@ -115,16 +122,16 @@ async fn under_one_leader(holdfast: &mut Holdfast) -> Result<(Counters, Sample, 
     fail(format!("the leader changed during each of {ATTEMPTS} loads"))
 }
 
-/// Processor time that `holdfast bench` takes for a request in a closed loop.
-async fn other_load(holdfast: &mut Holdfast) -> Result<f64> {
+/// The CPU time per request of `holdfast bench` as a closed-loop load generator, in microseconds.
+async fn cli_load_micros(holdfast: &mut Holdfast) -> Result<f64> {
     let connections = CONNECTIONS.to_string();
     let command = holdfast.command(&["bench", "reserve", "--connections", &connections, "--seconds", "2"]);
-    let ran = holdfast_bench(command).await?.checked("holdfast bench")?;
-    holdfast.count(&ran, 0);
-    Ok(ran.cpu_micros as f64 / ran.ok as f64)
+    let result = holdfast_bench(command).await?.checked("holdfast bench")?;
+    holdfast.count(&result, 0);
+    Ok(result.cpu_micros as f64 / result.ok as f64)
 }
 
-/// What the leader has counted.
+/// A reading of the leader's counters.
 struct Counters {
     term: u64,
     seq: u64,
@@ -151,23 +158,23 @@ impl Counters {
     }
 }
 
-/// Bytes sent on each connection, by its two addresses.
+/// Bytes sent on each connection, keyed by its local and remote address.
 type Sent = BTreeMap<String, u64>;
 
-/// Bytes that the leader has sent to its peers, as the kernel counts them; none without `ss`.
+/// The kernel's count of bytes that the leader has sent to its peers, or `None` if `ss` is unavailable.
 async fn bytes_sent(holdfast: &Holdfast) -> Option<Sent> {
     let leader = holdfast.pid(holdfast.leader)?;
     let output = Command::new("ss").args(["-tinpHO"]).output().await.ok()?;
     sent_by_connection(&String::from_utf8_lossy(&output.stdout), leader, holdfast.peer_port())
 }
 
-/// The connections of a process to or from a port; none when there is none.
+/// Parses the output of `ss` for the connections of `pid` to or from `port`. Returns `None` if there are none.
 fn sent_by_connection(connections: &str, pid: u32, port: u16) -> Option<Sent> {
     let mine = connections.lines().filter(|line| line.contains(&format!("pid={pid},")));
     let sent = mine.filter_map(|line| {
         let addresses: Vec<&str> = line.split_whitespace().skip(3).take(2).collect();
         let is_peer = addresses.iter().any(|address| address.ends_with(&format!(":{port}")));
-        // The kernel tells no number where nothing was sent.
+        // `ss` omits the field if nothing was sent.
         let field = line.split_whitespace().find_map(|field| field.strip_prefix("bytes_sent:"));
         let bytes = field.and_then(|bytes| bytes.parse().ok()).unwrap_or(0);
         is_peer.then(|| (addresses.join(" "), bytes))
@@ -176,31 +183,35 @@ fn sent_by_connection(connections: &str, pid: u32, port: u16) -> Option<Sent> {
     (!sent.is_empty()).then_some(sent)
 }
 
-/// What was sent between two looks. A connection that was not there before counts from 0; what one sent that has closed
-/// since is not known, and left out.
+/// The bytes sent between two readings. A new connection counts from 0, and a connection that has closed is left out.
 fn sent_since(before: &Sent, after: &Sent) -> u64 {
     let each = after.iter().map(|(name, bytes)| bytes.saturating_sub(before.get(name).copied().unwrap_or(0)));
     each.sum()
 }
 
-/// What the leader and a follower ask of the kernel.
-async fn calls(holdfast: &mut Holdfast, room: &Room, round: usize, book: &mut Book) -> Result<()> {
+/// Records system calls and context switches per reservation, on the leader and on a follower.
+async fn calls(
+    holdfast: &mut Holdfast,
+    config: &RunConfig,
+    round: usize,
+    results: &mut SeriesSet,
+) -> Result<()> {
     for (role, node) in [("leader", holdfast.leader), ("follower", holdfast.follower())] {
         let pid = holdfast.pid(node).during("a node")?;
-        let file = room.dir.join("perf.csv");
-        let perf = count(pid, room.seconds, file.clone());
-        let (counted, ran) = tokio::join!(perf, reserve(holdfast, ROWS, CONNECTIONS));
-        let commands = ran?.value * room.seconds as f64;
+        let file = config.dir.join("perf.csv");
+        let perf = count(pid, config.seconds, file.clone());
+        let (counted, result) = tokio::join!(perf, reserve(holdfast, ROWS, CONNECTIONS));
+        let commands = result?.value * config.seconds as f64;
         let counted = counted?;
         for (event, name) in EVENTS {
-            let number = of_perf(&counted, event).during(event)?;
-            book.note(round, &format!("{role}, {name}"), "", number / commands);
+            let number = parse_perf_count(&counted, event).during(event)?;
+            results.note(round, &format!("{role}, {name}"), "", number / commands);
         }
     }
     Ok(())
 }
 
-/// Lets perf count what a process does for some seconds.
+/// Runs `perf stat` on a process for `seconds`, and returns its CSV output.
 async fn count(pid: u32, seconds: u64, file: PathBuf) -> Result<String> {
     let events: Vec<&str> = EVENTS.iter().map(|(event, _)| *event).collect();
     let mut command = Command::new("perf");
@@ -213,7 +224,7 @@ async fn count(pid: u32, seconds: u64, file: PathBuf) -> Result<String> {
     std::fs::read_to_string(&file).during(file.display())
 }
 
-fn of_perf(text: &str, event: &str) -> Option<f64> {
+fn parse_perf_count(text: &str, event: &str) -> Option<f64> {
     let line = text.lines().find(|line| line.split(',').nth(2) == Some(event))?;
     line.split(',').next()?.parse().ok()
 }
@@ -223,14 +234,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_perf_counted_is_read() {
+    fn perf_stat_output_is_parsed() {
         let text = "# started on Tue\n\n1234,,raw_syscalls:sys_enter,100,100.00,,\n<not counted>,,context-switches,0,,\n";
-        assert_eq!(of_perf(text, "raw_syscalls:sys_enter"), Some(1234.0));
-        assert_eq!(of_perf(text, "context-switches"), None);
+        assert_eq!(parse_perf_count(text, "raw_syscalls:sys_enter"), Some(1234.0));
+        assert_eq!(parse_perf_count(text, "context-switches"), None);
     }
 
     #[test]
-    fn bytes_of_the_right_connections_add_up() {
+    fn only_peer_connections_of_the_given_process_are_counted() {
         let text = "ESTAB 0 0 127.1.1.1:8087 127.1.1.2:40000 users:((\"holdfast-node\",pid=7,fd=9)) cubic bytes_sent:10\n\
                     ESTAB 0 0 127.1.1.1:5000 127.1.1.2:8087 users:((\"holdfast-node\",pid=7,fd=8)) cubic bytes_sent:5\n\
                     ESTAB 0 0 127.1.1.1:8082 127.1.1.2:9000 users:((\"holdfast-node\",pid=7,fd=7)) cubic bytes_sent:99\n\
@@ -241,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_that_was_made_anew_counts_from_nothing() {
+    fn new_connections_count_from_zero_and_closed_ones_are_ignored() {
         let sent =
             |all: &[(&str, u64)]| all.iter().map(|(name, bytes)| ((*name).to_owned(), *bytes)).collect();
         let (before, after): (Sent, Sent) =

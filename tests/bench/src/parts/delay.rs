@@ -1,5 +1,4 @@
-//! Members that are far apart, and disks that are slow: throughput and latency of single reservations while messages
-//! between members and syncs are held up on purpose, with three members and with five.
+//! Throughput and latency of single reservations with injected network and fsync latency, on three and on five members.
 
 use std::time::Duration;
 
@@ -7,15 +6,14 @@ use super::peers::{ROWS, reserve};
 use super::{Figures, Part};
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
-use crate::room::Room;
-use crate::rounds::{Series, in_turn, tell};
+use crate::room::RunConfig;
+use crate::rounds::{Series, print_sample, round_order};
 
-/// So many that what is under way at once does not limit what can be done in a round trip: a closed loop does no more than
-/// its connections in each.
+/// A closed loop completes at most one request per connection per round trip, so many connections are needed to saturate the cluster.
 const CONNECTIONS: u64 = 1024;
 const QUICK_CONNECTIONS: u64 = 256;
 const SIZES: [usize; 2] = [3, 5];
-/// Round trips between members and syncs in microseconds: alone, and together.
+/// Pairs of added round-trip time and added fsync time, in microseconds.
 const DELAYS: [(u64, u64); 13] = [
     (0, 0),
     (200, 0),
@@ -31,32 +29,31 @@ const DELAYS: [(u64, u64); 13] = [
     (5000, 5000),
     (30_000, 10_000),
 ];
-/// Those of a quick run.
+/// The subset that `--quick` measures.
 const QUICK: [(u64, u64); 4] = [(0, 0), (5000, 0), (0, 5000), (30_000, 10_000)];
-/// How long a delay is there before something is measured: what was under way has gone.
+/// The wait after changing the delays, so that messages already in flight drain before the measurement.
 const SETTLE: Duration = Duration::from_millis(200);
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let (delays, connections) =
-        if room.is_quick { (&QUICK[..], QUICK_CONNECTIONS) } else { (&DELAYS[..], CONNECTIONS) };
+        if config.is_quick { (&QUICK[..], QUICK_CONNECTIONS) } else { (&DELAYS[..], CONNECTIONS) };
     let (mut all, mut checks) = (Vec::new(), Vec::new());
     for (number, members) in (0..).zip(SIZES) {
-        let mut holdfast = Holdfast::start_delayed(room, number, ROWS, members).await?;
+        let mut holdfast = Holdfast::start_delayed(config, number, ROWS, members).await?;
         let mut series: Vec<Series> =
             delays.iter().map(|&delay| Series::new(name(members, delay), "/s")).collect();
-        for round in 0..room.rounds {
-            for place in in_turn(round, delays.len()) {
-                let (round_trip, sync) = delays[place];
-                holdfast.hold_up(Duration::from_micros(round_trip), Duration::from_micros(sync))?;
+        for round in 0..config.rounds {
+            for index in round_order(round, delays.len()) {
+                let (round_trip, sync) = delays[index];
+                holdfast.set_delays(Duration::from_micros(round_trip), Duration::from_micros(sync))?;
                 tokio::time::sleep(SETTLE).await;
                 holdfast.find_leader().await?;
                 let sample = reserve(&mut holdfast, ROWS, connections).await?;
-                tell(round, &series[place], &sample);
-                series[place].samples.push(sample);
+                print_sample(round, &series[index], &sample);
+                series[index].samples.push(sample);
             }
         }
-        holdfast.hold_up(Duration::ZERO, Duration::ZERO)?;
+        holdfast.set_delays(Duration::ZERO, Duration::ZERO)?;
         checks.push(holdfast.check().await?);
         all.extend(series);
     }
@@ -69,7 +66,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     Ok(figures)
 }
 
-/// As a series is called.
+/// The series name for a cluster size and a pair of delays.
 fn name(members: usize, (round_trip, sync): (u64, u64)) -> String {
     let millis = |micros: u64| micros as f64 / 1000.0;
     match (round_trip, sync) {
@@ -85,7 +82,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_delay_has_a_name_of_its_own() {
+    fn every_delay_has_a_unique_series_name() {
         let mut names: Vec<String> = DELAYS.map(|delay| name(3, delay)).to_vec();
         names.sort();
         names.dedup();

@@ -1,5 +1,4 @@
-//! Bytes on the leader's disk for each single reservation in the long run: snapshots are taken and the log is cut several
-//! times meanwhile.
+//! The leader's disk usage per reservation, over a run that spans several snapshots and log compactions.
 
 use std::time::{Duration, Instant};
 
@@ -8,32 +7,35 @@ use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::process::resident_bytes;
-use crate::room::{Room, bytes_under};
-use crate::rounds::{Sample, Series, tell};
+use crate::room::{RunConfig, bytes_under};
+use crate::rounds::{Sample, Series, print_sample};
 
 const CONNECTIONS: u64 = 256;
-/// Snapshots until it is a long run: the log reaches back to the older of two.
+/// The snapshots needed to reach a steady state, given that the log is retained back to the older of the last two.
 const SNAPSHOTS: usize = 4;
 const QUICK_SNAPSHOTS: usize = 1;
-/// A snapshot is asked for after so many reservations. One comes by itself when the log has outgrown the last, which takes
+/// Reservations between two requested snapshots. An automatic snapshot waits for the log to outgrow the previous one, which takes
 /// minutes.
-const EVERY: u64 = 200_000;
-const QUICK_EVERY: u64 = 50_000;
-/// A machine that has not come so far by then has no figures.
-const AT_MOST: Duration = Duration::from_secs(300);
+const SNAPSHOT_INTERVAL: u64 = 200_000;
+const QUICK_SNAPSHOT_INTERVAL: u64 = 50_000;
+/// The part fails if the snapshots are not complete within this time.
+const TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut holdfast = Holdfast::start(room, 0, ROWS).await?;
-    let (wanted, every) = if room.is_quick { (QUICK_SNAPSHOTS, QUICK_EVERY) } else { (SNAPSHOTS, EVERY) };
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
+    let (wanted, every) = if config.is_quick {
+        (QUICK_SNAPSHOTS, QUICK_SNAPSHOT_INTERVAL)
+    } else {
+        (SNAPSHOTS, SNAPSHOT_INTERVAL)
+    };
     let mut next = every;
     let names = ["all files", "the ledger", "snapshots and the log", "memory"];
     let mut series = names.map(|name| Series::new(format!("{name}, for a reservation"), "bytes"));
     let (began, mut snapshots, mut step) = (Instant::now(), 0, 0);
-    let mut last = Look::at(&holdfast).await?;
+    let mut last = Usage::at(&holdfast).await?;
     while snapshots < wanted {
-        if began.elapsed() > AT_MOST {
-            return fail(format!("only {snapshots} snapshots were taken in {} s", AT_MOST.as_secs()));
+        if began.elapsed() > TIMEOUT {
+            return fail(format!("only {snapshots} snapshots were taken in {} s", TIMEOUT.as_secs()));
         }
         reserve(&mut holdfast, ROWS, CONNECTIONS).await?;
         holdfast.find_leader().await?;
@@ -41,19 +43,19 @@ pub async fn measure(room: &Room) -> Result<Figures> {
             next += every;
             holdfast.snapshot(holdfast.leader).await?;
         }
-        let look = Look::at(&holdfast).await?;
-        snapshots += usize::from(look.snapshot != last.snapshot);
-        last = look;
+        let usage = Usage::at(&holdfast).await?;
+        snapshots += usize::from(usage.snapshot != last.snapshot);
+        last = usage;
         let each = |bytes: u64| bytes as f64 / holdfast.acknowledged as f64;
-        let seen = [last.files, last.ledger, last.files.saturating_sub(last.ledger), last.memory];
-        for (series, bytes) in series.iter_mut().zip(seen) {
+        let sizes = [last.files, last.ledger, last.files.saturating_sub(last.ledger), last.memory];
+        for (series, bytes) in series.iter_mut().zip(sizes) {
             let sample = Sample::of(each(bytes));
-            tell(step, series, &sample);
+            print_sample(step, series, &sample);
             series.samples.push(sample);
         }
         step += 1;
     }
-    // What counts is the second half: at the beginning the log was never cut.
+    // Only the second half counts, because the log has not been compacted at the start.
     for series in &mut series {
         let half = series.samples.len() / 2;
         series.samples.drain(..half);
@@ -65,19 +67,19 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         last.files
     );
     let mut figures = Figures::new(Part::Disk, series.into(), vec![run, holdfast.check().await?]);
-    figures.hold("all files, for a reservation", Goal::AtMost(300.0));
+    figures.set_goal("all files, for a reservation", Goal::AtMost(300.0));
     Ok(figures)
 }
 
-/// What the leader takes at a time.
-struct Look {
+/// The leader's snapshot index, disk usage and memory at one point in time.
+struct Usage {
     snapshot: u64,
     files: u64,
     ledger: u64,
     memory: u64,
 }
 
-impl Look {
+impl Usage {
     async fn at(holdfast: &Holdfast) -> Result<Self> {
         let snapshot = holdfast.status(holdfast.leader).await?["snapshotIndex"].as_u64().unwrap_or(0);
         let dir = holdfast.node_dir(holdfast.leader);

@@ -1,40 +1,38 @@
-//! The leader is killed at once while clients of the sdk reserve: how long nothing was acknowledged. And how long it may stand
-//! still before the others elect another one.
+//! The write outage that SDK clients see when the leader is killed, and how long the leader can pause without causing an election.
 
 use std::time::{Duration, Instant};
 
-use super::growth::one;
+use super::growth::single_value;
 use super::peers::ROWS;
 use super::{Figures, Goal, Part, Ratio};
 use crate::clients::Clients;
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
-use crate::room::Room;
-use crate::rounds::{Sample, Series, tell};
+use crate::room::RunConfig;
+use crate::rounds::{Sample, Series, print_sample};
 use crate::stats::Spread;
 
 const CLIENTS: u64 = 16;
-/// Kills in a round: rounds are few, and the worst of many is wanted.
-const KILLS_A_ROUND: usize = 10;
-/// How long the leader stands still, in milliseconds.
+/// There are few rounds, and the worst case needs many samples.
+const KILLS_PER_ROUND: usize = 10;
+/// The durations for which the leader is paused, in milliseconds.
 const STALLS: [u64; 5] = [50, 100, 200, 300, 400];
 /// How long the load runs before the kill, and after the first acknowledgement that follows it.
-const AROUND: Duration = Duration::from_millis(200);
+const SETTLE_TIME: Duration = Duration::from_millis(200);
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut holdfast = Holdfast::start(room, 0, ROWS).await?;
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
     let mut gaps = Series::new("leader killed, last to first acknowledged", "ms");
-    for kill in 0..room.rounds * KILLS_A_ROUND {
+    for kill in 0..config.rounds * KILLS_PER_ROUND {
         let sample = one_kill(&mut holdfast).await?;
-        tell(kill, &gaps, &sample);
+        print_sample(kill, &gaps, &sample);
         gaps.samples.push(sample);
     }
     let spread = gaps.spread();
     let name = gaps.name.clone();
-    let series = [vec![gaps], stalls(&mut holdfast, room.rounds).await?].concat();
+    let series = [vec![gaps], stalls(&mut holdfast, config.rounds).await?].concat();
     let mut figures = Figures::new(Part::Failover, series, vec![holdfast.check().await?]);
-    figures.hold(&name, Goal::AtMost(400.0));
+    figures.set_goal(&name, Goal::AtMost(400.0));
     if let Some(Spread { max, .. }) = spread {
         let spread = Spread { min: max, median: max, max };
         figures.ratios.push(Ratio {
@@ -46,7 +44,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     Ok(figures)
 }
 
-/// How many of a hundred leaders that stand still for a time are no leaders afterwards, under load.
+/// For each pause duration, the percentage of leader pauses under load that cause an election.
 async fn stalls(holdfast: &mut Holdfast, rounds: usize) -> Result<Vec<Series>> {
     let clients = Clients::start(holdfast, CLIENTS, ROWS)?;
     let mut all = Vec::new();
@@ -57,7 +55,7 @@ async fn stalls(holdfast: &mut Holdfast, rounds: usize) -> Result<Vec<Series>> {
             clients.await_progress().await?;
         }
         let name = format!("leader stands still for {millis} ms, another is elected");
-        all.push(one(&name, "%", f64::from(lost) * 100.0 / rounds as f64));
+        all.push(single_value(&name, "%", f64::from(lost) * 100.0 / rounds as f64));
     }
     clients.end(holdfast).await;
     Ok(all)
@@ -65,14 +63,14 @@ async fn stalls(holdfast: &mut Holdfast, rounds: usize) -> Result<Vec<Series>> {
 
 async fn one_kill(holdfast: &mut Holdfast) -> Result<Sample> {
     let clients = Clients::start(holdfast, CLIENTS, ROWS)?;
-    tokio::time::sleep(AROUND).await;
+    tokio::time::sleep(SETTLE_TIME).await;
     let killed_at = Instant::now();
     let dead = holdfast.kill_leader()?;
-    let is_over = clients.await_progress().await;
-    tokio::time::sleep(AROUND).await;
-    let answers = clients.end(holdfast).await;
-    is_over?;
-    holdfast.revive(dead)?;
+    let recovered = clients.await_progress().await;
+    tokio::time::sleep(SETTLE_TIME).await;
+    let outcomes = clients.end(holdfast).await;
+    recovered?;
+    holdfast.restart_node(dead)?;
     holdfast.find_leader().await?;
-    Ok(answers.longest_gap(killed_at))
+    Ok(outcomes.longest_gap(killed_at))
 }

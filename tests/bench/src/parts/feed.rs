@@ -1,4 +1,4 @@
-//! Reservations while the feed is read: by nobody, by ten who take everything, and by a thousand for whom there is nothing.
+//! Reservation throughput with no feed subscribers, with ten that receive everything, and with a thousand whose filter matches nothing.
 
 use std::time::{Duration, Instant};
 
@@ -8,25 +8,23 @@ use super::peers::{ROWS, reserve};
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate};
 use crate::subscribers::Subscribers;
 
 const READERS: usize = 10;
 const IDLE: usize = 1000;
-/// Loads without a pause, after which a lag that grows would show.
+/// The number of back-to-back loads, which is enough to reveal a growing lag.
 const LOADS_IN_A_ROW: usize = 10;
-/// How long readers may take to have the last record.
-const PATIENCE: Duration = Duration::from_secs(60);
-/// Between two looks at how far readers are.
-const LOOK_AGAIN: Duration = Duration::from_millis(1);
+/// How long subscribers may take to receive the last record.
+const TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut holdfast = Holdfast::start(room, 0, ROWS).await?;
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut holdfast = Holdfast::start(config, 0, ROWS).await?;
     let cases = [
         Case::rate("no subscriber", |holdfast: &mut Holdfast| reserve(holdfast, ROWS, 64).boxed_local()),
-        Case::rate("10 subscribers", |holdfast: &mut Holdfast| read_along(holdfast, 1).boxed_local()),
+        Case::rate("10 subscribers", |holdfast: &mut Holdfast| with_subscribers(holdfast, 1).boxed_local()),
         Case::rate("1,000 idle subscribers", |holdfast: &mut Holdfast| {
             async move {
                 let path = "/feed?storeId=NOBODY";
@@ -36,9 +34,9 @@ pub async fn measure(room: &Room) -> Result<Figures> {
             .boxed_local()
         }),
     ];
-    let mut series = alternate(room.rounds, &mut holdfast, &cases).await?;
+    let mut series = alternate(config.rounds, &mut holdfast, &cases).await?;
     series.push(lag("10 subscribers, lag at the end", &series[1].samples));
-    let long = read_along(&mut holdfast, LOADS_IN_A_ROW).await?;
+    let long = with_subscribers(&mut holdfast, LOADS_IN_A_ROW).await?;
     series.push(lag("10 subscribers, lag after ten loads in a row", &[long]));
     let mut figures = Figures::new(Part::Feed, series, vec![holdfast.check().await?]);
     figures.compare("10 subscribers", "no subscriber", None);
@@ -46,26 +44,28 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     Ok(figures)
 }
 
-/// Reservations while subscribers take everything; the rate is that of the last of so many loads, between which nobody waits.
-async fn read_along(holdfast: &mut Holdfast, loads: usize) -> Result<Sample> {
+/// Runs `loads` back-to-back loads while subscribers read the whole feed. Returns the last load's rate and the final lag.
+async fn with_subscribers(holdfast: &mut Holdfast, loads: usize) -> Result<Sample> {
     let readers = Subscribers::start(&holdfast.leader_endpoint()?, "/feed", READERS).await?;
     for _ in 1..loads {
         reserve(holdfast, ROWS, 64).await?;
     }
     let mut sample = reserve(holdfast, ROWS, 64).await?;
     let ended = Instant::now();
-    let last = holdfast.status(holdfast.leader).await?["appliedSeq"].as_u64().during("a sequence")?;
-    while readers.all_have() < last {
-        if ended.elapsed() > PATIENCE {
-            return fail(format!("a subscriber has {} of {last} records", readers.all_have()));
+    let last = holdfast.status(holdfast.leader).await?["appliedSeq"]
+        .as_u64()
+        .during("the applied sequence number")?;
+    while readers.min_seq() < last {
+        if ended.elapsed() > TIMEOUT {
+            return fail(format!("a subscriber has {} of {last} records", readers.min_seq()));
         }
-        tokio::time::sleep(LOOK_AGAIN).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     sample.note("lagMs", ended.elapsed().as_secs_f64() * 1000.0);
     Ok(sample)
 }
 
-/// How long after the last reservation all had its record.
+/// The time from the end of each load until every subscriber had its last record.
 fn lag(name: &str, read: &[Sample]) -> Series {
     let lag = |sample: &Sample| Sample::of(sample.beside.get("lagMs").copied().unwrap_or_default());
     Series { samples: read.iter().map(lag).collect(), ..Series::new(name, "ms") }

@@ -12,7 +12,7 @@ use super::peers::{ROWS, read};
 use super::{Figures, Goal, Part, baseline};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, merge, one_round, with_cpu};
 
 const AVAILABILITY_GOAL: Goal = Goal::AtMost(8.0);
@@ -27,7 +27,7 @@ const ITEMS: usize = 200;
 const ORDER_LINES: usize = 10;
 /// How many of a hard order's items each store has run out of.
 const SOLD_OUT_LINES: usize = 4;
-/// More than a round can order from one row.
+/// The opening stock of a row, which is more than a round can order.
 const OPENING: u64 = 1_000_000;
 /// The items and stores of one listing page.
 const PAGE_ITEMS: usize = 48;
@@ -75,14 +75,14 @@ struct Chain {
 }
 
 /// Measures every case on fresh clusters in each round, so that orders do not accumulate.
-pub async fn measure(room: &Room) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let (mut all, mut checks) = (Vec::new(), Vec::new());
-    for round in 0..room.rounds {
+    for round in 0..config.rounds {
         let mut series;
-        (series, checks) = measure_round(room, round).await?;
-        if room.baseline_node.is_some() {
+        (series, checks) = measure_round(config, round).await?;
+        if config.baseline_node.is_some() {
             let (reservations, checked) =
-                baseline::measure_round(room, round, &baseline::single_cases()).await?;
+                baseline::measure_round(config, round, &baseline::single_cases()).await?;
             series.extend(reservations);
             checks.extend(checked);
         }
@@ -93,15 +93,15 @@ pub async fn measure(room: &Room) -> Result<Figures> {
     for [sourced, fixed] in Stocking::ALL.map(Stocking::case_names) {
         figures.compare(sourced, fixed, Some(SOURCING_GOAL));
     }
-    if room.baseline_node.is_some() {
+    if config.baseline_node.is_some() {
         let [current, other] = baseline::SINGLE;
         figures.compare(current, other, Some(RESERVATION_GOAL));
     }
     Ok(figures)
 }
 
-async fn measure_round(room: &Room, round: usize) -> Result<(Vec<Series>, Vec<String>)> {
-    let mut chain = Chain::start(room).await?;
+async fn measure_round(config: &RunConfig, round: usize) -> Result<(Vec<Series>, Vec<String>)> {
+    let mut chain = Chain::start(config).await?;
     let mut cases = vec![
         Case::rate(SINGLE_READ, |chain: &mut Chain| {
             read(&chain.holdfast, chain.holdfast.leader, "linearizable", CONNECTIONS).boxed_local()
@@ -120,8 +120,8 @@ async fn measure_round(room: &Room, round: usize) -> Result<(Vec<Series>, Vec<St
 }
 
 impl Chain {
-    async fn start(room: &Room) -> Result<Self> {
-        let holdfast = Holdfast::start(room, 0, ROWS).await?;
+    async fn start(config: &RunConfig) -> Result<Self> {
+        let holdfast = Holdfast::start(config, 0, ROWS).await?;
         let client = holdfast.client()?;
         for number in 0..STORES {
             let rows =
@@ -168,9 +168,9 @@ impl Chain {
 
     async fn place(&mut self, orders: Vec<Value>) -> Result<Sample> {
         let load = self.holdfast.wrk_bodies("/orders", &orders, CONNECTIONS);
-        let (ran, sample) = with_cpu(self.holdfast.processes(), load).await?;
-        self.acknowledged += ran.ok;
-        self.unanswered += ran.failed() + CONNECTIONS;
+        let (result, sample) = with_cpu(self.holdfast.processes(), load).await?;
+        self.acknowledged += result.ok;
+        self.unanswered += result.failed() + CONNECTIONS;
         Ok(sample)
     }
 

@@ -1,14 +1,13 @@
-//! Single reservations, all of one row, against the same spread over many.
+//! Single reservations on one hot row, compared with reservations spread over many rows.
 
 use super::peers::{Peers, ROWS, holdfast_case, postgres_case};
 use super::{Figures, Goal, Part};
 use crate::failure::Result;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::alternate;
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut peers = Peers::start(room).await?;
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut peers = Peers::start(config).await?;
     let cases = [
         holdfast_case("Holdfast hot", 1, 64),
         holdfast_case("Holdfast spread", ROWS, 64),
@@ -16,7 +15,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         postgres_case("PostgreSQL spread", "spread", 64),
         postgres_case("PostgreSQL hot, 16", "hot", 16),
     ];
-    let series = alternate(room.rounds, &mut peers, &cases).await?;
+    let series = alternate(config.rounds, &mut peers, &cases).await?;
     let mut figures = Figures::new(Part::Hot, series, peers.check().await?);
     figures.compare("Holdfast hot", "Holdfast spread", Some(Goal::AtLeast(0.95)));
     figures.compare("PostgreSQL hot", "PostgreSQL spread", None);

@@ -10,14 +10,14 @@ use std::time::{Duration, Instant};
 use holdfast_sdk::{Client, Options};
 use rustix::process::Signal;
 
-use super::growth::one;
+use super::growth::single_value;
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::holdfast_bench;
 use crate::process::{Daemon, resident_bytes};
-use crate::room::Room;
-use crate::rounds::{Series, in_turn, merge, tell};
+use crate::room::RunConfig;
+use crate::rounds::{Series, merge, print_sample, round_order};
 
 /// The number of rows from which the goals apply. With fewer, fixed costs such as the election dominate.
 const GOAL_ROWS: u64 = 10_000_000;
@@ -29,28 +29,28 @@ const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
 const MIB: f64 = (1 << 20) as f64;
 
 /// Measures restarts in alternating rounds, and then one audit.
-pub async fn measure(room: &Room) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut nodes = Vec::new();
-    for (number, program) in (1..).zip(std::iter::once(&room.node).chain(&room.baseline_node)) {
-        let node = SingleNode::new(room, number, program)?;
+    for (number, program) in (1..).zip(std::iter::once(&config.node).chain(&config.baseline_node)) {
+        let node = SingleNode::new(config, number, program)?;
         node.fill().await?;
         nodes.push(node);
     }
     let mut all = Vec::new();
-    for round in 0..room.rounds {
+    for round in 0..config.rounds {
         let mut restarts: Vec<Series> =
             RESTART[..nodes.len()].iter().map(|&name| Series::new(name, "ms")).collect();
-        for build in in_turn(round, nodes.len()) {
-            restarts[build] = one(RESTART[build], "ms", nodes[build].restart_millis().await?);
-            tell(round, &restarts[build], &restarts[build].samples[0]);
+        for build in round_order(round, nodes.len()) {
+            restarts[build] = single_value(RESTART[build], "ms", nodes[build].restart_millis().await?);
+            print_sample(round, &restarts[build], &restarts[build].samples[0]);
         }
         merge(&mut all, restarts);
     }
     let (audit, check) = nodes[0].audit().await?;
     all.extend(audit);
-    let goal = |most| (room.growth_rows >= GOAL_ROWS).then_some(Goal::AtMost(most));
+    let goal = |most| (config.growth_rows >= GOAL_ROWS).then_some(Goal::AtMost(most));
     let mut figures = Figures::new(Part::LargeState, all, vec![check]);
-    if room.baseline_node.is_some() {
+    if config.baseline_node.is_some() {
         figures.compare(RESTART[0], RESTART[1], goal(0.5));
     }
     figures.compare(MEMORY_DURING, MEMORY_BEFORE, goal(1.25));
@@ -59,7 +59,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
 
 /// The data directory of a one-node cluster without TLS. The node runs only while it is filled or measured.
 struct SingleNode<'a> {
-    room: &'a Room,
+    config: &'a RunConfig,
     program: &'a Path,
     dir: PathBuf,
     http: String,
@@ -68,12 +68,12 @@ struct SingleNode<'a> {
 }
 
 impl<'a> SingleNode<'a> {
-    fn new(room: &'a Room, number: u8, program: &'a Path) -> Result<Self> {
-        let dir = room.dir.join(format!("large-state-{number}"));
+    fn new(config: &'a RunConfig, number: u8, program: &'a Path) -> Result<Self> {
+        let dir = config.dir.join(format!("large-state-{number}"));
         fs::create_dir_all(&dir).during(dir.display())?;
-        let [http, peer] = [8082, 8087].map(|port| format!("{}:{port}", room.address(number)));
+        let [http, peer] = [8082, 8087].map(|port| format!("{}:{port}", config.address(number)));
         let client = Client::new(vec![http.clone()], Options::default()).during("a client of Holdfast")?;
-        Ok(Self { room, program, dir, http, peer, client })
+        Ok(Self { config, program, dir, http, peer, client })
     }
 
     /// Starts the node and waits until it serves linearizable reads.
@@ -86,7 +86,8 @@ impl<'a> SingleNode<'a> {
         let mut command = Command::new(self.program);
         command.args(["--id", "1", "--stop-when-stdin-closes", "--http", &self.http, "--peer", &self.peer]);
         command.args(["--cluster", &format!("1={}/{}", self.peer, self.http)]).arg("--dir").arg(&self.dir);
-        let daemon = Daemon::start(command, &self.dir.join("output.log"), Signal::TERM, &self.room.register)?;
+        let daemon =
+            Daemon::start(command, &self.dir.join("output.log"), Signal::TERM, &self.config.registry)?;
         let url = format!("http://{}/readyz", self.http);
         let is_ready =
             async || probe.get(&url).send().await.and_then(reqwest::Response::error_for_status).during(&url);
@@ -96,9 +97,9 @@ impl<'a> SingleNode<'a> {
 
     async fn fill(&self) -> Result<()> {
         let daemon = self.start().await?;
-        let mut command = tokio::process::Command::new(self.room.bin.join("holdfast"));
+        let mut command = tokio::process::Command::new(self.config.bin.join("holdfast"));
         command.args(["--endpoints", &self.http, "-o", "json", "--timeout", "600"]);
-        command.args(["bench", "read", "--seconds", "1", "--rows", &self.room.growth_rows.to_string()]);
+        command.args(["bench", "read", "--seconds", "1", "--rows", &self.config.growth_rows.to_string()]);
         holdfast_bench(command).await?;
         // A snapshot can take longer than one request may.
         eventually("a snapshot", async || self.client.snapshot_of(&self.http).await.during("a snapshot"))
@@ -112,8 +113,11 @@ impl<'a> SingleNode<'a> {
         let daemon = self.start().await?;
         let elapsed = began.elapsed();
         let rows = self.client.status_of(&self.http).await.during("the status")?.rows;
-        if rows != self.room.growth_rows {
-            return fail(format!("the node restarted with {rows} rows instead of {}", self.room.growth_rows));
+        if rows != self.config.growth_rows {
+            return fail(format!(
+                "the node restarted with {rows} rows instead of {}",
+                self.config.growth_rows
+            ));
         }
         daemon.kill()?;
         Ok(elapsed.as_secs_f64() * 1000.0)
@@ -135,14 +139,14 @@ impl<'a> SingleNode<'a> {
             never = sample => never,
         };
         let elapsed = began.elapsed();
-        if !audit.violations.is_empty() || [audit.rows, audit.movements] != [self.room.growth_rows; 2] {
+        if !audit.violations.is_empty() || [audit.rows, audit.movements] != [self.config.growth_rows; 2] {
             return fail(format!("the audit failed or is incomplete: {audit:?}"));
         }
         daemon.kill()?;
         let series = [
-            one(MEMORY_BEFORE, "MiB", before as f64 / MIB),
-            one(MEMORY_DURING, "MiB", peak as f64 / MIB),
-            one("audit", "ms", elapsed.as_secs_f64() * 1000.0),
+            single_value(MEMORY_BEFORE, "MiB", before as f64 / MIB),
+            single_value(MEMORY_DURING, "MiB", peak as f64 / MIB),
+            single_value("audit", "ms", elapsed.as_secs_f64() * 1000.0),
         ];
         Ok((
             series,

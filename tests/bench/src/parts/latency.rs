@@ -1,4 +1,4 @@
-//! Latency: of one connection, and of requests at fixed times that ask for half of what is possible.
+//! Reservation latency on one connection, and in an open loop at half the maximum rate.
 
 use std::time::{Duration, Instant};
 
@@ -8,15 +8,15 @@ use super::peers::{Peers, ROWS, reserve};
 use super::{Figures, Goal, Part};
 use crate::failure::Result;
 use crate::open_loop::OpenLoop;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate};
 
-/// How long requests at fixed times go on before they count: the nodes take hundreds of connections meanwhile.
+/// The start of the open loop is excluded, because the nodes are still accepting hundreds of connections.
 const WARM_UP: Duration = Duration::from_secs(1);
-/// How long they count.
+/// How long the open loop is measured.
 const MEASURED: Duration = Duration::from_secs(3);
 
-/// The latency that a load saw, as the figure itself.
+/// Turns a rate sample into one whose value is the given latency quantile.
 fn latency(quantile: &str, sample: Sample) -> Sample {
     let value = sample.beside.get(quantile).copied().unwrap_or_default();
     let mut latency = Sample { value, ..sample.clone() };
@@ -24,9 +24,8 @@ fn latency(quantile: &str, sample: Sample) -> Sample {
     latency
 }
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut peers = Peers::start(room).await?;
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut peers = Peers::start(config).await?;
     let cases = [
         Case::millis("Holdfast, one connection, p50", |peers: &mut Peers| {
             async move { Ok(latency("p50Ms", reserve(&mut peers.holdfast, ROWS, 1).await?)) }.boxed_local()
@@ -44,18 +43,18 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         }),
         Case::millis("Holdfast, half load, p99", |peers: &mut Peers| half_load(peers).boxed_local()),
     ];
-    let mut series = alternate(room.rounds, &mut peers, &cases).await?;
+    let mut series = alternate(config.rounds, &mut peers, &cases).await?;
     series.push(median_of(&series[4]));
     let mut figures = Figures::new(Part::Latency, series, peers.check().await?);
     let one = "Holdfast, one connection, p50";
     figures.compare(one, "etcd put, one connection, p50", Some(Goal::AtMost(1.0)));
     figures.compare(one, "etcd swap, one connection, p50", None);
     figures.compare(one, "PostgreSQL, one client, mean", None);
-    figures.hold("Holdfast, half load, p99", Goal::AtMost(5.0));
+    figures.set_goal("Holdfast, half load, p99", Goal::AtMost(5.0));
     Ok(figures)
 }
 
-/// Half of what a closed loop reaches just before.
+/// Measures open-loop latency at half the rate that a closed loop reaches immediately before.
 async fn half_load(peers: &mut Peers) -> Result<Sample> {
     let holdfast = &mut peers.holdfast;
     let rate = reserve(holdfast, ROWS, 64).await?.value / 2.0;
@@ -64,14 +63,14 @@ async fn half_load(peers: &mut Peers) -> Result<Sample> {
     let from = Instant::now();
     tokio::time::sleep(MEASURED).await;
     let to = Instant::now();
-    let seen = load.end(holdfast).await?;
-    let mut sample = Sample::of(seen.millis(from, to, 0.99)?);
-    sample.note("p50Ms", seen.millis(from, to, 0.5)?);
+    let timeline = load.end(holdfast).await?;
+    let mut sample = Sample::of(timeline.millis(from, to, 0.99)?);
+    sample.note("p50Ms", timeline.millis(from, to, 0.5)?);
     sample.note("perSecond", rate);
     Ok(sample)
 }
 
-/// The medians beside the 99th percentiles.
+/// Extracts the p50 values that are attached to a series of p99 samples.
 fn median_of(tail: &Series) -> Series {
     let median = |sample: &Sample| Sample::of(sample.beside.get("p50Ms").copied().unwrap_or_default());
     Series {

@@ -6,16 +6,16 @@ mod probe;
 pub use self::probe::run_step_if_child;
 use super::{Figures, Part};
 use crate::failure::{During, Result};
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Sample, Series};
 
 const STORES: [&str; 2] = ["sled", "segments"];
 
 /// Measures each store once.
-pub async fn measure(room: &Room) -> Result<Figures> {
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut series = Vec::new();
     for store in STORES {
-        let (bytes, dir) = (room.ledger_gb * 1_000_000_000, room.dir.join(store));
+        let (bytes, dir) = (config.ledger_gb * 1_000_000_000, config.dir.join(store));
         let steps = tokio::task::spawn_blocking(move || probe::measure(store, bytes, &dir).during(store));
         for figure in steps.await.during(store)?? {
             let samples = vec![Sample::of(figure.value)];
@@ -23,6 +23,6 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         }
     }
     let check =
-        format!("each store grew to {} GB on disk, and every random read found its block", room.ledger_gb);
+        format!("each store grew to {} GB on disk, and every random read found its block", config.ledger_gb);
     Ok(Figures::new(Part::Ledger, series, vec![check]))
 }

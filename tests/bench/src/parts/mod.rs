@@ -1,4 +1,4 @@
-//! The parts of a run, one a file: what is started, what is measured against what, and what is checked.
+//! The parts of the benchmark. Each module starts its servers, measures and compares its cases, and verifies the outcome.
 
 mod archive;
 mod backup;
@@ -32,57 +32,57 @@ use serde::{Deserialize, Serialize};
 use self::trading::chain::Chain;
 use self::trading::timeline::Point;
 use crate::failure::Result;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::Series;
 use crate::stats::Spread;
 
-/// Rounds of a part at least, unless it is told.
+/// The default number of rounds.
 pub const ROUNDS: u16 = 5;
 
-/// A part by its name.
+/// A workload that can be selected on the command line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Part {
     /// Single reservations, spread over all rows
     Reserve,
-    /// The same on one row
+    /// Single reservations, all on one row
     Hot,
     /// The cost of TLS with an API key or a JWT, against plaintext
     Security,
-    /// Real baskets
+    /// Real baskets, each reserved and then confirmed or released
     Replay,
-    /// Many reservations a request
+    /// Many reservations per request
     Batch,
-    /// Rows that are looked at
+    /// Linearizable, lease and local reads
     Read,
     /// Reservations through the order service
     Order,
-    /// One connection, and half of what is possible at fixed times
+    /// Latency on one connection, and in an open loop at half load
     Latency,
-    /// Reservations while the feed is read
+    /// Reservations with feed subscribers
     Feed,
     /// The leader is killed under load
     Failover,
-    /// Members are asked to stop under load, one after another
+    /// Members are restarted gracefully under load, one at a time
     Handover,
     /// Many rows against few
     Growth,
     /// One node with --growth-rows rows: its restart against --baseline-node, and its memory during an audit
     #[serde(rename = "large-state")]
     LargeState,
-    /// A great many holds that are due at once
+    /// Many holds that expire at the same moment
     Expiry,
     /// Backups of many rows under load
     Backup,
-    /// Bytes on disk in the long run
+    /// Disk usage per reservation over a long run
     Disk,
     /// A large ledger in sled and in segment files; runs only when named
     Ledger,
     /// Slow networks and slow disks
     Delay,
-    /// What a reservation costs along its way
+    /// CPU time, bytes and system calls per reservation
     Budget,
-    /// The same stage by stage, by a profiler
+    /// CPU time per reservation by stage, from a profiler
     Profile,
     /// Bulk availability and sourcing from a group, and with --baseline-node their cost to plain reservations
     Fulfillment,
@@ -94,37 +94,34 @@ pub enum Part {
     Baseline,
 }
 
-/// How two series compare, round by round.
+/// A row of the comparison table: the per-round ratio of two series, or one series that has a goal.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Ratio {
-    /// What is compared.
+    /// The row's label, such as `a / b`.
     pub name: String,
-    /// The ratio.
+    /// The minimum, median and maximum over the rounds.
     pub spread: Spread,
-    /// What it is to be: at least, or at most.
+    /// The target for the median, if there is one.
     pub goal: Option<Goal>,
 }
 
-/// What a figure is to be.
+/// The target of a measurement.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Goal {
-    /// This or more.
     AtLeast(f64),
-    /// This or less.
     AtMost(f64),
 }
 
-/// What a part came to.
+/// The results of one part.
 #[derive(Debug, Clone, Serialize)]
 pub struct Figures {
-    /// Which part.
     pub part: Part,
-    /// What was measured.
+    /// The measurements.
     pub series: Vec<Series>,
-    /// How it compares.
+    /// The comparisons between series, and their goals.
     pub ratios: Vec<Ratio>,
-    /// What was checked, in words.
+    /// A description of each verification that passed.
     pub checks: Vec<String>,
     /// The samples of a long run, which are plotted in place of the series.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -132,20 +129,20 @@ pub struct Figures {
 }
 
 impl Figures {
-    /// Figures without comparisons.
+    /// Creates results that have no comparisons yet.
     pub fn new(part: Part, series: Vec<Series>, checks: Vec<String>) -> Self {
         Self { part, series, ratios: Vec::new(), checks, timeline: Vec::new() }
     }
 
-    /// How often it was measured.
+    /// The number of samples in the longest series.
     pub fn rounds(&self) -> usize {
         self.series.iter().map(|series| series.samples.len()).max().unwrap_or_default()
     }
 
-    /// Compares two series by name.
+    /// Adds the per-round ratio of the series `left` to the series `right`.
     ///
     /// # Panics
-    /// When a name is none of a series.
+    /// If no series has one of the names.
     pub fn compare(&mut self, left: &str, right: &str, goal: Option<Goal>) {
         if let Some(spread) = Spread::of_ratios(&self.named(left).values(), &self.named(right).values()) {
             self.ratios.push(Ratio { name: format!("{left} / {right}"), spread, goal });
@@ -168,11 +165,11 @@ impl Figures {
 
     fn named(&self, name: &str) -> &Series {
         let found = self.series.iter().find(|series| series.name == name);
-        found.unwrap_or_else(|| panic!("{name} is measured"))
+        found.unwrap_or_else(|| panic!("no series is named {name}"))
     }
 
-    /// Holds a series itself against a goal.
-    pub fn hold(&mut self, name: &str, goal: Goal) {
+    /// Sets a goal for the values of one series, rather than for a ratio.
+    pub fn set_goal(&mut self, name: &str, goal: Goal) {
         let series = self.series.iter().find(|series| series.name == name);
         if let Some((series, spread)) = series.and_then(|series| Some((series, series.spread()?))) {
             let name =
@@ -183,12 +180,12 @@ impl Figures {
 }
 
 impl Part {
-    /// All of them, in the order in which they are measured.
+    /// All parts, in the order in which they run.
     pub fn all() -> Vec<Self> {
         Self::value_variants().to_vec()
     }
 
-    /// Its rounds unless it is told: more where what is compared hardly differs.
+    /// The default number of rounds. Parts that compare nearly equal rates need more.
     pub fn rounds(self) -> u16 {
         if matches!(self, Self::Hot | Self::Security | Self::Fulfillment | Self::Baseline) {
             2 * ROUNDS
@@ -197,42 +194,41 @@ impl Part {
         }
     }
 
-    /// Measures it. `traded` passes the cluster of `trading` on to `archive`.
+    /// Runs this part. `traded` passes the cluster of `trading` on to `archive`.
     ///
     /// # Errors
-    /// When something does not start, a request fails, or a check does.
-    pub async fn measure(self, room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
+    /// Fails if a server does not start, too many requests fail, or a verification fails.
+    pub async fn measure(self, config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
         match self {
-            Self::Reserve => reserve::measure(room).await,
-            Self::Hot => hot::measure(room).await,
-            Self::Security => security::measure(room).await,
-            Self::Replay => replay::measure(room).await,
-            Self::Batch => batch::measure(room).await,
-            Self::Read => read::measure(room).await,
-            Self::Order => order::measure(room).await,
-            Self::Latency => latency::measure(room).await,
-            Self::Feed => feed::measure(room).await,
-            Self::Failover => failover::measure(room).await,
-            Self::Handover => handover::measure(room).await,
-            Self::Growth => growth::measure(room).await,
-            Self::LargeState => large_state::measure(room).await,
-            Self::Expiry => expiry::measure(room).await,
-            Self::Backup => backup::measure(room).await,
-            Self::Disk => disk::measure(room).await,
-            Self::Ledger => ledger::measure(room).await,
-            Self::Delay => delay::measure(room).await,
-            Self::Budget => budget::measure(room).await,
-            Self::Profile => profile::measure(room).await,
-            Self::Fulfillment => fulfillment::measure(room).await,
-            Self::Trading => trading::measure(room, traded).await,
-            Self::Archive => archive::measure(room, traded.take()).await,
-            Self::Baseline => baseline::measure(room).await,
+            Self::Reserve => reserve::measure(config).await,
+            Self::Hot => hot::measure(config).await,
+            Self::Security => security::measure(config).await,
+            Self::Replay => replay::measure(config).await,
+            Self::Batch => batch::measure(config).await,
+            Self::Read => read::measure(config).await,
+            Self::Order => order::measure(config).await,
+            Self::Latency => latency::measure(config).await,
+            Self::Feed => feed::measure(config).await,
+            Self::Failover => failover::measure(config).await,
+            Self::Handover => handover::measure(config).await,
+            Self::Growth => growth::measure(config).await,
+            Self::LargeState => large_state::measure(config).await,
+            Self::Expiry => expiry::measure(config).await,
+            Self::Backup => backup::measure(config).await,
+            Self::Disk => disk::measure(config).await,
+            Self::Ledger => ledger::measure(config).await,
+            Self::Delay => delay::measure(config).await,
+            Self::Budget => budget::measure(config).await,
+            Self::Profile => profile::measure(config).await,
+            Self::Fulfillment => fulfillment::measure(config).await,
+            Self::Trading => trading::measure(config, traded).await,
+            Self::Archive => archive::measure(config, traded.take()).await,
+            Self::Baseline => baseline::measure(config).await,
         }
     }
 }
 
 impl Goal {
-    /// Whether a figure is what it is to be.
     pub fn is_met(self, figure: f64) -> bool {
         match self {
             Self::AtLeast(least) => figure >= least,
@@ -255,7 +251,7 @@ mod tests {
         let all = vec![series("a", [10.0, 30.0]), series("b", [1.0, 2.0])];
         let mut figures = Figures::new(Part::Reserve, all, Vec::new());
         figures.compare("a", "b", Some(Goal::AtLeast(12.0)));
-        figures.hold("b", Goal::AtMost(2.0));
+        figures.set_goal("b", Goal::AtMost(2.0));
         assert_eq!(figures.ratios[0].spread.median, 12.5);
         assert!(figures.ratios[0].goal.unwrap().is_met(12.5) && !Goal::AtLeast(12.6).is_met(12.5));
         assert_eq!(figures.ratios[1].name, "b, /s");

@@ -1,4 +1,4 @@
-//! Rows that are looked at: up to date on the leader and on a follower, as a node has them, and as the peers give them.
+//! Single-row read throughput: linearizable on the leader and a follower, by lease, local, and on etcd and PostgreSQL.
 
 use std::rc::Rc;
 
@@ -8,16 +8,15 @@ use super::peers::{Peers, ROWS, etcd_case, local_case, postgres_case, read};
 use super::{Figures, Goal, Part};
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, alternate};
 
-/// As long as it can be with the nodes' own durations.
+/// The longest read lease that the default election timeouts allow.
 const BY_LEASE: [&str; 2] = ["--read-lease-ms", "100"];
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut peers = Peers::start(room).await?;
-    let leased = Rc::new(Holdfast::start_with(room, 1, ROWS, &BY_LEASE).await?);
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut peers = Peers::start(config).await?;
+    let leased = Rc::new(Holdfast::start_with(config, 1, ROWS, &BY_LEASE).await?);
     let cases = [
         Case::rate("Holdfast leader", |peers: &mut Peers| {
             read(&peers.holdfast, peers.holdfast.leader, "linearizable", 64).boxed_local()
@@ -33,7 +32,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         etcd_case("etcd linearizable", "range", 64),
         postgres_case("PostgreSQL primary", "read", 64),
     ];
-    let series = alternate(room.rounds, &mut peers, &cases).await?;
+    let series = alternate(config.rounds, &mut peers, &cases).await?;
     let mut figures = Figures::new(Part::Read, series, peers.check().await?);
     figures.compare("Holdfast leader", "Holdfast local", Some(Goal::AtLeast(0.7)));
     figures.compare("Holdfast leader", "etcd linearizable", Some(Goal::AtLeast(5.0)));

@@ -7,14 +7,13 @@ use futures_util::FutureExt;
 use super::peers::{Peers, ROWS, etcd_case, holdfast_case, local_case, postgres_case};
 use super::{Figures, Goal, Part};
 use crate::failure::Result;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, alternate, with_cpu};
 use crate::valkey::Valkey;
 
-/// Measures it.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let mut peers = Peers::start(room).await?;
-    let valkey = Rc::new(Valkey::start(room, ROWS).await?);
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut peers = Peers::start(config).await?;
+    let valkey = Rc::new(Valkey::start(config, ROWS).await?);
     let cases = [
         holdfast_case("Holdfast, 64", ROWS, 64),
         postgres_case("PostgreSQL, 64", "spread", 64),
@@ -33,7 +32,7 @@ pub async fn measure(room: &Room) -> Result<Figures> {
         etcd_case("etcd put, 256", "put", 256),
         etcd_case("etcd swap, 256", "swap", 256),
     ];
-    let series = alternate(room.rounds, &mut peers, &cases).await?;
+    let series = alternate(config.rounds, &mut peers, &cases).await?;
     let mut figures = Figures::new(Part::Reserve, series, peers.check().await?);
     figures.checks.push(valkey.check().await?);
     figures.compare("Holdfast, 64", "PostgreSQL, 64", Some(Goal::AtLeast(5.0)));

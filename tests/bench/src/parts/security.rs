@@ -7,7 +7,7 @@ use super::{Figures, Goal, Part};
 use crate::credentials::Security;
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, merge, one_round};
 
 const CONNECTIONS: u64 = 64;
@@ -17,17 +17,17 @@ const CLUSTERS: [(&str, Security); 3] =
     [(PLAINTEXT, Security::Plaintext), ("TLS and API key", Security::ApiKey), ("TLS and JWT", Security::Jwt)];
 
 /// Measures each round on fresh clusters, so that the faster one does not accumulate more holds.
-pub async fn measure(room: &Room) -> Result<Figures> {
-    let cases = [0, 1, 2].map(|place| {
-        Case::rate(CLUSTERS[place].0, move |clusters: &mut Vec<Holdfast>| {
-            reserve(&mut clusters[place], ROWS, CONNECTIONS).boxed_local()
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let cases = [0, 1, 2].map(|index| {
+        Case::rate(CLUSTERS[index].0, move |clusters: &mut Vec<Holdfast>| {
+            reserve(&mut clusters[index], ROWS, CONNECTIONS).boxed_local()
         })
     });
     let (mut all, mut checks) = (Vec::new(), Vec::new());
-    for round in 0..room.rounds {
+    for round in 0..config.rounds {
         let mut clusters = Vec::new();
         for (number, (_, security)) in (0..).zip(CLUSTERS) {
-            clusters.push(Holdfast::start(&Room { security, ..room.clone() }, number, ROWS).await?);
+            clusters.push(Holdfast::start(&RunConfig { security, ..config.clone() }, number, ROWS).await?);
         }
         merge(&mut all, one_round(round, &mut clusters, &cases).await?);
         checks.clear();

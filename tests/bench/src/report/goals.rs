@@ -1,4 +1,4 @@
-//! Every goal in one table, from the figures of all parts that were ever written to a directory.
+//! Builds one table of all goals from the JSON results in a directory, including those of earlier runs.
 
 use std::fs;
 use std::path::Path;
@@ -9,10 +9,10 @@ use super::{LARGE_GROWTH, table};
 use crate::failure::{During, Result};
 use crate::parts::{Part, Ratio};
 
-/// The table.
+/// Renders the table from the results in `directory`.
 ///
 /// # Errors
-/// When figures are there and cannot be read.
+/// Fails if a result file exists but cannot be parsed.
 pub fn block(directory: &Path) -> Result<String> {
     let mut goals = Vec::new();
     for part in Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH]) {
@@ -26,8 +26,8 @@ pub fn block(directory: &Path) -> Result<String> {
 }
 
 fn of_part(part: &str, text: &str) -> serde_json::Result<Vec<Ratio>> {
-    let told: Value = serde_json::from_str(text)?;
-    let ratios: Vec<Ratio> = serde_json::from_value(told["figures"]["ratios"].clone())?;
+    let results: Value = serde_json::from_str(text)?;
+    let ratios: Vec<Ratio> = serde_json::from_value(results["figures"]["ratios"].clone())?;
     let goals = ratios.into_iter().filter(|ratio| ratio.goal.is_some());
     Ok(goals.map(|ratio| Ratio { name: format!("{part}: {}", ratio.name), ..ratio }).collect())
 }
@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_has_a_goal_is_told_and_a_miss_stays_one() {
+    fn goals_table_omits_ratios_without_a_goal_and_marks_misses() {
         let text = r#"{"figures": {"ratios": [
             {"name": "a / b", "spread": {"min": 1, "median": 2, "max": 4}, "goal": {"atLeast": 3}},
             {"name": "b / a", "spread": {"min": 1, "median": 1, "max": 1}, "goal": null}]}}"#;

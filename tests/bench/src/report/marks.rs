@@ -1,4 +1,5 @@
-//! Blocks of a page between two marks, which the benchmark writes; what people write around them stays.
+//! Replaces generated blocks in a Markdown page. A block lies between two HTML comments, its marks, and the text around it is
+//! preserved.
 
 use super::blocks;
 use crate::failure::{Result, fail};
@@ -18,16 +19,16 @@ pub fn has_block(page: &str, name: &str) -> bool {
     page.contains(&begin) || page.contains(&end)
 }
 
-/// A heading, and the marks of a block.
+/// A heading followed by the marks of an empty block.
 pub fn empty_block(name: &str) -> String {
     let (begin, end) = marks(name);
     format!("## {name}\n\n{begin}\n{end}\n")
 }
 
-/// The page with `text` as the block `name`.
+/// Returns the page with the contents of the block `name` replaced by `text`.
 ///
 /// # Errors
-/// When the marks of that block are not there, once each and in order.
+/// Fails unless both marks occur exactly once, in order.
 pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
     let (begin, end) = marks(name);
     let parts = page.split_once(&begin).and_then(|(before, rest)| {
@@ -45,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_between_the_marks_changes() {
+    fn replace_changes_only_the_text_between_the_marks() {
         let page = "Before.\n<!-- bench:hot -->\nold\n<!-- /bench:hot -->\nAfter.\n";
         let once = replace(page, "hot", "new\n").unwrap();
         assert_eq!(once, "Before.\n<!-- bench:hot -->\n\nnew\n\n<!-- /bench:hot -->\nAfter.\n");
@@ -53,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_without_the_marks_is_not_touched() {
+    fn replace_rejects_missing_reversed_or_repeated_marks() {
         assert!(replace("Nothing here.", "hot", "new").is_err());
         assert!(replace("<!-- /bench:hot --> <!-- bench:hot -->", "hot", "new").is_err());
         let twice = "<!-- bench:hot --><!-- /bench:hot --><!-- bench:hot --><!-- /bench:hot -->";

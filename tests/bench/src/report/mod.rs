@@ -1,4 +1,4 @@
-//! What a run came to: figures as JSON, tables between the marks of a page, and plots.
+//! Reports a run's results as JSON files, Markdown tables and SVG plots.
 
 mod goals;
 mod marks;
@@ -17,26 +17,26 @@ use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::machine::Machine;
 use crate::parts::{Figures, Part};
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::{postgres, valkey};
 
 /// The page with the result tables.
 const MAIN_PAGE: &str = "performance.md";
-/// The page about larger machines, and the blocks in it.
+/// The sizing page, followed by the names of its two blocks.
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
 const SIZING_YEAR: &str = "sizing-year";
 /// The block with the goals of all parts.
 const GOALS: &str = "goals";
-/// The block of `growth` with at least so many rows. It takes many minutes, and a run with fewer leaves it as it is.
+/// The block name of `growth` with at least `LARGE_ROWS` rows. That run takes many minutes, so a smaller one must not overwrite it.
 const LARGE_GROWTH: &str = "growth-large";
 const LARGE_ROWS: u64 = 10_000_000;
-/// Beside them: figures and plots.
+/// The directory of the JSON results and plots, relative to the output directory.
 const DIRECTORY: &str = "performance";
-/// A machine on which fewer processes than this wanted to run had nothing else to do.
+/// The machine counts as quiet if, on average, fewer other processes than this were runnable.
 const QUIET: f64 = 0.3;
 
-/// A run.
+/// The results of a run, with the machine and settings that produced them.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
@@ -58,21 +58,20 @@ struct Settings {
 }
 
 impl Report {
-    /// A run on a machine, without figures yet.
-    pub fn new(machine: Machine, room: &Room) -> Self {
+    /// Creates a report that has no results yet.
+    pub fn new(machine: Machine, config: &RunConfig) -> Self {
         let settings = Settings {
-            rounds: room.rounds,
-            seconds: room.seconds,
-            growth_rows: room.growth_rows,
-            due_holds: room.due_holds,
-            security: room.security,
+            rounds: config.rounds,
+            seconds: config.seconds,
+            growth_rows: config.growth_rows,
+            due_holds: config.due_holds,
+            security: config.security,
             postgres: postgres::SETTINGS,
             valkey: valkey::SETTINGS.into(),
         };
         Self { machine, settings, parts: Vec::new() }
     }
 
-    /// Adds a part.
     pub fn add(&mut self, figures: Figures) {
         self.parts.push(figures);
     }
@@ -103,7 +102,8 @@ impl Report {
         let mut page = fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page());
         for figures in &self.parts {
             let name = self.block_name(figures);
-            let text = serde_json::to_string_pretty(&self.one(figures)).expect("all map keys are strings");
+            let text =
+                serde_json::to_string_pretty(&self.result_file(figures)).expect("all map keys are strings");
             save(&results.join(format!("{name}.json")), &format!("{text}\n"))?;
             if !marks::has_block(&page, name) {
                 continue;
@@ -127,16 +127,16 @@ impl Report {
         Ok(())
     }
 
-    /// One part with all that is needed to judge it.
-    fn one<'a>(&'a self, figures: &'a Figures) -> impl Serialize + 'a {
+    /// The contents of a part's JSON file: its results, the machine and the settings.
+    fn result_file<'a>(&'a self, figures: &'a Figures) -> impl Serialize + 'a {
         #[derive(Serialize)]
         #[serde(rename_all = "camelCase")]
-        struct One<'a> {
+        struct ResultFile<'a> {
             machine: &'a Machine,
             settings: &'a Settings,
             figures: &'a Figures,
         }
-        One { machine: &self.machine, settings: &self.settings, figures }
+        ResultFile { machine: &self.machine, settings: &self.settings, figures }
     }
 
     fn block_name(&self, figures: &Figures) -> &'static str {
@@ -182,7 +182,7 @@ impl Report {
         format!("{rounds} round{} of {} s", if rounds == 1 { "" } else { "s" }, self.settings.seconds)
     }
 
-    /// Where, when and under what conditions.
+    /// States when the run took place, how long it was and on which machine, with a warning if the machine was busy.
     fn condition(&self, length: &str) -> String {
         let Machine { at, processor, cores, memory_gib, kernel, file_system, busy, .. } = &self.machine;
         let quiet = if *busy < QUIET {
@@ -203,7 +203,7 @@ fn blocks() -> impl Iterator<Item = &'static str> {
     Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH, GOALS])
 }
 
-/// Works out anew what larger machines would do, from all parts that were measured, now or earlier.
+/// Regenerates the sizing page's tables from all results under `out`, including those of earlier runs.
 fn write_sizing(out: &Path) -> Result<()> {
     let file = out.join(SIZING_PAGE);
     if let Some(directory) = file.parent() {
@@ -222,7 +222,7 @@ fn save(file: &Path, text: &str) -> Result<()> {
 }
 
 impl Part {
-    /// Its name, as on the command line.
+    /// The part's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Reserve => "reserve",

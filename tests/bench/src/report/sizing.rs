@@ -1,5 +1,5 @@
-//! What larger machines would do, worked out from what was measured: the block of `sizing.md`. Every figure names the
-//! series that it comes from; one of which a series is not there yet says so.
+//! Generates the tables of `sizing.md` by extrapolating the results to larger machines. Every constant names its source series, and a
+//! value whose series is missing is shown as not measured.
 
 use std::fs;
 use std::path::Path;
@@ -11,20 +11,20 @@ use super::table::{figure, table};
 use crate::parts::Part;
 use crate::stats::Spread;
 
-/// Memory of the machine that is reckoned with, in bytes; half of it is for the state.
+/// The memory of the assumed machine, in bytes. Half of it is available for the state.
 const MEMORY: f64 = (64_u64 << 30) as f64;
-/// Its disk, in bytes.
+/// The disk size of the assumed machine, in bytes.
 const DISK: f64 = 1e12;
-/// The restart that is still short enough, in milliseconds.
+/// The longest acceptable restart, in milliseconds.
 const RESTART_MS: f64 = 15_000.0;
-/// The average of a day for the peak of it: what the ledger grows by follows the average.
+/// The ratio of the daily mean rate to the peak rate. Ledger growth follows the mean.
 const AVERAGE_SHARE: f64 = 0.1;
 const DAY_SECONDS: f64 = 86_400.0;
 const MICROS: f64 = 1e6;
 const GIB: f64 = (1_u64 << 30) as f64;
 const MIB: f64 = (1_u64 << 20) as f64;
 
-/// The chains of the yearly estimate, and each of their stores. The page states the same assumptions.
+/// The chain sizes of the yearly estimate, followed by each store's workload. The page states the same assumptions.
 const CHAIN_STORES: [f64; 3] = [50.0, 500.0, 5000.0];
 const STORE_ROWS: f64 = 10_000.0;
 const STORE_EVENTS_PER_DAY: f64 = 10_000.0;
@@ -33,51 +33,51 @@ const YEAR_DAYS: f64 = 365.0;
 /// The timeline record and index entry of a row that has had an event, which the rows of `growth` lack.
 const ROW_TIMELINE_BYTES: f64 = 80.0;
 
-/// The figures of all parts that were ever written to a directory.
+/// The JSON results in a directory, including those of earlier runs.
 pub struct Measured<'a>(&'a Path);
 
-/// What is known, and where from.
-struct Known {
+/// A measured value, if it exists, and the name of its source series.
+struct Constant {
     value: Option<f64>,
     from: String,
 }
 
 impl Measured<'_> {
-    /// In this directory, a file a part.
+    /// Reads from `directory`, which has one file per part.
     pub fn under(directory: &Path) -> Measured<'_> {
         Measured(directory)
     }
 
-    /// The median of a series, or of what was seen beside it.
-    fn median(&self, part: &str, series: &str, beside: Option<&str>) -> Known {
+    /// The median of a series, or of its secondary measurement named by `beside`.
+    fn median(&self, part: &str, series: &str, beside: Option<&str>) -> Constant {
         let from = match beside {
             None => format!("{part}: {series}"),
             Some(name) => format!("{part}: {series}, {name}"),
         };
         let text = fs::read_to_string(self.0.join(format!("{part}.json"))).unwrap_or_default();
-        let told: Value = serde_json::from_str(&text).unwrap_or_default();
-        let found = told["figures"]["series"].as_array().into_iter().flatten();
+        let results: Value = serde_json::from_str(&text).unwrap_or_default();
+        let found = results["figures"]["series"].as_array().into_iter().flatten();
         let found = found.filter(|one| one["name"] == series).flat_map(|one| one["samples"].as_array());
         let values = found.flatten().filter_map(|sample| match beside {
             None => sample["value"].as_f64(),
             Some(name) => sample["beside"][name].as_f64(),
         });
-        Known { value: Spread::of(values).map(|spread| spread.median), from }
+        Constant { value: Spread::of(values).map(|spread| spread.median), from }
     }
 
-    /// The run of `growth` with the most rows.
+    /// The name of the `growth` result with the most rows.
     fn growth(&self) -> &'static str {
-        let is_there = self.0.join(format!("{LARGE_GROWTH}.json")).exists();
-        if is_there { LARGE_GROWTH } else { Part::Growth.name() }
+        let exists = self.0.join(format!("{LARGE_GROWTH}.json")).exists();
+        if exists { LARGE_GROWTH } else { Part::Growth.name() }
     }
 
-    /// Rows of the larger cluster in that.
+    /// The number of rows of the larger cluster in that result.
     fn growth_rows(&self) -> Option<f64> {
         let text = fs::read_to_string(self.0.join(format!("{}.json", self.growth()))).ok()?;
         serde_json::from_str::<Value>(&text).ok()?["settings"]["growthRows"].as_f64()
     }
 
-    /// The block.
+    /// The block with the measured constants and the capacity estimates derived from them.
     pub fn block(&self) -> String {
         let single = self.median("reserve", "Holdfast, 64", Some("leaderMicros"));
         let follower = self.median("reserve", "Holdfast, 64", Some("followerMicros"));
@@ -88,7 +88,7 @@ impl Measured<'_> {
         let log = self.median("budget", "log, each node", None);
         let ledger = self.median("budget", "ledger, each node", None);
         let peers = self.median("budget", "leader to both followers", None);
-        let answer = self.median("budget", "answer to the client", None);
+        let response = self.median("budget", "answer to the client", None);
         let disk = self.median("disk", "all files, for a reservation", None);
         let row = self.median(self.growth(), "memory for a row", None);
         let hold = self.median("expiry", "memory for an open hold", None);
@@ -104,18 +104,18 @@ impl Measured<'_> {
             ("ledger, a reservation", "bytes", &ledger),
             ("all files, a reservation", "bytes", &disk),
             ("to both followers, a reservation", "bytes", &peers),
-            ("response, a reservation", "bytes", &answer),
+            ("response, a reservation", "bytes", &response),
             ("memory, a row", "bytes", &row),
             ("memory, an open hold", "bytes", &hold),
             ("restart", "ms", &restart),
         ];
-        let rows = constants.map(|(name, unit, known)| line(name, unit, known.value, &known.from));
+        let rows = constants.map(|(name, unit, constant)| line(name, unit, constant.value, &constant.from));
         let constants = table(header("constant"), rows.into());
 
         let rate = single.value.map(|micros| MICROS / micros);
         let of_rate = |bytes: Option<f64>| Some(rate? * bytes?);
-        let sum = |left: &Known, right: &Known| Some(left.value? + right.value?);
-        let follows = [
+        let sum = |left: &Constant, right: &Constant| Some(left.value? + right.value?);
+        let estimates = [
             ("single reservations", "/s", rate, "a core / leader, a single reservation"),
             (
                 "the same with HTTP on other cores, at most",
@@ -142,7 +142,7 @@ impl Measured<'_> {
             (
                 "network of the leader at that rate",
                 "Mbit/s",
-                of_rate(sum(&peers, &answer)).map(|bytes| bytes * 8.0 / 1e6),
+                of_rate(sum(&peers, &response)).map(|bytes| bytes * 8.0 / 1e6),
                 "single reservations × (to both followers + response)",
             ),
             (
@@ -177,7 +177,7 @@ impl Measured<'_> {
                 "rows of growth × 15 s / restart",
             ),
         ];
-        let rows = follows.map(|(name, unit, value, from)| line(name, unit, value, from));
+        let rows = estimates.map(|(name, unit, value, from)| line(name, unit, value, from));
         format!("{constants}\n{}", table(header("estimate"), rows.into()))
     }
 
@@ -193,9 +193,9 @@ impl Measured<'_> {
         let per_store = ["ledger", "archive", "index"].map(|files| {
             let [event, order] = ["a till event", "an order"].map(|kind| {
                 let name = format!("{files}, {kind}");
-                let known = of_trading(&name);
-                constants.push(line(&name, "bytes", known.value, &known.from));
-                known.value
+                let constant = of_trading(&name);
+                constants.push(line(&name, "bytes", constant.value, &constant.from));
+                constant.value
             });
             Some(YEAR_DAYS * (STORE_EVENTS_PER_DAY * event? + STORE_ORDERS_PER_DAY * order?))
         });
@@ -242,7 +242,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_follows_comes_from_what_was_measured() {
+    fn estimates_are_derived_from_measured_medians() {
         let dir = std::env::temp_dir().join(format!("holdfast-bench-sizing-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
         let series = |name: &str, micros: [f64; 3]| {

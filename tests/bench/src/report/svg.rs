@@ -1,4 +1,4 @@
-//! A plot of a part: a bar for the median of each series, and a line from its least to its most.
+//! Draws a part's bar chart, with a bar for each series' median and a whisker from its minimum to its maximum.
 
 use std::fmt::Write;
 
@@ -7,7 +7,7 @@ use crate::parts::Figures;
 use crate::rounds::Series;
 use crate::stats::Spread;
 
-/// Colours on one background.
+/// The colours for one page background.
 pub struct Theme {
     /// `light` or `dark`.
     pub name: &'static str,
@@ -17,13 +17,12 @@ pub struct Theme {
     whisker: &'static str,
 }
 
-/// For light and for dark pages.
 pub const THEMES: [Theme; 2] = [
     Theme { name: "light", text: "#1f2328", own: "#2f6f9f", other: "#b0b7c0", whisker: "#1f2328" },
     Theme { name: "dark", text: "#e6edf3", own: "#5aa6dd", other: "#5b636d", whisker: "#e6edf3" },
 ];
 
-/// Series of the peers start with one of these.
+/// The name prefixes of the other systems' series, which are drawn in grey.
 const PEERS: [&str; 3] = ["PostgreSQL", "Valkey", "etcd"];
 
 const WIDTH: f64 = 760.0;
@@ -32,7 +31,7 @@ const FIGURES: f64 = 90.0;
 const ROW: f64 = 26.0;
 const BAR: f64 = 16.0;
 
-/// The plot of the series that have the unit of the first one.
+/// Plots the series that have the same unit as the first one.
 pub fn bars(figures: &Figures, theme: &Theme) -> String {
     let unit = figures.series.first().map_or("", |series| series.unit);
     let shown: Vec<(&Series, Spread)> = figures
@@ -48,8 +47,8 @@ pub fn bars(figures: &Figures, theme: &Theme) -> String {
          font-size=\"13\" fill=\"{}\">\n",
         theme.text
     );
-    for (place, (series, spread)) in shown.iter().enumerate() {
-        bar(&mut svg, ROW * place as f64, series, spread, most, theme);
+    for (index, (series, spread)) in shown.iter().enumerate() {
+        bar(&mut svg, ROW * index as f64, series, spread, most, theme);
     }
     let note = format!("median and range of the rounds, {}", unit_in_words(unit));
     text(&mut svg, LABELS, ROW * shown.len() as f64, "start", &note);
@@ -82,7 +81,7 @@ fn text(svg: &mut String, x: f64, top: f64, anchor: &str, text: &str) {
 }
 
 fn line(svg: &mut String, element: &str) {
-    writeln!(svg, "{element}").expect("a string takes all that is written to it");
+    writeln!(svg, "{element}").expect("writing to a string cannot fail");
 }
 
 fn unit_in_words(unit: &str) -> &str {
@@ -113,12 +112,12 @@ mod tests {
         let plot = bars(&Figures::new(Part::Feed, all, Vec::new()), &THEMES[0]);
         assert!(plot.contains("width=\"300.0\"") && plot.contains("width=\"100.0\""), "{plot}");
         assert!(plot.contains("a &lt;b>") && plot.contains(THEMES[0].other));
-        assert!(!plot.contains("lag"), "another unit has another scale");
+        assert!(!plot.contains("lag"), "a series with a different unit must not be plotted");
         assert_eq!(plot.matches("<rect").count(), 2);
     }
 
     #[test]
-    fn nothing_measured_is_an_empty_plot() {
+    fn empty_or_zero_series_give_a_valid_plot() {
         let plot = bars(&Figures::new(Part::Feed, Vec::new(), Vec::new()), &THEMES[1]);
         assert!(plot.starts_with("<svg") && plot.ends_with("</svg>\n") && !plot.contains("NaN"));
         let zero = bars(&Figures::new(Part::Feed, vec![series("z", "/s", &[0.0])], Vec::new()), &THEMES[1]);

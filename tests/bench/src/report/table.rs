@@ -1,10 +1,10 @@
-//! Figures as tables, which read as well on a terminal as in a page.
+//! Renders results as aligned Markdown tables, which are also readable in a terminal.
 
 use crate::parts::{Figures, Goal, Part, Ratio};
 use crate::profiler;
 use crate::rounds::{Sample, Series};
 
-/// What is seen beside a figure: its name, and the heading of its column.
+/// The secondary measurements that get a column: each one's key in `Sample::beside`, and its heading.
 const BESIDE: [(&str, &str); 7] = [
     ("p50Ms", "p50 ms"),
     ("p99Ms", "p99 ms"),
@@ -15,47 +15,49 @@ const BESIDE: [(&str, &str); 7] = [
     ("failed", "failed"),
 ];
 
-/// The comparisons of a part, and what was measured.
+/// A part's comparison table, if it has comparisons, followed by its measurement table.
 pub fn all(figures: &Figures) -> String {
     let series = series(figures);
     if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
 }
 
-/// Comparisons, each with its goal.
+/// The comparison table, which shows whether each goal was met.
 pub fn ratios(ratios: &[Ratio]) -> String {
     let header = ["compared", "min", "median", "max", "goal", ""].map(str::to_owned).to_vec();
     let rows = ratios.iter().map(|ratio| {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
         let (goal, verdict) = match ratio.goal {
             None => (String::new(), ""),
-            Some(goal) => (words(goal), if goal.is_met(ratio.spread.median) { "met" } else { "**missed**" }),
+            Some(goal) => {
+                (format_goal(goal), if goal.is_met(ratio.spread.median) { "met" } else { "**missed**" })
+            }
         };
         [vec![ratio.name.clone()], spread.to_vec(), vec![goal, verdict.to_owned()]].concat()
     });
     table(header, rows.collect())
 }
 
-/// What was measured in a part, with the medians of what was seen beside it.
+/// The measurement table, with the medians of the secondary measurements.
 fn series(figures: &Figures) -> String {
     if figures.part == Part::Profile {
         return stages(&figures.series);
     }
-    let is_seen = |name: &str| figures.series.iter().any(|series| series.spread_of(name).is_some());
-    let beside: Vec<(&str, &str)> = BESIDE.into_iter().filter(|(name, _)| is_seen(name)).collect();
+    let is_measured = |name: &str| figures.series.iter().any(|series| series.spread_of(name).is_some());
+    let beside: Vec<(&str, &str)> = BESIDE.into_iter().filter(|(name, _)| is_measured(name)).collect();
     let mut header = ["measured", "unit", "min", "median", "max"].map(str::to_owned).to_vec();
     header.extend(beside.iter().map(|(_, heading)| (*heading).to_owned()));
     let row = |series: &Series| {
         let spread = series.spread()?;
         let mut cells = vec![series.name.clone(), series.unit.to_owned()];
         cells.extend([spread.min, spread.median, spread.max].map(figure));
-        let seen = |(name, _): &(&str, &str)| series.spread_of(name).map(|spread| figure(spread.median));
-        cells.extend(beside.iter().map(|column| seen(column).unwrap_or_default()));
+        let median_of = |(name, _): &(&str, &str)| series.spread_of(name).map(|spread| figure(spread.median));
+        cells.extend(beside.iter().map(|column| median_of(column).unwrap_or_default()));
         Some(cells)
     };
     table(header, figures.series.iter().filter_map(row).collect())
 }
 
-/// A row for each stage and a column for each series. Means, since medians would not add up.
+/// The profile table, with a row per stage and a column per series. It shows means, because medians would not add up.
 fn stages(all: &[Series]) -> String {
     let row = |name: &str, of: &dyn Fn(&Sample) -> f64| {
         let mean = |series: &Series| series.samples.iter().map(of).sum::<f64>() / series.samples.len() as f64;
@@ -69,14 +71,14 @@ fn stages(all: &[Series]) -> String {
     table(std::iter::once("µs for a reservation".to_owned()).chain(names).collect(), rows)
 }
 
-fn words(goal: Goal) -> String {
+fn format_goal(goal: Goal) -> String {
     match goal {
         Goal::AtLeast(least) => format!("≥ {}", figure(least)),
         Goal::AtMost(most) => format!("≤ {}", figure(most)),
     }
 }
 
-/// Three digits or so, with thousands set apart.
+/// Formats a number with about three significant digits, or as an integer with thousands separators from 100 up.
 pub fn figure(value: f64) -> String {
     if value.abs() >= 100.0 {
         let digits = format!("{value:.0}");
@@ -89,24 +91,24 @@ pub fn figure(value: f64) -> String {
     }
 }
 
-/// A table whose first column is words, and whose others are figures.
+/// Renders a table with a left-aligned first column and right-aligned other columns.
 pub fn table(header: Vec<String>, rows: Vec<Vec<String>>) -> String {
-    let width = |place: usize| {
-        let column = std::iter::once(&header).chain(&rows).map(|row| row[place].chars().count());
+    let width = |index: usize| {
+        let column = std::iter::once(&header).chain(&rows).map(|row| row[index].chars().count());
         column.max().unwrap_or(0).max(3)
     };
     let widths: Vec<usize> = (0..header.len()).map(width).collect();
     let line = |row: &Vec<String>| {
         let cells = row.iter().zip(&widths).enumerate();
         let cells = cells.map(
-            |(place, (cell, &width))| {
-                if place == 0 { format!("{cell:<width$}") } else { format!("{cell:>width$}") }
+            |(index, (cell, &width))| {
+                if index == 0 { format!("{cell:<width$}") } else { format!("{cell:>width$}") }
             },
         );
         format!("| {} |\n", cells.collect::<Vec<_>>().join(" | "))
     };
-    let rule = widths.iter().enumerate().map(|(place, &width)| {
-        if place == 0 { "-".repeat(width) } else { format!("{}:", "-".repeat(width - 1)) }
+    let rule = widths.iter().enumerate().map(|(index, &width)| {
+        if index == 0 { "-".repeat(width) } else { format!("{}:", "-".repeat(width - 1)) }
     });
     let rule = format!("| {} |\n", rule.collect::<Vec<_>>().join(" | "));
     [vec![line(&header), rule], rows.iter().map(line).collect()].concat().concat()
@@ -130,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn ratios_tell_what_was_to_be_reached() {
+    fn comparison_table_shows_goals_and_verdicts() {
         let text = ratios(&figures().ratios);
         let lines: Vec<&str> = text.lines().collect();
         assert_eq!(lines.len(), 4);
@@ -139,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn columns_are_there_when_something_was_seen() {
+    fn only_measured_secondary_values_get_a_column() {
         let text = series(&figures());
         assert!(text.starts_with("| measured | unit |    min | median |    max | p50 ms |\n"), "{text}");
         assert!(text.contains("| fast     |   /s | 12,000 | 12,000 | 12,000 |   1.50 |"), "{text}");
@@ -147,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn figures_have_about_three_digits() {
+    fn numbers_are_rounded_and_grouped_by_thousands() {
         let cases =
             [(0.0, "0.00"), (1.234, "1.23"), (45.67, "45.7"), (999.6, "1,000"), (1_234_567.0, "1,234,567")];
         for (value, text) in cases {

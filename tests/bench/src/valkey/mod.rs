@@ -17,9 +17,9 @@ use uuid::Uuid;
 
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
-use crate::load::Ran;
+use crate::load::LoadResult;
 use crate::process::Daemon;
-use crate::room::Room;
+use crate::room::RunConfig;
 
 type Connection = resp::Connection<TcpStream>;
 
@@ -61,12 +61,12 @@ impl Valkey {
     ///
     /// # Errors
     /// Fails if a server does not start, or the replicas do not catch up.
-    pub async fn start(room: &Room, rows: u64) -> Result<Self> {
-        let hosts = (0..SERVERS).map(|server| room.address(FIRST_ADDRESS + server)).collect();
-        let (dir, seconds) = (room.dir.join("valkey"), room.seconds);
+    pub async fn start(config: &RunConfig, rows: u64) -> Result<Self> {
+        let hosts = (0..SERVERS).map(|server| config.address(FIRST_ADDRESS + server)).collect();
+        let (dir, seconds) = (config.dir.join("valkey"), config.seconds);
         let mut valkey = Self { dir, hosts, rows, seconds, servers: Vec::new(), acknowledged: Cell::new(0) };
         for server in 0..valkey.hosts.len() {
-            valkey.servers.push(valkey.start_server(room, server)?);
+            valkey.servers.push(valkey.start_server(config, server)?);
         }
         eventually("Valkey's replicas", async || {
             let mut primary = valkey.connect(0).await?;
@@ -79,7 +79,7 @@ impl Valkey {
         Ok(valkey)
     }
 
-    fn start_server(&self, room: &Room, server: usize) -> Result<Daemon> {
+    fn start_server(&self, config: &RunConfig, server: usize) -> Result<Daemon> {
         let dir = self.dir.join(format!("server-{server}"));
         fs::create_dir_all(&dir).during(dir.display())?;
         let mut command = Command::new("valkey-server");
@@ -92,7 +92,7 @@ impl Valkey {
         if server > 0 {
             command.args(["--replicaof", &self.hosts[0], PORT]);
         }
-        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &room.register)
+        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &config.registry)
     }
 
     async fn connect(&self, server: usize) -> Result<Connection> {
@@ -106,7 +106,7 @@ impl Valkey {
     ///
     /// # Errors
     /// Fails if any reservation fails.
-    pub async fn load(&self, connections: u64) -> Result<Ran> {
+    pub async fn load(&self, connections: u64) -> Result<LoadResult> {
         let mut connections = try_join_all((0..connections).map(|_| self.connect(0))).await?;
         let first = connections.first_mut().during("a connection")?;
         first.send(&[&["SCRIPT", "LOAD", RESERVE]]).await?;
@@ -128,7 +128,8 @@ impl Valkey {
         let millis = |percent: usize| {
             latencies.get(latencies.len() * percent / 100).map_or(0.0, |it| it.as_secs_f64() * 1000.0)
         };
-        Ran { ok, seconds, p50_ms: millis(50), p99_ms: millis(99), ..Ran::default() }.checked("Valkey")
+        LoadResult { ok, seconds, p50_ms: millis(50), p99_ms: millis(99), ..LoadResult::default() }
+            .checked("Valkey")
     }
 
     /// The servers' process IDs by role.

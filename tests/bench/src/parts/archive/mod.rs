@@ -1,14 +1,14 @@
-//! The cost of a large archive: to requests with new ids, which must be looked up in vain, and to those that name an archived order.
+//! The cost of a large archive, both for new ids, whose look-ups miss, and for requests that name an archived order.
 
 mod new_ids;
 mod old_orders;
 
-use super::growth::one;
+use super::growth::single_value;
 use super::trading::chain::Chain;
 use super::trading::generator::Mix;
 use super::{Figures, Goal, Part};
 use crate::failure::{Result, fail};
-use crate::room::Room;
+use crate::room::RunConfig;
 
 /// One archived record in this many is a hold with a UUIDv4, so that a new hold's id falls inside the index's key range.
 const RECORDS_PER_HOLD: u64 = 20;
@@ -17,21 +17,21 @@ const ORDERS: u64 = 40_000;
 /// The largest value of the settings that bound recent history.
 const MAX_HISTORY_BYTES: u64 = 64 << 30;
 
-/// Measures it, on the cluster of `trading` if there is one.
-pub async fn measure(room: &Room, traded: Option<Chain>) -> Result<Figures> {
+/// Reuses the cluster of `trading` if there is one.
+pub async fn measure(config: &RunConfig, traded: Option<Chain>) -> Result<Figures> {
     let mut full = match traded {
         Some(chain) => chain,
-        None => Chain::start(room, 0).await?,
+        None => Chain::start(config, 0).await?,
     };
-    let records = fill(&mut full, room.commands).await?;
-    let mut series = old_orders::measure(room, &mut full).await?;
+    let records = fill(&mut full, config.commands).await?;
+    let mut series = old_orders::measure(config, &mut full).await?;
 
-    let empty = Chain::start(room, 1).await?;
+    let empty = Chain::start(config, 1).await?;
     empty.configure("recentHistoryBytes", MAX_HISTORY_BYTES).await?;
     empty.configure("eventTableCapBytes", MAX_HISTORY_BYTES).await?;
     let mut chains = [full, empty];
-    series.splice(..0, new_ids::measure(room, &mut chains).await?);
-    series.push(one("archived records before the rounds", "", records as f64));
+    series.splice(..0, new_ids::measure(config, &mut chains).await?);
+    series.push(single_value("archived records before the rounds", "", records as f64));
 
     let [full, mut empty] = chains;
     let archived = empty.settle().await?.records;

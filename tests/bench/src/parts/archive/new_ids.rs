@@ -10,16 +10,16 @@ use holdfast_sdk::model::HoldId;
 use tokio::task::JoinSet;
 
 use crate::failure::{During, Result, fail};
-use crate::load::Ran;
+use crate::load::LoadResult;
 use crate::parts::trading::chain::Chain;
 use crate::parts::trading::generator::{Mix, TTL_SECONDS, random_uuid, till_time};
 use crate::parts::trading::requester::Requester;
 use crate::parts::trading::week::Week;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate, with_cpu};
 
 const CONNECTIONS: usize = 64;
-/// About a second of batches.
+/// Enough commands for about one second of batches.
 const BATCHED_COMMANDS: u64 = 200_000;
 
 /// The requests of one case.
@@ -48,8 +48,8 @@ pub const CASES: [([&str; 2], Load); 4] = [
 ];
 
 /// Alternates between `chains`: the one with the full archive, then the one with the empty archive.
-pub async fn measure(room: &Room, chains: &mut [Chain; 2]) -> Result<Vec<Series>> {
-    let duration = Duration::from_secs(room.seconds);
+pub async fn measure(config: &RunConfig, chains: &mut [Chain; 2]) -> Result<Vec<Series>> {
+    let duration = Duration::from_secs(config.seconds);
     let mut cases = Vec::new();
     for (names, load) in CASES {
         for (which, name) in names.into_iter().enumerate() {
@@ -62,7 +62,7 @@ pub async fn measure(room: &Room, chains: &mut [Chain; 2]) -> Result<Vec<Series>
     for chain in chains.iter_mut() {
         send_singles(chain, Load::Sales, duration).await?;
     }
-    alternate(room.rounds, chains, &cases).await
+    alternate(config.rounds, chains, &cases).await
 }
 
 async fn measure_once(
@@ -77,24 +77,28 @@ async fn measure_once(
     }
     let chain = &mut chains[which];
     let (processes, misses) = (chain.cluster.processes(), chain.lookups("miss").await?);
-    let (ran, sample) = match load {
+    let (result, sample) = match load {
         Load::Batches(mix) => with_cpu(processes, send_batches(chain, mix)).await?,
         Load::Holds | Load::Sales => with_cpu(processes, send_singles(chain, load, duration)).await?,
     };
     let misses = chain.lookups("miss").await? - misses;
-    if which == 0 && misses < ran.ok {
-        return fail(format!("only {misses} of {} new ids were looked up in the archive", ran.ok));
+    if which == 0 && misses < result.ok {
+        return fail(format!("only {misses} of {} new ids were looked up in the archive", result.ok));
     }
     Ok(sample)
 }
 
-async fn send_batches(chain: &mut Chain, mix: Mix) -> Result<Ran> {
+async fn send_batches(chain: &mut Chain, mix: Mix) -> Result<LoadResult> {
     let (began, before) = (Instant::now(), chain.sent.commands);
     chain.send(mix, BATCHED_COMMANDS).await?;
-    Ok(Ran { ok: chain.sent.commands - before, seconds: began.elapsed().as_secs_f64(), ..Ran::default() })
+    Ok(LoadResult {
+        ok: chain.sent.commands - before,
+        seconds: began.elapsed().as_secs_f64(),
+        ..LoadResult::default()
+    })
 }
 
-async fn send_singles(chain: &mut Chain, load: Load, duration: Duration) -> Result<Ran> {
+async fn send_singles(chain: &mut Chain, load: Load, duration: Duration) -> Result<LoadResult> {
     let endpoint = chain.cluster.leader_endpoint()?;
     let requesters = try_join_all((0..CONNECTIONS).map(|_| Requester::connect(&endpoint))).await?;
     let (began, mut connections) = (Instant::now(), JoinSet::new());
@@ -105,12 +109,13 @@ async fn send_singles(chain: &mut Chain, load: Load, duration: Duration) -> Resu
     while let Some(done) = connections.join_next().await {
         rows.extend(done.during("a connection")??);
     }
-    let ran = Ran { ok: rows.len() as u64, seconds: began.elapsed().as_secs_f64(), ..Ran::default() };
+    let result =
+        LoadResult { ok: rows.len() as u64, seconds: began.elapsed().as_secs_f64(), ..LoadResult::default() };
     for row in rows {
         let totals = &mut chain.totals[row];
         *(if matches!(load, Load::Holds) { &mut totals.reserved } else { &mut totals.sold }) += 1;
     }
-    Ok(ran)
+    Ok(result)
 }
 
 /// Reserves or sells one unit of a random row at a time, and returns those rows.

@@ -8,12 +8,12 @@ use crate::failure::{Result, fail};
 use crate::parts::trading::chain::Chain;
 use crate::parts::trading::generator::{Mix, WebOrder};
 use crate::parts::trading::requester::Requester;
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate};
 
 /// Requests in one measurement, which puts 20 above the 99th percentile.
 const REQUESTS: usize = 2000;
-/// The least that still has a 99th percentile.
+/// The smallest sample that has a 99th percentile.
 const MIN_REQUESTS: usize = 100;
 /// The share of the old orders that must come from the archive. A retry by `trading` can have brought one back shortly before.
 const MIN_HIT_SHARE: f64 = 0.98;
@@ -39,12 +39,12 @@ struct Orders<'a> {
 }
 
 /// Measures on one connection to the leader, whose archive must contain the older half of the chain's orders.
-pub async fn measure(room: &Room, chain: &mut Chain) -> Result<Vec<Series>> {
+pub async fn measure(config: &RunConfig, chain: &mut Chain) -> Result<Vec<Series>> {
     let mut unused = chain.orders[..chain.orders.len() / 2].to_vec();
     fastrand::shuffle(&mut unused);
-    let requests = REQUESTS.min(unused.len() / (CASES.len() * room.rounds));
+    let requests = REQUESTS.min(unused.len() / (CASES.len() * config.rounds));
     if requests < MIN_REQUESTS {
-        return fail(format!("{} archived orders are too few for {} rounds", unused.len(), room.rounds));
+        return fail(format!("{} archived orders are too few for {} rounds", unused.len(), config.rounds));
     }
     let mut cases = Vec::new();
     for ([archived, recent], request) in CASES {
@@ -53,7 +53,7 @@ pub async fn measure(room: &Room, chain: &mut Chain) -> Result<Vec<Series>> {
         }));
         cases.push(Case::millis(recent, move |orders: &mut Orders<'_>| orders.recent(request).boxed_local()));
     }
-    alternate(room.rounds, &mut Orders { chain, unused, requests }, &cases).await
+    alternate(config.rounds, &mut Orders { chain, unused, requests }, &cases).await
 }
 
 impl Orders<'_> {

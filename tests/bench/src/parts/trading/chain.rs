@@ -18,7 +18,7 @@ use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::http::eventually;
 use crate::load::output;
-use crate::room::Room;
+use crate::room::RunConfig;
 
 /// Concurrent batches: enough to keep the leader busy while replies are checked.
 pub const CLIENTS: u64 = 4;
@@ -51,9 +51,9 @@ pub struct ArchiveSize {
 
 impl Chain {
     /// Starts the `number`th cluster of this run at default settings, and creates the week's rows.
-    pub async fn start(room: &Room, number: u8) -> Result<Self> {
+    pub async fn start(config: &RunConfig, number: u8) -> Result<Self> {
         let week = Arc::new(Week::load()?);
-        let cluster = Holdfast::start(room, number, 1).await?;
+        let cluster = Holdfast::start(config, number, 1).await?;
         let client = cluster.client()?;
         for rows in week.rows.chunks(ROWS_PER_BATCH) {
             let commands = rows.iter().map(|row| {
@@ -111,10 +111,10 @@ impl Chain {
     /// Waits until every node has applied the same entries and indexed its whole archive.
     pub async fn settle(&mut self) -> Result<ArchiveSize> {
         self.cluster.find_leader().await?;
-        self.cluster.until_even().await?;
+        self.cluster.until_converged().await?;
         let cluster = &self.cluster;
         eventually("indexed archives", async || {
-            let statuses = try_join_all(cluster.members().map(|node| cluster.look(node, "/archive"))).await?;
+            let statuses = try_join_all(cluster.members().map(|node| cluster.get(node, "/archive"))).await?;
             let leader = &statuses[cluster.leader];
             if let Some(behind) = statuses.iter().find(|status| status["indexed"] != leader["last"]) {
                 return fail(format!("a node reports {behind}, and the leader {leader}"));

@@ -7,8 +7,8 @@ use super::chain::{ArchiveSize, Chain};
 use super::generator::Mix;
 use crate::failure::{Result, fail};
 use crate::http::eventually;
-use crate::parts::growth::one;
-use crate::room::Room;
+use crate::parts::growth::single_value;
+use crate::room::RunConfig;
 use crate::rounds::Series;
 
 const EVENTS: u64 = 200_000;
@@ -24,15 +24,15 @@ pub async fn of_run(chain: &Chain, archive: ArchiveSize) -> Result<Vec<Series>> 
     let entries = archive.records.max(1) as f64 * (1.0 + order_share * (INDEX_ENTRIES_PER_ORDER - 1.0));
     let entry_bytes = archive.index_bytes as f64 / entries;
     Ok(vec![
-        one("ledger, a movement or order event", "bytes", ledger_bytes as f64 / records as f64),
-        one("index, a till event", "bytes", entry_bytes),
-        one("index, an order", "bytes", entry_bytes * INDEX_ENTRIES_PER_ORDER),
+        single_value("ledger, a movement or order event", "bytes", ledger_bytes as f64 / records as f64),
+        single_value("index, a till event", "bytes", entry_bytes),
+        single_value("index, an order", "bytes", entry_bytes * INDEX_ENTRIES_PER_ORDER),
     ])
 }
 
 /// The ledger's and the archive's bytes for each kind of record, measured on the `number`th cluster.
-pub async fn by_kind(room: &Room, number: u8) -> Result<Vec<Series>> {
-    let mut chain = Chain::start(room, number).await?;
+pub async fn by_kind(config: &RunConfig, number: u8) -> Result<Vec<Series>> {
+    let mut chain = Chain::start(config, number).await?;
     chain.configure("recentHistoryBytes", 0).await?;
     let mut series = Vec::new();
     let mut before = stored(&mut chain).await?;
@@ -41,8 +41,12 @@ pub async fn by_kind(room: &Room, number: u8) -> Result<Vec<Series>> {
         chain.send(mix, commands).await?;
         let after = stored(&mut chain).await?;
         let each = |bytes: u64| bytes as f64 / (after.records - before.records) as f64;
-        series.push(one(&format!("ledger, {kind}"), "bytes", each(after.ledger_bytes - before.ledger_bytes)));
-        series.push(one(
+        series.push(single_value(
+            &format!("ledger, {kind}"),
+            "bytes",
+            each(after.ledger_bytes - before.ledger_bytes),
+        ));
+        series.push(single_value(
             &format!("archive, {kind}"),
             "bytes",
             each(after.archive_bytes - before.archive_bytes),

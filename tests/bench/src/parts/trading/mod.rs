@@ -14,10 +14,10 @@ use holdfast_sdk::OrderQuery;
 use self::chain::{CLIENTS, Chain, check_replies};
 use self::generator::{Mix, Sent};
 use self::timeline::{MIB, Sampler, Timeline};
-use super::growth::one;
+use super::growth::single_value;
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
-use crate::room::Room;
+use crate::room::RunConfig;
 use crate::rounds::Series;
 
 /// The length of a full run. A much shorter one is still filling its recent history and caches at one quarter, so the goals do not
@@ -30,21 +30,21 @@ const AT_THE_END: RangeInclusive<f64> = 0.9..=1.0;
 const EARLY_ORDERS: usize = 200;
 const CAPACITY_REFUSALS: &str = "requests refused for capacity";
 
-/// Measures it, and leaves its cluster in `traded` for the part `archive`.
-pub async fn measure(room: &Room, traded: &mut Option<Chain>) -> Result<Figures> {
-    let by_kind = footprint::by_kind(room, 1).await?;
-    let mut chain = Chain::start(room, 0).await?;
-    let timeline = Sampler::of(&chain)?.record(chain.send(Mix::TRADING, room.commands)).await?;
+/// Leaves its cluster in `traded` for the `archive` part to reuse.
+pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
+    let by_kind = footprint::by_kind(config, 1).await?;
+    let mut chain = Chain::start(config, 0).await?;
+    let timeline = Sampler::of(&chain)?.record(chain.send(Mix::TRADING, config.commands)).await?;
     let archive = chain.settle().await?;
 
     let mut series = rates(&timeline);
     series.extend(memory(&timeline));
-    series.push(one(CAPACITY_REFUSALS, "", capacity_refusals(&chain).await? as f64));
+    series.push(single_value(CAPACITY_REFUSALS, "", capacity_refusals(&chain).await? as f64));
     series.extend(counts(chain.sent));
-    series.push(one("ledger records", "", chain.status("appliedSeq").await? as f64));
-    series.push(one("archived records", "", archive.records as f64));
+    series.push(single_value("ledger records", "", chain.status("appliedSeq").await? as f64));
+    series.push(single_value("archived records", "", archive.records as f64));
     let disk_bytes = timeline.end().disk_bytes.iter().copied().max().unwrap_or_default();
-    series.push(one("all files of a node at the end", "MiB", disk_bytes as f64 / MIB));
+    series.push(single_value("all files of a node at the end", "MiB", disk_bytes as f64 / MIB));
     series.extend(by_kind);
     series.extend(footprint::of_run(&chain, archive).await?);
 
@@ -53,7 +53,7 @@ pub async fn measure(room: &Room, traded: &mut Option<Chain>) -> Result<Figures>
     );
     let checks = vec![sent, check_early_orders(&chain).await?, chain.check().await?];
     let mut figures = Figures::new(Part::Trading, series, checks);
-    let is_full = room.commands >= FULL_COMMANDS;
+    let is_full = config.commands >= FULL_COMMANDS;
     figures.compare("memory at the end", "memory at one quarter", is_full.then_some(Goal::AtMost(1.15)));
     figures.compare("peak memory at the end", "peak memory at one quarter", None);
     figures.compare(
@@ -61,7 +61,7 @@ pub async fn measure(room: &Room, traded: &mut Option<Chain>) -> Result<Figures>
         "rate in the second quarter",
         is_full.then_some(Goal::AtLeast(0.9)),
     );
-    figures.hold(CAPACITY_REFUSALS, Goal::AtMost(0.0));
+    figures.set_goal(CAPACITY_REFUSALS, Goal::AtMost(0.0));
     figures.timeline = timeline.0;
     *traded = Some(chain);
     Ok(figures)
@@ -70,9 +70,9 @@ pub async fn measure(room: &Room, traded: &mut Option<Chain>) -> Result<Figures>
 fn rates(timeline: &Timeline) -> Vec<Series> {
     let quarters = ["first", "second", "third", "last"].into_iter().zip([0.0, 0.25, 0.5, 0.75]);
     let quarters = quarters.map(|(name, from)| {
-        one(&format!("rate in the {name} quarter"), "/s", timeline.rate(from..=from + 0.25))
+        single_value(&format!("rate in the {name} quarter"), "/s", timeline.rate(from..=from + 0.25))
     });
-    quarters.chain([one("rate of the whole run", "/s", timeline.rate(0.0..=1.0))]).collect()
+    quarters.chain([single_value("rate of the whole run", "/s", timeline.rate(0.0..=1.0))]).collect()
 }
 
 /// The medians and peaks of the node whose median grew most, and the peak of any node.
@@ -85,25 +85,25 @@ fn memory(timeline: &Timeline) -> Vec<Series> {
     let (early, late) = worst.expect("a cluster has nodes");
     let peak = nodes.map(|node| timeline.memory(node, 0.0..=1.0).max).fold(0.0, f64::max);
     vec![
-        one("memory at one quarter", "MiB", early.median),
-        one("memory at the end", "MiB", late.median),
-        one("peak memory at one quarter", "MiB", early.max),
-        one("peak memory at the end", "MiB", late.max),
-        one("peak memory of any node", "MiB", peak),
+        single_value("memory at one quarter", "MiB", early.median),
+        single_value("memory at the end", "MiB", late.median),
+        single_value("peak memory at one quarter", "MiB", early.max),
+        single_value("peak memory at the end", "MiB", late.max),
+        single_value("peak memory of any node", "MiB", peak),
     ]
 }
 
 fn counts(sent: Sent) -> [Series; 8] {
     let on_orders = 100.0 * (3 * sent.orders + sent.retries) as f64 / sent.commands as f64;
     [
-        one("commands", "", sent.commands as f64),
-        one("till lines, each with an event id", "", sent.sales as f64),
-        one("deliveries, each with an idempotency key", "", sent.deliveries as f64),
-        one("orders, each placed, paid and fulfilled", "", sent.orders as f64),
-        one("lines of those orders", "", sent.order_lines as f64),
-        one("retries of earlier orders", "", sent.retries as f64),
-        one("commands on orders", "%", on_orders),
-        one("availability reads, not counted as commands", "", sent.reads as f64),
+        single_value("commands", "", sent.commands as f64),
+        single_value("till lines, each with an event id", "", sent.sales as f64),
+        single_value("deliveries, each with an idempotency key", "", sent.deliveries as f64),
+        single_value("orders, each placed, paid and fulfilled", "", sent.orders as f64),
+        single_value("lines of those orders", "", sent.order_lines as f64),
+        single_value("retries of earlier orders", "", sent.retries as f64),
+        single_value("commands on orders", "%", on_orders),
+        single_value("availability reads, not counted as commands", "", sent.reads as f64),
     ]
 }
 

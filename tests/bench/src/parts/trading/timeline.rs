@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_are_shares_of_the_commands_and_not_of_the_time() {
+    fn timeline_ranges_are_fractions_of_commands_not_of_time() {
         let points = [(0.0, 0, 1), (1.0, 200, 2), (2.0, 300, 9), (3.0, 350, 3), (4.0, 400, 4)];
         let points = points.map(|(seconds, commands, mebibytes): (f64, u64, u64)| Point {
             seconds,
