@@ -10,92 +10,69 @@
 // Floating-point results can differ between processors, which would make members diverge.
 #![deny(clippy::float_arithmetic)]
 
-mod api_key;
-mod archive;
 pub mod codec;
 mod collections;
-mod command;
-mod command_ids;
-mod config;
-mod detail;
-mod entry;
-mod fact;
-mod fulfillment;
-mod id_rules;
-mod ids;
 mod inventory;
-mod key;
-mod movement;
-mod order;
-mod outcome;
 #[cfg(feature = "planted-bugs")]
 pub mod planted;
-mod properties;
-mod qualified;
-mod quantity;
-mod record;
-mod record_codec;
-mod refusal;
-mod registry;
-mod reply_codec;
-mod reversal;
-#[cfg(feature = "schema")]
-mod schema;
-mod signal;
-mod sourcing;
-mod store_event;
-mod time;
-mod view;
+mod types;
+mod version;
 
-pub use api_key::{
-    ApiKeyAction, ApiKeyView, MAX_API_KEYS, MAX_KEY_STORES, Role, RoleError, Roles, SecretHash,
-    SecretHashError,
+pub use inventory::{
+    Audit, CompactReplay, CountQuery, Fetched, Frozen, History, HoldCursor, HoldFilter, Inventory,
+    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader,
+    Replay, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, Scan, ScopeCheck, Stats,
+    TransferFilter, Violation,
 };
-pub use archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
-pub use command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
-pub use config::{Config, ConfigChange, Retention, Setting};
-pub use detail::{
+pub use types::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
+pub use types::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
+pub use types::detail::{
     BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
 };
-pub use entry::{Applied, Entry, Request};
-pub use fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
-pub use fulfillment::{
+pub use types::encoding::reply::{
+    decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
+};
+pub use types::entry::{Applied, Entry, Request};
+pub use types::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
+pub use types::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest,
 };
-pub use id_rules::MAX_ID_BYTES;
-pub use ids::{
+pub use types::key::{Key, fingerprint};
+pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
+pub use types::outcome::{Outcome, Reply};
+pub use types::properties::{Effect, Properties, Target};
+pub use types::qualified::{CommandOptions, Qualified, share_scopes};
+pub use types::record::{OrderEvent, OrderEventKind, Record};
+pub use types::refusal::{Refusal, ShortLine};
+pub use types::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
+pub use types::sourcing::{
+    GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine,
+};
+pub use types::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
+pub use types::values::api_key::{
+    ApiKeyAction, ApiKeyView, MAX_API_KEYS, MAX_KEY_STORES, Role, RoleError, Roles, SecretHash,
+    SecretHashError,
+};
+pub use types::values::config::{Config, ConfigChange, Retention, Setting};
+pub use types::values::id_rules::MAX_ID_BYTES;
+pub use types::values::ids::{
     Actor, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId, OrderId,
     Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId, TransferId,
 };
-pub use inventory::{
-    ARCHIVE_VERSION, Audit, CompactReplay, CountQuery, FULFILLMENT_VERSION, Fetched, Frozen, History,
-    HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection,
-    OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter,
-    RowHead, RowSlot, SHOP_FLOOR_VERSION, Scan, ScopeCheck, Stats, TransferFilter, UNICODE_IDS_VERSION,
-    Violation,
-};
-pub use key::{Key, fingerprint};
-pub use movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
-pub use order::{
+pub use types::values::order::{
     Amount, AmountError, Currency, CurrencyError, OrderStatus, Payment, PaymentOutcome, PaymentState,
 };
-pub use outcome::{Outcome, Reply};
-pub use properties::{Effect, Properties, Target};
-pub use qualified::{CommandOptions, Qualified, share_scopes};
-pub use quantity::{MAX_TOTAL, Quantity, QuantityError};
-pub use record::{OrderEvent, OrderEventKind, Record};
-pub use refusal::{Refusal, ShortLine};
-pub use registry::{
+pub use types::values::quantity::{MAX_TOTAL, Quantity, QuantityError};
+pub use types::values::registry::{
     DeadLetterView, Direction, LetterAction, LetterBody, LetterStatus, Secret, SecretError,
     SubscriptionAction, SubscriptionView, UrlError, WebhookUrl,
 };
-pub use reply_codec::{decode_replies, encode_released_replies, encode_replies, encode_version_6_replies};
-pub use reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
-pub use signal::{Signal, SignalError, Signals};
-pub use sourcing::{GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine};
-pub use store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
-pub use time::{ClusterTime, UtcMillis};
-pub use view::{
+pub use types::values::signal::{Signal, SignalError, Signals};
+pub use types::values::time::{ClusterTime, UtcMillis};
+pub use types::view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
+};
+pub use version::{
+    ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION,
 };

@@ -26,10 +26,9 @@ mod transaction;
 pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
 pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
-    ARCHIVE_VERSION, CountQuery, FULFILLMENT_VERSION, Fetched, History, HoldCursor, HoldFilter, Inventory,
-    MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability,
-    ReversalQuery, RowFilter, RowHead, SHOP_FLOOR_VERSION, Scan, ScopeCheck, Stats, TransferFilter,
-    UNICODE_IDS_VERSION,
+    CountQuery, Fetched, History, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, OrderQuery,
+    OrderSelection, OutOfScope, Page, PairAvailability, ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck,
+    Stats, TransferFilter,
 };
 
 use self::commands::{Step, Success};
@@ -37,7 +36,8 @@ use self::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use self::tables::undo::Undo;
-use crate::key::event_key;
+use crate::types::key::event_key;
+use crate::version::{FULFILLMENT_VERSION, MODEL_VERSION, UNICODE_IDS_VERSION};
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
 /// The number of pending ledger records at which `apply_in_parts` offers them to its caller. It is small enough that they are still

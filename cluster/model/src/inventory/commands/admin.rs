@@ -3,8 +3,9 @@
 
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
-use crate::inventory::state::{Inventory, MODEL_VERSION, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
+use crate::version::{MODEL_VERSION, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
 use crate::{
     Cause, Config, ConfigChange, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting,
 };

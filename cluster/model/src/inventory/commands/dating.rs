@@ -6,7 +6,7 @@
 use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
-use crate::movement::ALREADY_COUNTED;
+use crate::types::movement::ALREADY_COUNTED;
 use crate::{Cause, EventId, FactCause, Reason, Record, Seq, UtcMillis};
 
 impl Inventory {

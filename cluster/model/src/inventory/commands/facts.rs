@@ -8,11 +8,12 @@
 use super::step::{Attribution, RowName, Step};
 use super::stock::out_of_range;
 use super::success::{Decision, OutcomeRef, Success};
-use crate::fact::FactRef;
-use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
+use crate::types::fact::FactRef;
+use crate::version::TIMED_FACTS_VERSION;
 use crate::{
     Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
     Quantity, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,

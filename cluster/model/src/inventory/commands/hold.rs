@@ -7,9 +7,10 @@ use std::collections::BTreeMap;
 use super::lines::{LineVec, MergedLine, merge};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
-use crate::inventory::state::{Inventory, TIMED_FACTS_VERSION};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
+use crate::version::TIMED_FACTS_VERSION;
 use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.

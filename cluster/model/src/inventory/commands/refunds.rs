@@ -11,7 +11,7 @@ use super::step::Step;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
-use crate::key::payment_refund_id;
+use crate::types::key::payment_refund_id;
 use crate::{Amount, Line, Owed, PaymentId, RefundId, RefundKey, Refusal, codec};
 
 /// The amount of a new refund, or `None` if its recipient must price the lines. `ends_order` tells whether the order is left with no

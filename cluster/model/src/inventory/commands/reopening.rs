@@ -6,7 +6,7 @@ use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Order;
-use crate::reversal::Document;
+use crate::types::reversal::Document;
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
     OrderPart, OrderStatus, Original, Quantity, Return, RowKey, TransferStatus,

@@ -15,7 +15,7 @@ use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::undo::Undo;
-use crate::key::{event_id, reversal_id};
+use crate::types::key::{event_id, reversal_id};
 use crate::{
     Conflict, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Reason, Refusal, Reversal,
     ReversalLookup, Reverse, Seq, StoreEvent,

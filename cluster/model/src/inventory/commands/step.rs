@@ -7,15 +7,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::inventory::dedup::{DedupRecord, StoredOutcome};
-use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
-use crate::qualified::Scope;
-use crate::signal::StockLevel;
+use crate::types::qualified::Scope;
+use crate::types::values::signal::StockLevel;
+use crate::version::FULFILLMENT_VERSION;
 use crate::{
     Actor, ArchiveId, ArchivedRecord, Cause, Command, CommandOptions, ItemId, Movement, MovementDetail,
     MovementKind, Original, Reason, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,

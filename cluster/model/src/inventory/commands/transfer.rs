@@ -7,10 +7,11 @@ use super::lines::MergedLine;
 use super::reserve::hash_of;
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
-use crate::inventory::state::{FULFILLMENT_VERSION, Inventory};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
+use crate::version::FULFILLMENT_VERSION;
 use crate::{
     BlockedGoods, Cause, HoldId, HoldKind, ItemId, Line, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal,
     Seq, ShortLine, StoreId, TransferId, TransferStatus, UtcMillis, codec,

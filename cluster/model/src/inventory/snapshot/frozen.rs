@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::collections::interner::Interner;
 use crate::collections::paged::Paged;
 use crate::inventory::dedup::{DedupRecord, DedupTable};
-use crate::inventory::state::{ARCHIVE_VERSION, Inventory};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
 use crate::inventory::tables::clock::Clock;
@@ -24,6 +24,7 @@ use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
+use crate::version::ARCHIVE_VERSION;
 use crate::{
     Actor, ArchiveBounds, ArchivedRecord, BlockedGoods, Config, DeadLetterId, Digest, GroupView, HoldId,
     HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq,

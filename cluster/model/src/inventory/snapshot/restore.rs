@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::frozen::{Chunk, Counts, Header};
 use super::piece::{Piece, PieceReader, RowHashes};
 use crate::inventory::dedup::{DedupRecord, DedupTable};
-use crate::inventory::state::{Inventory, MODEL_VERSION};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::ArchiveTail;
 use crate::inventory::tables::holds::Hold;
@@ -16,6 +16,7 @@ use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Row, RowsBuilder};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
+use crate::version::MODEL_VERSION;
 use crate::{GroupView, HoldId, HoldKind, ItemId, StoreId};
 
 /// An error in restoring a snapshot.

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeMap;
 
-use super::{Inventory, TIMED_FACTS_VERSION};
+use super::Inventory;
 use crate::inventory::tables::timeline::RowTimes;
+use crate::version::TIMED_FACTS_VERSION;
 use crate::{
     ClusterTime, Command, CountLookup, CountTime, FactKind, MovementKind, PastCount, Record, RowHistory, Seq,
     UtcMillis,

@@ -41,30 +41,8 @@ use super::tables::transfers::{Transfer, Transfers};
 use super::tables::undo::UndoLog;
 use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
+use crate::version::SHOP_FLOOR_VERSION;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
-
-/// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
-/// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
-/// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
-/// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them. Version 7
-/// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`.
-pub const MODEL_VERSION: u32 = 7;
-
-/// The first model version with command options, reversals, and store events that name a document.
-pub const SHOP_FLOOR_VERSION: u32 = 7;
-
-/// The first model version that moves old records to the archive. Its dedup tables are never full.
-pub const ARCHIVE_VERSION: u32 = 6;
-
-/// The first model version with deferred fulfillment and the features that came with it. Its ledger records can have a detail.
-pub const FULFILLMENT_VERSION: u32 = 5;
-
-/// The first model version that accepts commands for which [`crate::Command::has_unicode_id`] holds.
-pub const UNICODE_IDS_VERSION: u32 = 4;
-
-/// The first model version that orders sales, receipts and stock counts by when they occurred. Entries that were logged before it
-/// replay under the older rules, so that their digests still verify.
-pub const TIMED_FACTS_VERSION: u32 = 3;
 
 /// The replicated state, which is the same on every member that has applied the same entries.
 pub struct Inventory {

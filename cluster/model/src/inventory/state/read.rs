@@ -4,7 +4,7 @@
 
 use xxhash_rust::xxh3::xxh3_128;
 
-use super::{ARCHIVE_VERSION, Inventory};
+use super::Inventory;
 use crate::inventory::dedup::StateReader;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::ArchiveMarks;
@@ -16,6 +16,7 @@ use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscriptio
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
 use crate::inventory::tables::transfers::Transfer;
+use crate::version::ARCHIVE_VERSION;
 use crate::{
     ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
     ItemId, LetterStatus, OrderId, OrderStatus, OrderView, Reason, RowKey, RowView, SecretHash, Seq, StoreId,

@@ -1,6 +1,7 @@
 //! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
 
-use super::{ARCHIVE_VERSION, Inventory};
+use super::Inventory;
+use crate::version::ARCHIVE_VERSION;
 
 use crate::inventory::tables::registry::letter_bytes;
 use crate::{Key, LetterBody, StoreId};

@@ -6,8 +6,8 @@ use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{AtMost, BorrowDecode, Encode};
-use crate::id_rules::MAX_ASCII_ID_BYTES;
-use crate::qualified::Scope;
+use crate::types::qualified::Scope;
+use crate::types::values::id_rules::MAX_ASCII_ID_BYTES;
 use crate::{
     Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, Record, Reply, Seq,
     SubscriptionAction,

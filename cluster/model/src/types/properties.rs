@@ -4,7 +4,7 @@
 
 use uuid::Uuid;
 
-use crate::config::model_version_of;
+use crate::types::values::config::model_version_of;
 use crate::{
     Actor, ArchiveId, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred,
     OrderAction, OrderId, Origin, Role, Seq, SourcedLine, StoreEventKind, StoreId, SubscriptionAction,

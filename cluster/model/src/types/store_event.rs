@@ -152,6 +152,6 @@ impl Command {
     pub(crate) fn voided_event(&self) -> Option<u128> {
         let Self::StoreEvent(void) = self else { return None };
         let StoreEventKind::Void { event } = &void.kind else { return None };
-        Some(crate::key::event_id(&void.store, event))
+        Some(crate::types::key::event_id(&void.store, event))
     }
 }

@@ -1,7 +1,7 @@
 //! Lists the store, item, event and payment ids in a command, for the checks that depend on their text: the model version gate,
 //! the normalization check of binary requests, and memory estimates.
 
-use crate::id_rules::{Rule, is_ascii_id};
+use crate::types::values::id_rules::{Rule, is_ascii_id};
 use crate::{
     ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, Origin, Source, StoreEventKind,
     SubscriptionAction,

@@ -7,8 +7,10 @@ use std::borrow::Cow;
 
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-use crate::id_rules::{DOT_SEGMENTS, MAX_ASCII_ID_BYTES, MAX_ID_BYTES, MAX_TEXT_BYTES, SPACES, UNPRINTABLE};
-use crate::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
+use crate::types::values::id_rules::{
+    DOT_SEGMENTS, MAX_ASCII_ID_BYTES, MAX_ID_BYTES, MAX_TEXT_BYTES, SPACES, UNPRINTABLE,
+};
+use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
     Actor, Currency, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, ItemId, MAX_TOTAL,
     OrderId, Owner, PaymentId, Quantity, Reason, Reference, RefundId, ReturnId, Secret, StoreId,

@@ -17,7 +17,7 @@ use serde::ser::{Serialize, Serializer};
 use uuid::Uuid;
 
 use crate::codec::{BorrowDecode, Encode};
-use crate::id_rules::{MAX_ASCII_ID_BYTES, Rule};
+use crate::types::values::id_rules::{MAX_ASCII_ID_BYTES, Rule};
 
 /// The error for a string that is not a valid id of the requested type.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -5,17 +5,17 @@
 //!
 //! [`encode_fast`] and [`decode_fast`] handle the same bytes without serde, which makes binary batches about 10 % faster.
 
-use std::fmt;
-use std::marker::PhantomData;
+mod bounded;
 
 use bincode::de::read::{Reader, SliceReader};
-use bincode::de::{BorrowDecoder, Decoder, DecoderImpl};
-use bincode::enc::Encoder;
+use bincode::de::{Decoder, DecoderImpl};
 use bincode::enc::write::Writer;
 use bincode::error::{DecodeError, EncodeError};
 pub use bincode::{self, BorrowDecode, Encode};
-use serde::de::{DeserializeOwned, Deserializer, Error, SeqAccess, Visitor};
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+pub use self::bounded::{AtMost, TOO_MANY, at_most};
 
 /// The format that this release writes: bincode 2, little endian, variable-length integers, and a ledger of records
 /// that are movements or order events.
@@ -24,9 +24,6 @@ pub const FORMAT: u8 = 2;
 /// The most bytes that bincode's decoder counts against its memory limit per byte of input: one byte can decode to a 16-byte
 /// integer.
 const COUNTED_PER_BYTE: usize = 16;
-
-/// A typical lower bound on the encoded size of a list element, in bytes. It decides whether a declared length is plausible.
-const USUAL: usize = 16;
 
 /// Size classes of records, in bytes, each with its own decoding limit. The decoder allocates the declared length of a string or
 /// list before reading it, so the limit stops a short record that declares a huge length from exhausting memory.
@@ -58,48 +55,6 @@ fn decode_whole<'de, T: BorrowDecode<'de, ()>>(bytes: &'de [u8]) -> Result<T, Co
     let trailing = bits.fold(0, |known, bit| reader.peek_read(known | bit).map_or(known, <[u8]>::len));
     Err(CodecError::Trailing(trailing))
 }
-
-/// Implements bincode's native traits through serde, for rare types that can appear inside a value that [`encode_fast`] writes.
-macro_rules! by_serde {
-    ($($name:ty),*) => { $(
-        impl Encode for $name {
-            fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
-                bincode::serde::Compat(self).encode(encoder)
-            }
-        }
-
-        impl<'de, C> BorrowDecode<'de, C> for $name {
-            fn borrow_decode<D: BorrowDecoder<'de, Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
-                bincode::serde::BorrowCompat::borrow_decode(decoder).map(|read| read.0)
-            }
-        }
-    )* };
-}
-
-by_serde!(
-    crate::ApiKeyAction,
-    crate::Booked,
-    crate::Config,
-    crate::ConfigChange,
-    crate::Fact,
-    crate::GroupView,
-    crate::MovementDetail,
-    crate::OrderEventDetail,
-    crate::Origin,
-    crate::Qualified,
-    crate::Reverse,
-    crate::StoreEvent,
-    crate::detail::MovementExtension,
-    crate::SourcedLine,
-    crate::reply_codec::OutcomeDetail,
-    crate::LetterAction,
-    crate::OrderAction,
-    crate::OrderEvent,
-    crate::OrderView,
-    crate::Refusal,
-    crate::SubscriptionAction,
-    crate::TransferView
-);
 
 /// Implements bincode's native traits for a struct whose released encoding is the listed fields. Its `detail` field is omitted, as
 /// `#[serde(skip)]` omits it from the equivalent serde encoding.
@@ -224,61 +179,10 @@ fn body_of(bytes: &[u8]) -> Result<&[u8], CodecError> {
     }
 }
 
-/// Deserializes a list of at most `MAX` elements, for use with `deserialize_with`. A few bytes can decode to a large element, so an
-/// untrusted list is rejected as soon as it exceeds the limit.
-///
-/// # Errors
-/// If the list has more than `MAX` elements, or an element is invalid.
-pub fn at_most<'de, const MAX: usize, T: Deserialize<'de>, D: Deserializer<'de>>(
-    deserializer: D,
-) -> Result<Vec<T>, D::Error> {
-    struct AtMost<const MAX: usize, T>(PhantomData<T>);
-    impl<'de, const MAX: usize, T: Deserialize<'de>> Visitor<'de> for AtMost<MAX, T> {
-        type Value = Vec<T>;
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            write!(f, "a list of at most {MAX}")
-        }
-        fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Vec<T>, A::Error> {
-            // The declared length is untrusted, so do not preallocate.
-            let mut read = Vec::new();
-            while let Some(element) = list.next_element()? {
-                if read.len() == MAX {
-                    return Err(A::Error::custom(format_args!("{TOO_MANY} {MAX}")));
-                }
-                read.push(element);
-            }
-            Ok(read)
-        }
-    }
-    deserializer.deserialize_seq(AtMost::<MAX, T>(PhantomData))
-}
-
-/// A list of at most `MAX` elements. This is the counterpart of [`at_most`] for [`decode_fast`].
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct AtMost<const MAX: usize, T>(pub Vec<T>);
-
-impl<'de, const MAX: usize, T: BorrowDecode<'de, C>, C> BorrowDecode<'de, C> for AtMost<MAX, T> {
-    fn borrow_decode<D: BorrowDecoder<'de, Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
-        let said = usize::borrow_decode(decoder)?;
-        if said > MAX {
-            return Err(DecodeError::OtherString(format!("{TOO_MANY} {MAX}")));
-        }
-        // The declared length is untrusted, so preallocate only if the input is long enough to contain that many elements.
-        let can_be =
-            said.checked_mul(USUAL).is_some_and(|bytes| decoder.borrow_reader().peek_read(bytes).is_some());
-        let mut read = Vec::with_capacity(if can_be { said } else { 0 });
-        for _ in 0..said {
-            read.push(T::borrow_decode(decoder)?);
-        }
-        Ok(Self(read))
-    }
-}
-
-/// The prefix of the error that [`at_most`] returns for a list that is too long.
-pub const TOO_MANY: &str = "there are more than";
-
 #[cfg(test)]
 mod tests {
+    use serde::Deserialize;
+
     use super::*;
 
     #[test]

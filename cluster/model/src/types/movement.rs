@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode, without_detail};
-use crate::detail::MovementExtension;
+use crate::types::detail::MovementExtension;
 use crate::{
     Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReceiptKind,
     Reference, Reversal, Signals, StoreId, TransferId, UtcMillis,

@@ -1,0 +1,23 @@
+//! The vocabulary of the state machine: commands go in, and replies, views and ledger records come out. `inventory` uses these types,
+//! and they do not use it.
+
+pub mod archive;
+pub mod command;
+pub mod command_ids;
+pub mod detail;
+pub mod encoding;
+pub mod entry;
+pub mod fact;
+pub mod fulfillment;
+pub mod key;
+pub mod movement;
+pub mod outcome;
+pub mod properties;
+pub mod qualified;
+pub mod record;
+pub mod refusal;
+pub mod reversal;
+pub mod sourcing;
+pub mod store_event;
+pub mod values;
+pub mod view;

@@ -1,0 +1,13 @@
+//! Validated values that depend on no command or record: ids, quantities, times, amounts and settings.
+
+pub mod api_key;
+pub mod config;
+pub mod id_rules;
+pub mod ids;
+pub mod order;
+pub mod quantity;
+pub mod registry;
+#[cfg(feature = "schema")]
+mod schema;
+pub mod signal;
+pub mod time;
