@@ -142,7 +142,7 @@ impl Judged<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::routes::{ADMIN, READ, SELL};
+    use crate::wire::route::{ADMIN, READ, SELL};
 
     #[test]
     fn a_route_is_found_by_method_and_path_and_what_is_not_listed_is_closed() {

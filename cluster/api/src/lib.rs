@@ -1,82 +1,51 @@
 //! The HTTP contract: routes, request and response bodies, headers and error codes. The node, the services and the SDK all
 //! compile against it. This crate does no I/O.
+//!
+//! Each resource has a folder with its request and response bodies, and a `routes.rs` with its routes, batch operations and OpenAPI
+//! text. The folders build on `wire` and `problem`. Every body is exported from the crate's root.
 
 pub mod access;
-mod archive;
-mod audit;
-mod availability;
 mod batch;
-mod body;
-mod calls;
-mod cart;
-mod code;
-mod cursor;
-mod explanations;
-mod feed;
-mod fulfillment;
-#[cfg(test)]
-mod fuzz;
-mod goods;
-mod idempotency;
-mod json_error;
-mod keys;
-mod macros;
-mod movement;
+mod cluster;
+mod compat;
+#[cfg(feature = "openapi")]
+mod documents;
+mod holds;
+mod ledger;
 #[cfg(feature = "openapi")]
 pub mod openapi;
-mod order;
-mod overview;
-mod path_segment;
-mod post_url;
+mod orders;
 mod problem;
-mod record;
 mod registry;
-mod request;
 pub mod routes;
+mod stock;
+mod sync;
 #[cfg(test)]
-mod superset_tests;
-mod supply;
-pub mod ticket;
-pub mod time;
-mod topology;
+mod tests;
+mod transfers;
+mod wire;
 
 use std::time::Duration;
 
 /// The version of every Holdfast binary, followed by the commit it was built from if that is known.
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERSION_SUFFIX"));
 
-pub use archive::{ArchiveRange, ArchiveStatus};
-pub use audit::{AuditLine, AuditProgress};
-pub use availability::*;
-pub use batch::{
-    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, BatchResult, MAX_BATCH_COMMANDS,
-    MAX_COMMAND_BYTES, WireBatch, WireReplies, aborted_batch,
-};
-pub use body::{
-    Audit, Digest, Hold, HoldLine, MemberState, Row, RowPage, Settings, Status, Transfer, Violation,
-    hold_json, hold_kind_name, settings, settings_at_version, status_name, transfer_status_name,
-};
-pub use calls::{CALLS_PATH, MAX_CALLS, WireAnswer, WireCall, WireCalls};
-pub use cart::*;
-pub use code::ErrorCode;
-pub use cursor::{Cursor, CursorError, Epoch};
-pub use feed::{FeedLine, SnapshotEnd, SnapshotHead, SnapshotLine};
-pub use fulfillment::*;
-pub use goods::*;
-pub use idempotency::{quote_idempotency_key, unquote_idempotency_key};
-pub use json_error::json_error_code;
-pub use keys::{ApiKey, ApiKeyList, MadeApiKey, NewApiKey, WhoAmI};
-pub use movement::{Movement, MovementPage, kind_name, signal_names};
-pub use order::*;
-pub use overview::{HoldList, NodeState, Nodes, Refusals, RefusedCode, RefusedRow};
-pub use path_segment::path_segment;
-pub use post_url::{PostUrlError, check_post_url, check_post_url_in, read_post_url};
-pub use problem::{PROBLEM_JSON, Problem};
-pub use record::{OrderEvent, Record, record_kind_name};
+pub use batch::*;
+pub use cluster::*;
+#[doc(hidden)]
+pub use compat::*;
+pub use holds::*;
+pub use ledger::*;
+pub use orders::*;
+pub use problem::*;
 pub use registry::*;
-pub use request::*;
-pub use supply::*;
-pub use topology::Topology;
+pub use stock::*;
+pub use transfers::*;
+pub use wire::idempotency::{quote_idempotency_key, unquote_idempotency_key};
+pub use wire::lines::{LineBody, SourcedLineBody, lines_of};
+pub use wire::parameters::{Retire, ttl_ms};
+pub use wire::path_segment::path_segment;
+pub use wire::time;
 
 /// HTTP header names.
 pub mod header {
@@ -127,15 +96,3 @@ pub const OCTET_STREAM: &str = "application/octet-stream";
 pub const NDJSON: &str = "application/x-ndjson";
 /// The content type of a stream of server-sent events.
 pub const EVENT_STREAM: &str = "text/event-stream";
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_caller_never_says_that_it_does_not_wait() {
-        let said = [0, 1, 999_999, 1_000_000, 1_000_001, 2_000_000_000].map(Duration::from_nanos);
-        assert_eq!(said.map(header::timeout_ms), [1, 1, 1, 1, 2, 2000]);
-        assert_eq!(header::timeout_ms(Duration::MAX), u64::MAX);
-    }
-}

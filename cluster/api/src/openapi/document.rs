@@ -31,12 +31,12 @@ pub struct Document {
     /// Generates request schemas.
     pub(super) read: SchemaGenerator,
     /// Generates response and webhook schemas.
-    pub(super) written: SchemaGenerator,
+    pub(crate) written: SchemaGenerator,
     /// The named schemas that have no Rust type.
     defined: Map<String, Value>,
     pub(super) operations: Vec<Operation>,
     /// The path items of the requests that the service sends, by name.
-    pub(super) webhooks: Map<String, Value>,
+    pub(crate) webhooks: Map<String, Value>,
 }
 
 fn generator(contract: Contract) -> SchemaGenerator {
@@ -184,7 +184,7 @@ impl Document {
     }
 
     /// Adds a named schema that has no Rust type, and returns a reference to it.
-    pub(super) fn define(&mut self, name: &str, schema: Value) -> Value {
+    pub(crate) fn define(&mut self, name: &str, schema: Value) -> Value {
         self.defined.insert(name.to_owned(), schema);
         reference(name)
     }

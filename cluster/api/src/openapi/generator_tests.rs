@@ -4,7 +4,7 @@ use holdfast_model::{ItemId, Refusal, RowKey, ShortLine, StoreId};
 use serde_json::{Value, json};
 
 use super::*;
-use crate::{PROBLEM_JSON, Problem, Row, aborted_batch};
+use crate::{ErrorCode, PROBLEM_JSON, Problem, Row, aborted_batch};
 
 /// A node's document, and one with the parts that the services use.
 fn documents() -> [Value; 2] {

@@ -39,34 +39,34 @@ pub fn base64(_: &mut SchemaGenerator) -> Schema {
     })
 }
 
-pub(super) fn reference(name: &str) -> Value {
+pub(crate) fn reference(name: &str) -> Value {
     json!({"$ref": format!("#{SCHEMAS}/{name}")})
 }
 
-pub(super) fn integer(about: &str) -> Value {
+pub(crate) fn integer(about: &str) -> Value {
     json!({"type": "integer", "format": "int64", "description": about})
 }
 
-pub(super) fn string(about: &str) -> Value {
+pub(crate) fn string(about: &str) -> Value {
     json!({"type": "string", "description": about})
 }
 
-pub(super) fn array(items: &Value, about: &str) -> Value {
+pub(crate) fn array(items: &Value, about: &str) -> Value {
     json!({"type": "array", "items": items, "description": about})
 }
 
-pub(super) fn nullable(mut schema: Value) -> Value {
+pub(crate) fn nullable(mut schema: Value) -> Value {
     schema["type"] = json!([schema["type"], "null"]);
     schema
 }
 
-pub(super) fn described(mut schema: Value, about: &str) -> Value {
+pub(crate) fn described(mut schema: Value, about: &str) -> Value {
     schema["description"] = json!(about);
     schema
 }
 
 /// The schema of an object whose properties are all required.
-pub(super) fn object(about: &str, properties: &[(&str, Value)]) -> Value {
+pub(crate) fn object(about: &str, properties: &[(&str, Value)]) -> Value {
     let required: Vec<&str> = properties.iter().map(|(name, _)| *name).collect();
     let properties: Map<String, Value> =
         properties.iter().map(|(name, schema)| ((*name).to_owned(), schema.clone())).collect();

@@ -1,0 +1,18 @@
+//! Cluster status and administration.
+
+mod archive;
+mod audit;
+mod keys;
+mod overview;
+mod requests;
+mod responses;
+pub(crate) mod routes;
+mod topology;
+
+pub use archive::*;
+pub use audit::*;
+pub use keys::*;
+pub use overview::*;
+pub use requests::*;
+pub use responses::*;
+pub use topology::*;

@@ -1,0 +1,295 @@
+//! Request bodies for holds, carts and blocks, and their conversion into commands.
+
+use holdfast_model::{
+    Command, HoldId, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason, Reference, StoreId,
+};
+
+use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated};
+use crate::wire::macros::{closed_requests, open_requests};
+use crate::wire::parameters::{dated, only_if, ttl_ms};
+use crate::wire::time::Timestamp;
+
+closed_requests! {
+    /// Creates a single-line hold. The store and item are in the path.
+    Reserve {
+        /// The number of units to reserve.
+        qty: Quantity,
+        /// The time to live in seconds. If absent, the hold never expires.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: Option<u64>,
+        /// The hold id. Generated if absent.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The owner that the stock is reserved for.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<Owner>,
+        /// If stock is insufficient, reserve what is available instead of refusing.
+        #[serde(default)]
+        allow_partial: bool,
+    }
+
+    /// Releases all or part of a hold.
+    ReleaseHold {
+        /// The lines to release. If absent, everything still reserved is released.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+    }
+
+    /// Releases a hold's line. The store and item are in the path.
+    Release {
+        /// The hold to release.
+        hold_id: HoldId,
+        /// The quantity to release. If absent, the whole hold is released.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty: Option<Quantity>,
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+    }
+
+    /// Extends a hold's deadline.
+    Extend {
+        /// The new deadline, in seconds from now. It has no effect if the current deadline is later.
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: u64,
+    }
+}
+
+open_requests! {
+    /// Reserves stock in a new hold. Each line names a store or a group of stores.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewHold"))]
+    NewSourcedHold {
+        /// The lines to reserve.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<SourcedLineBody>,
+        ;
+        /// The time to live in seconds. Without it, the hold never expires.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: Option<u64>,
+        /// The caller's id for the hold, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The caller's label for the hold's owner, such as a cart id.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<Owner>,
+        /// Whether to reserve as much of each line as is available, instead of all or nothing.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_partial: bool,
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+    }
+
+    /// Replaces what an open hold reserves, all or nothing. Its own units count as available to it.
+    NewHoldLines {
+        /// The lines that the hold reserves afterwards.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<SourcedLineBody>,
+        ;
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+    }
+
+    /// Confirms all or part of a hold as sold.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ConfirmHold"))]
+    HoldConfirmation {
+        ;
+        /// The lines to confirm. If absent, everything still reserved is confirmed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// If the hold has expired, try to reserve its stock again.
+        #[serde(default)]
+        reacquire: bool,
+        /// When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// Whether the sale may take blocked units.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        force: bool,
+    }
+
+    /// Confirms a hold's line as sold. The store and item are in the path.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Confirm"))]
+    LineConfirmation {
+        /// The hold to confirm.
+        hold_id: HoldId,
+        ;
+        /// The quantity to confirm. If absent, the whole hold is confirmed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty: Option<Quantity>,
+        /// If the hold has expired, try to reserve its stock again.
+        #[serde(default)]
+        reacquire: bool,
+        /// When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// Whether the sale may take blocked units.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        force: bool,
+    }
+
+    /// Takes units off sale until they are released or written off. It is never refused for lack of stock.
+    NewBlock {
+        /// The units to block.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<LineBody>,
+        /// Why the units must not be sold, such as "damaged", "quarantined" or "recalled".
+        reason: Reason,
+        ;
+        /// The caller's id for the block, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The business document behind the block, such as a recall notice.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+    }
+
+    /// Releases or writes off blocked units.
+    EndBlock {
+        ;
+        /// The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// A free-text reason. Without it, a write-off repeats the reason of the block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// The business document behind the change.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+        /// When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+        /// ignores it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
+    }
+}
+
+impl Reserve {
+    /// Builds the command for the given row. An absent id becomes the nil id, which is replaced with a generated one later.
+    #[must_use]
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
+        let Self { qty, ttl_seconds, hold_id, owner, allow_partial } = self;
+        let (hold, lines) = (or_generated(hold_id), vec![Line { store, item, qty }]);
+        Command::Reserve { hold, lines, ttl_ms: ttl_ms(ttl_seconds), allow_partial, owner }
+    }
+}
+
+impl NewSourcedHold {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If a line names both or neither of a store and a group.
+    pub fn into_command(self) -> Result<Command, String> {
+        let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let Self { allow_partial, owner, .. } = self;
+        Ok(match Lines::of(self.lines, self.allow_split)? {
+            Lines::Fixed(lines) => Command::Reserve { hold, lines, ttl_ms, allow_partial, owner },
+            Lines::Sourced(lines) => Command::ReserveSourced { hold, lines, ttl_ms, allow_partial, owner },
+        })
+    }
+}
+
+impl NewHoldLines {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If a line names both or neither of a store and a group.
+    pub fn into_command(self, hold: HoldId) -> Result<Command, String> {
+        Ok(Command::ReplaceHoldLines { hold, lines: Lines::of(self.lines, self.allow_split)?.into_sourced() })
+    }
+}
+
+impl HoldConfirmation {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        let mut options = dated(self.occurred_at);
+        options.force = self.force;
+        Command::Confirm { hold, lines: self.lines.map(lines_of), reacquire: self.reacquire }
+            .with_options(options)
+    }
+}
+
+impl LineConfirmation {
+    /// Converts the body into its command. Without a `qty`, that command does not name the row.
+    #[must_use]
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
+        let mut options = dated(self.occurred_at);
+        options.force = self.force;
+        let lines = self.qty.map(|qty| vec![Line { store, item, qty }]);
+        Command::Confirm { hold: self.hold_id, lines, reacquire: self.reacquire }.with_options(options)
+    }
+}
+
+impl ReleaseHold {
+    /// Builds the command that releases `hold`.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        Command::Release { hold, lines: self.lines.map(lines_of), reason: self.reason }
+    }
+}
+
+impl Extend {
+    /// Builds the command for the given hold.
+    #[must_use]
+    pub fn into_command(self, hold: HoldId) -> Command {
+        Command::Extend { hold, ttl_ms: ttl_ms(Some(self.ttl_seconds)).unwrap_or_default() }
+    }
+}
+
+impl Extend {
+    /// Converts the body into the command that extends an order.
+    #[must_use]
+    pub fn into_order_command(self, order: OrderId) -> Command {
+        Command::Order {
+            order,
+            action: OrderAction::Extend { ttl_ms: self.ttl_seconds.saturating_mul(1000) },
+        }
+    }
+}
+
+impl NewBlock {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self) -> Command {
+        let Self { lines, reason, hold_id, reference } = self;
+        Command::Block { hold: or_generated(hold_id), lines: lines_of(lines), reason, reference }
+    }
+}
+
+impl EndBlock {
+    /// The command that makes the units sellable again.
+    #[must_use]
+    pub fn into_release(self, hold: HoldId) -> Command {
+        self.into_command(hold, false)
+    }
+
+    /// The command that removes the units from on hand.
+    #[must_use]
+    pub fn into_write_off(self, hold: HoldId) -> Command {
+        self.into_command(hold, true)
+    }
+
+    fn into_command(self, hold: HoldId, write_off: bool) -> Command {
+        let options = only_if(dated(self.occurred_at.filter(|_| write_off)), None, self.if_open_qty);
+        Command::Unblock {
+            hold,
+            lines: self.lines.map(lines_of),
+            write_off,
+            reason: self.reason,
+            reference: self.reference,
+        }
+        .with_options(options)
+    }
+}

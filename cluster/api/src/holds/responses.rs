@@ -1,0 +1,115 @@
+//! Response bodies for holds and blocks.
+
+use holdfast_model::{HoldKind, HoldStatus, HoldView};
+use serde::{Deserialize, Serialize};
+
+use crate::problem::{hold_kind_name, status_name};
+use crate::wire::macros::bodies;
+use crate::wire::time::rfc3339;
+
+bodies! {
+    /// The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted.
+    HoldLine {
+        /// The store in which this line reserves stock.
+        store_id: String,
+        /// The item that this line reserves.
+        item_id: String,
+        /// The quantity that the client asked to reserve.
+        requested: u64,
+        /// The quantity that was actually reserved. It is less than `requested` if the hold was only partly filled.
+        granted: u64,
+        /// The quantity still reserved.
+        reserved: u64,
+        /// The quantity confirmed as sold.
+        confirmed: u64,
+        /// The quantity released.
+        released: u64,
+        /// The quantity freed when the hold expired.
+        expired: u64,
+        /// For a block, the quantity that was written off.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        written_off: Option<u64>,
+        /// For an order, the part of `confirmed` that has come back. Absent if none has.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        returned: Option<u64>,
+    }
+
+    /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
+    Hold {
+        /// The id that identifies this hold when it is confirmed, released or extended.
+        hold_id: String,
+        /// `HELD`, `CONFIRMED`, `RELEASED`, `EXPIRED` or, for a block, `WRITTEN_OFF`.
+        status: String,
+        /// The deadline in RFC 3339, or null if the hold never expires.
+        expires_at: Option<String>,
+        /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
+        expires_in_ms: Option<u64>,
+        /// The owner that the stock is reserved for.
+        owner: Option<String>,
+        /// The order that the hold belongs to. Such a hold can only be ended through its order.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_id: Option<String>,
+        /// The hold's quantities, one line per stock row.
+        lines: Vec<HoldLine>,
+        /// `COMMITTED` for a paid order with deferred fulfillment, or `BLOCK`. Absent for an ordinary reservation.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        kind: Option<String>,
+        /// Why a block's units must not be sold.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
+    }
+}
+
+impl From<&HoldView> for Hold {
+    fn from(hold: &HoldView) -> Self {
+        let is_block = hold.detail.kind == HoldKind::Block;
+        let is_written_off = is_block && hold.status == HoldStatus::Confirmed;
+        let lines = hold.lines.iter().map(|line| HoldLine {
+            store_id: line.row.store.to_string(),
+            item_id: line.row.item.to_string(),
+            requested: line.requested,
+            granted: line.granted,
+            reserved: line.reserved,
+            confirmed: if is_block { 0 } else { line.confirmed },
+            written_off: is_block.then_some(line.confirmed),
+            returned: None,
+            released: line.released,
+            expired: line.expired,
+        });
+        Self {
+            hold_id: hold.hold.to_string(),
+            status: if is_written_off { "WRITTEN_OFF" } else { status_name(hold.status) }.to_owned(),
+            kind: (hold.detail.kind != HoldKind::Reservation)
+                .then(|| hold_kind_name(hold.detail.kind).to_owned()),
+            reason: hold.detail.reason.as_ref().map(ToString::to_string),
+            expires_at: hold.expires_at_utc.map(rfc3339),
+            expires_in_ms: hold.expires_in_ms,
+            owner: hold.owner.as_ref().map(ToString::to_string),
+            order_id: hold.order.as_ref().map(ToString::to_string),
+            lines: lines.collect(),
+        }
+    }
+}
+
+/// One page of holds.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct HoldList {
+    /// The holds. Open ones are ordered by deadline, with undated ones last, and ended ones by when they ended.
+    pub holds: Vec<Hold>,
+    /// The number of matching holds on all pages.
+    pub total: u64,
+    /// The value of `after` for the next page, or null on the last page.
+    #[serde(default)]
+    pub next: Option<String>,
+}
+
+/// Serialises a hold as the JSON of [`Hold`].
+///
+/// # Panics
+/// Never: a hold has no field that JSON cannot represent.
+#[must_use]
+pub fn hold_json(hold: &HoldView) -> Vec<u8> {
+    serde_json::to_vec(&Hold::from(hold)).expect("a hold always serialises")
+}

@@ -1,0 +1,15 @@
+//! The ledger: its records, reversals and the change feed.
+
+mod cursor;
+mod feed;
+mod movement;
+mod record;
+mod requests;
+pub(crate) mod routes;
+pub mod ticket;
+
+pub use cursor::*;
+pub use feed::*;
+pub use movement::*;
+pub use record::*;
+pub use requests::*;

@@ -1,0 +1,216 @@
+//! Response bodies for movements, and their conversion from the ledger's records.
+
+use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
+
+use crate::wire::macros::bodies;
+use crate::wire::time::rfc3339;
+use crate::{IncomingTransfer, Record};
+
+bodies! {
+    /// A ledger record of one change to one stock row.
+    Movement {
+        /// The record's sequence number in the ledger.
+        seq: u64,
+        /// When it was committed, in RFC 3339. `seq` gives the order.
+        at: String,
+        /// `CREATED`, `RESERVED`, `CONFIRMED`, `RELEASED`, `EXPIRED`, `EXTENDED`, `SOLD`, `RECEIVED`, `ADJUSTED`, `COUNTED`,
+        /// `TRANSFER_OUT`, `TRANSFER_IN`, `SHORTFALL`, `POLICY`, `RETIRED`, `REACTIVATED`, `COMMITTED`, `BLOCKED`,
+        /// `WRITTEN_OFF`, `EXPECTED` or `REVERSED`.
+        kind: String,
+        /// The store of the row that changed.
+        store_id: String,
+        /// The item of the row that changed.
+        item_id: String,
+        /// The number of units that the movement concerns. Its meaning depends on `kind`.
+        qty: i64,
+        /// The row's available quantity after the movement.
+        available: i64,
+        /// The row's reserved quantity after the movement.
+        reserved: u64,
+        /// The row's quantity on hand after the movement.
+        on_hand: i64,
+        /// The row's version after the movement.
+        version: u64,
+        /// The sequence number of the row's previous movement, or 0 if this is the first.
+        prev_seq: u64,
+        /// The hold that caused the movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<String>,
+        /// The order that the hold belongs to, or that the units were returned from.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_id: Option<String>,
+        /// The transfer that caused the movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        transfer_id: Option<String>,
+        /// The id that the store assigned to the event that caused the movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        event_id: Option<String>,
+        /// The safety stock that a policy change set.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        safety_stock: Option<u64>,
+        /// The backorder limit that a policy change set.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        backorder_limit: Option<u64>,
+        /// The actor that sent the command.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        actor: Option<String>,
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<String>,
+        /// An external reference, such as a document number.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<String>,
+        /// When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
+        /// applies. A reversal has the time of its original.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<String>,
+        /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        receipt_kind: Option<String>,
+        /// The row's committed quantity after the movement. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        committed: Option<u64>,
+        /// The row's blocked quantity after the movement. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        blocked: Option<u64>,
+        /// The row's low-stock level after the movement. Absent if it has none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_stock_at: Option<u64>,
+        /// The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
+        /// `LOW_STOCK_CLEARED`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        signals: Vec<String>,
+        /// For a movement of a transfer, what is still in transit, and to which store.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        incoming: Option<Box<IncomingTransfer>>,
+        /// For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reverses_seq: Option<u64>,
+        /// For `REVERSED`: the kind of that movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reversed_kind: Option<String>,
+        /// For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        already_counted: bool,
+    }
+
+    /// A page of ledger records.
+    MovementPage {
+        /// The movements, and also order events unless the request filters by store or item. The ledger is listed oldest first,
+        /// and an item's history newest first.
+        movements: Vec<Record>,
+        /// The `after` value for the next page (`before` for an item's history), or null if there are no more records yet.
+        next: Option<u64>,
+    }
+}
+
+impl From<&model::Movement> for Movement {
+    fn from(movement: &model::Movement) -> Self {
+        let mut body = Self {
+            seq: movement.seq.0,
+            at: rfc3339(movement.at_utc),
+            kind: kind_name(movement.kind).to_owned(),
+            store_id: movement.store.to_string(),
+            item_id: movement.item.to_string(),
+            qty: movement.qty,
+            available: movement.available,
+            reserved: movement.reserved,
+            on_hand: movement.on_hand(),
+            version: movement.version,
+            prev_seq: movement.prev_seq.0,
+            hold_id: None,
+            order_id: None,
+            transfer_id: None,
+            event_id: movement.event().map(ToString::to_string),
+            safety_stock: None,
+            backorder_limit: None,
+            actor: movement.actor.as_ref().map(ToString::to_string),
+            reason: movement.reason.as_ref().map(ToString::to_string),
+            reference: movement.reference.as_ref().map(ToString::to_string),
+            occurred_at: movement.fact().and_then(|fact| fact.occurred_at).map(rfc3339),
+            receipt_kind: None,
+            committed: None,
+            blocked: None,
+            low_stock_at: None,
+            signals: Vec::new(),
+            incoming: None,
+            reverses_seq: None,
+            reversed_kind: None,
+            already_counted: movement.is_already_counted_correction(),
+        };
+        if let Some(detail) = &movement.detail {
+            [body.committed, body.blocked] =
+                [detail.committed, detail.blocked].map(|qty| (qty > 0).then_some(qty));
+            body.low_stock_at = detail.low_stock_at;
+            body.signals = signal_names(detail.signals);
+            body.incoming = detail.incoming.as_ref().map(|incoming| Box::new(incoming.into()));
+            body.order_id = detail.returned_from.as_ref().map(ToString::to_string);
+        }
+        if let Some(reversal) = movement.reversal() {
+            body.reverses_seq = Some(reversal.of.0);
+            body.reversed_kind = Some(kind_name(reversal.kind).to_owned());
+            body.occurred_at = Some(rfc3339(reversal.occurred_at));
+        }
+        match &movement.cause {
+            Cause::Row | Cause::Event { .. } => {}
+            Cause::Hold { hold, order, .. } => {
+                body.hold_id = Some(hold.to_string());
+                body.order_id = order.as_ref().map(ToString::to_string);
+            }
+            Cause::Transfer { transfer } => {
+                body.transfer_id = Some(transfer.to_string());
+                let is_delivery = movement.kind == MovementKind::Received;
+                body.receipt_kind = is_delivery.then(|| receipt_kind_name(ReceiptKind::Delivery).to_owned());
+            }
+            Cause::Fact(fact) => {
+                body.receipt_kind = fact.receipt_kind.map(|kind| receipt_kind_name(kind).to_owned());
+            }
+            Cause::Policy(policy) => {
+                body.safety_stock = Some(policy.safety_stock);
+                body.backorder_limit = Some(policy.backorder_limit);
+            }
+        }
+        body
+    }
+}
+
+/// The names of `signals` in JSON.
+#[must_use]
+pub fn signal_names(signals: Signals) -> Vec<String> {
+    signals.iter().map(|signal| signal.name().to_owned()).collect()
+}
+
+const fn receipt_kind_name(kind: ReceiptKind) -> &'static str {
+    match kind {
+        ReceiptKind::Delivery => "DELIVERY",
+        ReceiptKind::Return => "RETURN",
+    }
+}
+
+/// The API name of a movement's kind.
+#[must_use]
+pub const fn kind_name(kind: MovementKind) -> &'static str {
+    match kind {
+        MovementKind::Created => "CREATED",
+        MovementKind::Reserved => "RESERVED",
+        MovementKind::Confirmed => "CONFIRMED",
+        MovementKind::Released => "RELEASED",
+        MovementKind::Expired => "EXPIRED",
+        MovementKind::Extended => "EXTENDED",
+        MovementKind::Sold => "SOLD",
+        MovementKind::Received => "RECEIVED",
+        MovementKind::Adjusted => "ADJUSTED",
+        MovementKind::Counted => "COUNTED",
+        MovementKind::TransferOut => "TRANSFER_OUT",
+        MovementKind::TransferIn => "TRANSFER_IN",
+        MovementKind::Shortfall => "SHORTFALL",
+        MovementKind::Policy => "POLICY",
+        MovementKind::Retired => "RETIRED",
+        MovementKind::Reactivated => "REACTIVATED",
+        MovementKind::Committed => "COMMITTED",
+        MovementKind::Blocked => "BLOCKED",
+        MovementKind::WrittenOff => "WRITTEN_OFF",
+        MovementKind::Expected => "EXPECTED",
+        MovementKind::Reversed => "REVERSED",
+    }
+}

@@ -1,0 +1,188 @@
+//! The routes of the ledger and the change feed, with their batch operations and OpenAPI descriptions.
+
+use super::requests::NewReversal;
+use crate::wire::operation::operations;
+use crate::wire::route::{PUBLIC, READ, STOCK, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes that read the ledger page by page.
+    MovementRoute {
+        List: ("GET", "/movements", READ, Parameter),
+        History: ("GET", "/inventory/{storeId}/items/{itemId}/movements", READ, Named),
+    }
+    /// The route that takes back a movement that never happened.
+    ReversalRoute {
+        Reverse: ("POST", "/movements/{seq}/reverse", STOCK, Named),
+    }
+    /// Routes for the change feed, and for a snapshot to start it from.
+    FeedRoute {
+        Stream: ("GET", "/feed", READ, Parameter),
+        Snapshot: ("GET", "/snapshot", READ, Parameter),
+    }
+    /// The route that issues a feed ticket. The sync service relays it to the cluster.
+    TicketRoute {
+        Issue: ("POST", "/feed/tickets", READ, NoStore),
+    }
+    /// The route that checks a feed ticket. It is public, because the ticket in its query is the credential.
+    TicketCheckRoute {
+        Get: ("GET", "/feed/ticket", PUBLIC, NoStore),
+    }
+}
+
+operations! {
+    ledger_commands:
+
+    Command::Reverse(_) => "reverse" ["seq" seq: u64] (body: NewReversal) => body.into_command(seq);
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi {
+    use holdfast_model::{ItemId, Reference, StoreId};
+    use serde_json::json;
+
+    use super::{FeedRoute, MovementRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
+    use crate::header;
+    use crate::ledger::{Cursor, FeedLine, MovementPage, NewReversal, SnapshotLine};
+    use crate::openapi::Document;
+    use crate::openapi::codes::LEDGER;
+    use crate::problem::ErrorCode as Code;
+    use crate::stock::Row;
+    use crate::ticket::{FeedTicket, NewFeedTicket};
+    use crate::wire::route::Route;
+    use crate::{EVENT_STREAM, NDJSON, WhoAmI, ticket};
+
+    /// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
+    pub fn describe_ledger(document: &mut Document) {
+        document.tag("Movements");
+        for &route in MovementRoute::ALL {
+            match route {
+                MovementRoute::List => document
+                    .operation(route, "movements", "List ledger records, oldest first")
+                    .query::<u64>("after", "Start after this sequence number. Defaults to 0.")
+                    .query::<StoreId>("storeId", "Filter by store.")
+                    .query::<ItemId>("itemId", "Filter by item.")
+                    .query::<Reference>("reference", "Only records with exactly this reference.")
+                    .pages()
+                    .looks()
+                    .answers::<MovementPage>(200, "A page of records.")
+                    .refuses(LEDGER),
+                MovementRoute::History => document
+                    .operation(route, "history", "List a row's movements, newest first")
+                    .query::<u64>("before", "Start before this sequence number.")
+                    .pages()
+                    .looks()
+                    .answers::<MovementPage>(200, "A page of movements.")
+                    .refuses(&[Code::UnknownItem])
+                    .refuses(LEDGER),
+            };
+        }
+        for &route in ReversalRoute::ALL {
+            match route {
+                ReversalRoute::Reverse => document
+                    .operation(
+                        route,
+                        "reverseMovement",
+                        "Reverse a movement, a fulfillment or a return that never happened",
+                    )
+                    .takes::<NewReversal>()
+                    .changes()
+                    .answers::<Row>(200, "The row of the last reversed movement.")
+                    .refuses(&[
+                        Code::NotReversible,
+                        Code::AlreadyReversed,
+                        Code::QuantityOutOfRange,
+                        Code::ModelVersion,
+                    ])
+                    .refuses(LEDGER),
+            };
+        }
+        let list = |name: &str, about: &str, item| {
+            json!({
+                "name": name, "in": "query", "description": about, "explode": true,
+                "schema": {"type": "array", "items": item},
+            })
+        };
+        let resumed = json!({
+            "name": header::LAST_EVENT_ID, "in": "header",
+            "description": "The cursor of the last event received. Overrides `after`.",
+            "schema": {"type": "string"},
+        });
+        for &route in FeedRoute::ALL {
+            match route {
+                FeedRoute::Stream => document
+                    .operation(route, "feed", "Stream the change feed")
+                    .query::<Cursor>(
+                        "after",
+                        "Resume after this cursor. By default only new records are sent.",
+                    )
+                    .parameter(list(
+                        "storeId",
+                        "Only these stores; at most 1,000 different ones.",
+                        json!({"type": "string"}),
+                    ))
+                    .parameter(list(
+                        "itemId",
+                        "Only these items; at most 1,000 different ones.",
+                        json!({"type": "string"}),
+                    ))
+                    .parameter(list(
+                        "kind",
+                        "Only these kinds; may be separated by commas.",
+                        json!({"type": "string"}),
+                    ))
+                    .parameter(list(
+                        "signal",
+                        "Only movements with one of these signals; may be separated by commas.",
+                        json!({"type": "string"}),
+                    ))
+                    .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
+                    .parameter(resumed.clone())
+                    .answers_any(200, "Server-sent events whose id is the cursor.", EVENT_STREAM)
+                    .answers_lines::<FeedLine>(200, "Server-sent events or NDJSON.", NDJSON)
+                    .refuses(&[
+                        Code::NotAcceptable,
+                        Code::CursorAhead,
+                        Code::CursorOtherEpoch,
+                        Code::CursorCompacted,
+                    ])
+                    .refuses(&[Code::Overloaded, Code::NoLeader, Code::Stopped]),
+                FeedRoute::Snapshot => document
+                    .operation(route, "snapshot", "Stream the rows or open holds as of one sequence number")
+                    .query::<StoreId>("storeId", "Filter by store.")
+                    .query_of("of", &["rows", "holds"], "What the snapshot contains. Defaults to `rows`.")
+                    .looks()
+                    .answers_lines::<SnapshotLine>(
+                        200,
+                        "A header line, the rows or holds, and an end line.",
+                        NDJSON,
+                    )
+                    .refuses(&[Code::Overloaded, Code::Stopped]),
+            };
+        }
+    }
+
+    /// Adds the operation that issues a feed ticket, which a node and the sync service both serve.
+    pub fn describe_tickets(document: &mut Document) {
+        document.tag("Callers");
+        document
+            .operation(TicketRoute::Issue, "issueFeedTicket", "Issue a short-lived ticket for the feeds")
+            .may_take::<NewFeedTicket>()
+            .answers::<FeedTicket>(200, "The ticket.")
+            .refuses(&[Code::Unauthenticated, Code::Forbidden, Code::SecurityOff])
+            .refuses(&[Code::Overloaded, Code::NoLeader, Code::OutcomeUnknown, Code::Stopped]);
+    }
+
+    /// Adds the operation with which a node checks a feed ticket.
+    pub fn describe_ticket_check(document: &mut Document) {
+        document.tag("Callers");
+        document
+            .operation(TicketCheckRoute::Get, "checkFeedTicket", "Check a feed ticket")
+            .parameter(json!({
+                "name": ticket::PARAMETER, "in": "query", "required": true,
+                "description": "The ticket to check.", "schema": {"type": "string"},
+            }))
+            .answers::<WhoAmI>(200, "The ticket's principal, scope and remaining lifetime.")
+            .refuses(&[Code::Unauthenticated, Code::RateLimited, Code::NoLeader, Code::Stopped]);
+    }
+}

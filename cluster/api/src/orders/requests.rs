@@ -1,0 +1,420 @@
+//! Request bodies that take an order from checkout to fulfillment, cancellation and return, and their conversion into commands.
+
+use holdfast_model::{
+    Amount, Checkout, Command, CommandOptions, Currency, FulfillmentId, FulfillmentMode, Goods, HoldId,
+    OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId, PaymentOutcome, PaymentState,
+    Reason, Reference, RefundId, ReturnId, ReturnRequest, StoreId,
+};
+use uuid::Uuid;
+
+use super::responses::fulfillment_name;
+use crate::problem::{order_status_name, payment_state_name};
+use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated};
+use crate::wire::macros::open_requests;
+use crate::wire::parameters::{dated, only_if, ttl_ms};
+use crate::wire::time::Timestamp;
+
+open_requests! {
+    /// Places an order. Exactly one of `lines` and `fromHoldId` is required.
+    #[cfg_attr(feature = "openapi", schemars(rename = "PlaceOrder"))]
+    NewOrder {
+        ;
+        /// The ordered lines.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<SourcedLineBody>>,
+        /// An open hold that becomes the order's hold without releasing its stock.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_hold_id: Option<HoldId>,
+        /// `IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["IMMEDIATE", "DEFERRED", null])))]
+        fulfillment: Option<String>,
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+        /// How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: Option<u64>,
+        /// The caller's id for the order, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        order_id: Option<OrderId>,
+        /// The id of the order's new hold. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The caller's label for the order's owner.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<Owner>,
+        /// An external reference by which the order can be found, such as the shop's order number.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+    }
+
+    /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ReplaceOrderLines"))]
+    NewOrderLines {
+        /// The lines that the order reserves afterwards.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<SourcedLineBody>,
+        ;
+        /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// Whether several stores may share a group line that no single store can supply.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_split: bool,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
+    }
+
+    /// Reports the result of a payment attempt.
+    #[cfg_attr(feature = "openapi", schemars(rename = "PayOrder"))]
+    ReportPayment {
+        /// The payment provider's id for the payment.
+        payment_id: PaymentId,
+        /// `SUCCEEDED` or `FAILED`.
+        #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["SUCCEEDED", "FAILED"])))]
+        outcome: String,
+        ;
+        /// The amount in the currency's minor units. It requires `currency`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// Whether an expired order should reserve its stock again, if the stock is still there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reacquire: Option<bool>,
+        /// The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+    }
+
+    /// Cancels an unpaid order, or open units of a paid order with deferred fulfillment.
+    CancelOrder {
+        ;
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+        /// The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
+    }
+
+    /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
+    #[cfg_attr(feature = "openapi", schemars(rename = "RefundOrder"))]
+    ReportRefund {
+        ;
+        /// A payment that is `REFUND_DUE` as a whole.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        payment_id: Option<PaymentId>,
+        /// A refund for cancelled units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund_id: Option<RefundId>,
+    }
+
+    /// Records that units of a paid order have left their stores.
+    NewFulfillment {
+        /// The caller's id for the shipment or pick-up, which makes retries idempotent.
+        fulfillment_id: FulfillmentId,
+        ;
+        /// The units that left. Without it, all open units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Option<Vec<LineBody>>,
+        /// When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// Whether the fulfillment may take blocked units.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        force: bool,
+        /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
+    }
+
+    /// Takes back units that have left with an order.
+    NewReturn {
+        /// The caller's id for the return, which makes retries idempotent.
+        return_id: ReturnId,
+        /// The returned units, each under the store that it left from.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        lines: Vec<LineBody>,
+        ;
+        /// The store that receives the units. Without it, each goes back to the store that it left from.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to_store_id: Option<StoreId>,
+        /// Whether the units are not sellable. They then arrive in a new block.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        blocked: bool,
+        /// A free-text reason, which is also the reason of the block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// When the units came back, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+    }
+}
+
+impl NewOrder {
+    /// An order of `lines`.
+    #[must_use]
+    pub fn of_lines(lines: Vec<SourcedLineBody>) -> Self {
+        Self { lines: Some(lines), ..Self::new() }
+    }
+
+    /// An order of everything that `cart` reserves.
+    #[must_use]
+    pub fn of_cart(cart: HoldId) -> Self {
+        Self { from_hold_id: Some(cart), ..Self::new() }
+    }
+
+    /// The same order with deferred fulfillment.
+    #[must_use]
+    pub fn deferred(self) -> Self {
+        Self { fulfillment: Some(fulfillment_name(FulfillmentMode::Deferred).to_owned()), ..self }
+    }
+
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the fields contradict each other, or `fulfillment` is unknown.
+    pub fn into_command(self) -> Result<Command, String> {
+        let fulfillment = match self.fulfillment.as_deref() {
+            None | Some("IMMEDIATE") => FulfillmentMode::Immediate,
+            Some("DEFERRED") => FulfillmentMode::Deferred,
+            Some(other) => return Err(format!("fulfillment must be IMMEDIATE or DEFERRED, got {other:?}")),
+        };
+        let order = self.order_id.unwrap_or(OrderId::from_uuid(Uuid::nil()));
+        let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let Self { owner, reference, .. } = self;
+        let goods = match (self.lines, self.from_hold_id) {
+            (Some(lines), None) => match Lines::of(lines, self.allow_split)? {
+                Lines::Fixed(lines) if fulfillment == FulfillmentMode::Immediate => {
+                    return Ok(Command::Order {
+                        order,
+                        action: OrderAction::Place { hold, lines, ttl_ms, owner, reference },
+                    });
+                }
+                lines => Goods::Lines { hold, lines: lines.into_sourced() },
+            },
+            (None, Some(cart)) if self.hold_id.is_none_or(|hold| hold == cart) => Goods::Cart(cart),
+            (None, Some(_)) => {
+                return Err("an order from a hold keeps that hold's id; omit holdId".to_owned());
+            }
+            (Some(_), Some(_)) | (None, None) => {
+                return Err("an order must have either lines or a fromHoldId".to_owned());
+            }
+        };
+        let mut checkout = Checkout::new(goods, fulfillment);
+        (checkout.ttl_ms, checkout.owner, checkout.reference) = (ttl_ms, owner, reference);
+        Ok(Command::Order { order, action: OrderAction::Checkout(Box::new(checkout)) })
+    }
+}
+
+impl NewOrderLines {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If a line names both or neither of a store and a group.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let hold = or_generated(self.hold_id);
+        let action = match Lines::of(self.lines, self.allow_split)? {
+            Lines::Fixed(lines) => OrderAction::ReplaceLines { hold, lines },
+            Lines::Sourced(lines) => OrderAction::ReplaceSourced { hold, lines },
+        };
+        Ok(Command::Order { order, action }.with_options(only_if(
+            CommandOptions::default(),
+            self.if_hold_id,
+            None,
+        )))
+    }
+}
+
+impl ReportPayment {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the outcome or the amount is invalid.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let outcome = match self.outcome.as_str() {
+            "SUCCEEDED" => PaymentOutcome::Succeeded,
+            "FAILED" => PaymentOutcome::Failed,
+            other => return Err(format!("outcome must be SUCCEEDED or FAILED, got {other:?}")),
+        };
+        let amount = amount_of(self.amount_minor, self.currency)?;
+        let (payment, reacquire) = (self.payment_id, self.reacquire.unwrap_or(false));
+        let action = match self.hold_id {
+            Some(hold) => OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },
+            None => OrderAction::Pay { payment, outcome, amount, reacquire },
+        };
+        Ok(Command::Order { order, action })
+    }
+}
+
+impl CancelOrder {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the amount is incomplete or too large.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let action =
+            match (self.refund_id, self.lines.map(lines_of), amount_of(self.amount_minor, self.currency)?) {
+                (None, None, None) => OrderAction::Cancel { reason: self.reason },
+                (refund, lines, amount) => {
+                    OrderAction::CancelLines { refund, lines, amount, reason: self.reason }
+                }
+            };
+        let options = only_if(CommandOptions::default(), self.if_hold_id, self.if_open_qty);
+        Ok(Command::Order { order, action }.with_options(options))
+    }
+}
+
+impl ReportRefund {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If it has both ids or neither.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let action = match (self.payment_id, self.refund_id) {
+            (Some(payment), None) => OrderAction::Refund { payment },
+            (None, Some(refund)) => OrderAction::RefundLines { refund },
+            _ => return Err("a refund must have either a paymentId or a refundId".to_owned()),
+        };
+        Ok(Command::Order { order, action })
+    }
+}
+
+impl NewFulfillment {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        let mut options = only_if(dated(self.occurred_at), self.if_hold_id, self.if_open_qty);
+        options.force = self.force;
+        let action =
+            OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) };
+        Command::Order { order, action }.with_options(options)
+    }
+}
+
+impl NewReturn {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        let mut request = ReturnRequest::new(self.return_id, lines_of(self.lines));
+        (request.to, request.block, request.reason) =
+            (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
+        Command::Order { order, action: OrderAction::Return(Box::new(request)) }
+            .with_options(dated(self.occurred_at))
+    }
+}
+
+pub(crate) fn amount_of(
+    minor_units: Option<u64>,
+    currency: Option<Currency>,
+) -> Result<Option<Amount>, String> {
+    match (minor_units, currency) {
+        (None, None) => Ok(None),
+        (Some(units), Some(currency)) => {
+            Amount::new(units, currency).map(Some).map_err(|error| error.to_string())
+        }
+        _ => Err("amountMinor and currency must be given together".to_owned()),
+    }
+}
+
+/// Selects which orders to list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum OrderFilter {
+    /// All orders.
+    All,
+    /// Orders with this status.
+    Status(OrderStatus),
+    /// Orders with a refund due.
+    RefundDue,
+}
+
+impl OrderFilter {
+    /// Parses the `status` query parameter. `None` selects all orders.
+    ///
+    /// # Errors
+    /// Returns a message if the name is neither an order status nor `REFUND_DUE`.
+    pub fn of(name: Option<&str>) -> Result<Self, String> {
+        let Some(name) = name else { return Ok(Self::All) };
+        if name == payment_state_name(PaymentState::RefundDue) {
+            return Ok(Self::RefundDue);
+        }
+        let known = OrderStatus::all().find(|&status| order_status_name(status) == name);
+        known.map(Self::Status).ok_or_else(|| {
+            format!("status must be PLACED, PAID, FULFILLED, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
+        })
+    }
+}
+
+/// The values of `status` in `GET /orders`, each with the orders that it selects.
+pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)> {
+    OrderStatus::all().map(|status| (order_status_name(status), OrderSelection::Status(status))).chain([
+        ("REFUND_DUE", OrderSelection::RefundDue),
+        ("AWAITING_FULFILLMENT", OrderSelection::AwaitingFulfillment),
+        ("OPEN", OrderSelection::Open),
+    ])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::PayOrder;
+
+    fn pay(outcome: &str, amount_minor: Option<u64>, currency: Option<&str>) -> Result<Command, String> {
+        let body = PayOrder {
+            payment_id: PaymentId::new("p1").unwrap(),
+            outcome: outcome.to_owned(),
+            amount_minor,
+            currency: currency.map(|code| code.parse().unwrap()),
+            reacquire: false,
+        };
+        body.into_command(OrderId::from_uuid(Uuid::nil()))
+    }
+
+    #[test]
+    fn a_payment_that_is_not_whole_is_refused_in_words() {
+        assert!(pay("SUCCEEDED", Some(5), Some("EUR")).is_ok());
+        assert!(pay("FAILED", None, None).is_ok());
+        for (outcome, amount, currency) in
+            [("succeeded", None, None), ("FAILED", Some(5), None), ("FAILED", None, Some("EUR"))]
+        {
+            assert!(pay(outcome, amount, currency).is_err(), "{outcome} {amount:?} {currency:?}");
+        }
+        assert!(pay("SUCCEEDED", Some(1 << 53), Some("EUR")).unwrap_err().contains("9007199254740991"));
+    }
+
+    #[test]
+    fn a_list_is_of_a_status_or_of_what_is_owed() {
+        assert_eq!(OrderFilter::of(None), Ok(OrderFilter::All));
+        assert_eq!(OrderFilter::of(Some("PAID")), Ok(OrderFilter::Status(OrderStatus::Paid)));
+        assert_eq!(OrderFilter::of(Some("REFUND_DUE")), Ok(OrderFilter::RefundDue));
+        assert!(OrderFilter::of(Some("paid")).is_err());
+    }
+}

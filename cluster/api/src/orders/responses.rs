@@ -1,0 +1,289 @@
+//! Response bodies for orders, with their payments, fulfillments, refunds and returns.
+
+use std::collections::BTreeMap;
+
+use holdfast_model as model;
+use holdfast_model::{
+    Amount, FulfillmentMode, Line, OrderEventKind, OrderView, Owed, Payment as PaymentView,
+};
+use serde::{Deserialize, Serialize};
+
+use crate::holds::{Hold, HoldLine};
+use crate::problem::{order_status_name, payment_state_name};
+use crate::wire::macros::open_responses;
+
+open_responses! {
+    /// A quantity of an item in a store, in a fulfillment, refund or return.
+    OrderUnits {
+        /// The store that had the units.
+        store_id: String,
+        /// The item.
+        item_id: String,
+        /// The number of units.
+        qty: u64,
+    }
+
+    /// Units of an order that left their stores together.
+    Fulfillment {
+        /// The caller's id for the fulfillment.
+        fulfillment_id: String,
+        /// The units that left. A reversal removes its lines, so the list can be empty.
+        lines: Vec<OrderUnits>,
+        /// The sequence number of the order event that recorded it.
+        seq: u64,
+    }
+
+    /// The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`.
+    Refund {
+        /// The refund's id, which is unique within its order.
+        refund_id: String,
+        /// The payment from which the money is refunded.
+        payment_id: String,
+        /// `REFUND_DUE` or `REFUNDED`.
+        status: String,
+        /// The cancelled units.
+        lines: Vec<OrderUnits>,
+        /// The amount in minor units. Without it, the recipient of the refund prices the lines.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<String>,
+        /// The sequence number of the order event that recorded the cancellation.
+        seq: u64,
+        /// The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        idempotency_key: Option<String>,
+    }
+
+    /// Units of an order that came back together.
+    Return {
+        /// The caller's id for the return.
+        return_id: String,
+        /// The returned units, each under the store that it left from. A reversal removes its lines.
+        lines: Vec<OrderUnits>,
+        /// The store that received the units, if the request named one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        to_store_id: Option<String>,
+        /// The `holdId` of the block that has the units, if they came back blocked.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        block_id: Option<String>,
+        /// The sequence number of the order event that recorded it.
+        seq: u64,
+    }
+
+    /// The open orders that compete for the stock of an oversold row.
+    OrdersAtRisk {
+        /// By how many units the row is oversold. If it is 0, no order is at risk.
+        short_by: u64,
+        /// The orders that reserve units on the row, oldest first.
+        orders: Vec<Order>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+/// An order as the API returns it, with its lines and payments.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Order {
+    /// The id that identifies this order in request paths.
+    pub order_id: String,
+    /// `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`.
+    pub status: String,
+    /// The id of the hold that reserves the order's goods.
+    pub hold_id: String,
+    /// The payment deadline in RFC 3339, or null if there is none.
+    pub expires_at: Option<String>,
+    /// Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate.
+    pub expires_in_ms: Option<u64>,
+    /// The owner that the stock is reserved for.
+    pub owner: Option<String>,
+    /// An external reference, such as a document number.
+    pub reference: Option<String>,
+    /// Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`.
+    pub refund_due: bool,
+    /// The ordered items and their quantities, one line per stock row.
+    pub lines: Vec<HoldLine>,
+    /// The order's payments, in the order in which they were first reported.
+    pub payments: Vec<Payment>,
+    /// `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
+    /// cancelled.
+    #[serde(default = "immediate")]
+    pub fulfillment: String,
+    /// The shipments and pick-ups, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fulfillments: Vec<Fulfillment>,
+    /// The refunds for units that were cancelled after payment, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refunds: Vec<Refund>,
+    /// The returns, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub returns: Vec<Return>,
+}
+
+impl From<&OrderView> for Order {
+    fn from(order: &OrderView) -> Self {
+        let mut hold = Hold::from(&order.hold);
+        let detail = order.detail.iter();
+        let mut returned = BTreeMap::new();
+        for line in detail.clone().flat_map(|detail| &detail.returns).flat_map(|part| &part.lines) {
+            *returned.entry((line.store.as_str(), line.item.as_str())).or_default() += line.qty.get();
+        }
+        for line in &mut hold.lines {
+            line.returned = returned.get(&(line.store_id.as_str(), line.item_id.as_str())).copied();
+        }
+        let payment = |payment: &PaymentView| Payment {
+            idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
+            ..payment.into()
+        };
+        let refund = |refund: &holdfast_model::Refund| Refund {
+            idempotency_key: order.refund_key(&Owed::Refund(refund.id.clone())),
+            ..refund.into()
+        };
+        Self {
+            order_id: order.order.to_string(),
+            status: order_status_name(order.status).to_owned(),
+            hold_id: hold.hold_id,
+            expires_at: hold.expires_at,
+            expires_in_ms: hold.expires_in_ms,
+            owner: hold.owner,
+            reference: order.reference.as_ref().map(ToString::to_string),
+            refund_due: order.is_refund_due(),
+            lines: hold.lines,
+            payments: order.payments.iter().map(payment).collect(),
+            fulfillment: fulfillment_name(order.fulfillment()).to_owned(),
+            fulfillments: detail
+                .clone()
+                .flat_map(|detail| &detail.fulfillments)
+                .map(Fulfillment::from)
+                .collect(),
+            refunds: detail.clone().flat_map(|detail| &detail.refunds).map(refund).collect(),
+            returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
+        }
+    }
+}
+
+/// A payment of an order.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Payment {
+    /// The payment provider's id for the payment.
+    pub payment_id: String,
+    /// `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`.
+    pub status: String,
+    /// The amount in the currency's minor units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub amount_minor: Option<u64>,
+    /// The ISO 4217 code of the payment's currency, such as `EUR`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub currency: Option<String>,
+    /// The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub idempotency_key: Option<String>,
+}
+
+impl From<&PaymentView> for Payment {
+    fn from(payment: &PaymentView) -> Self {
+        Self {
+            payment_id: payment.id.to_string(),
+            status: payment_state_name(payment.state).to_owned(),
+            amount_minor: payment.amount.map(Amount::minor_units),
+            currency: payment.amount.map(|amount| amount.currency().to_string()),
+            idempotency_key: None,
+        }
+    }
+}
+
+/// A page of orders.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct OrderPage {
+    /// The orders, in creation order.
+    pub orders: Vec<Order>,
+    /// The `after` value for the next page, or null on the last page.
+    pub next: Option<u64>,
+}
+
+impl From<&model::Fulfillment> for Fulfillment {
+    fn from(part: &model::Fulfillment) -> Self {
+        Self { fulfillment_id: part.id.to_string(), lines: units_of(&part.lines), seq: part.seq.0 }
+    }
+}
+
+impl From<&model::Refund> for Refund {
+    fn from(part: &model::Refund) -> Self {
+        Self {
+            refund_id: part.id.to_string(),
+            payment_id: part.payment.to_string(),
+            status: if part.is_due() { "REFUND_DUE" } else { "REFUNDED" }.to_owned(),
+            lines: units_of(&part.lines),
+            amount_minor: part.amount.map(Amount::minor_units),
+            currency: part.amount.map(|amount| amount.currency().to_string()),
+            seq: part.seq.0,
+            idempotency_key: None,
+        }
+    }
+}
+
+impl From<&model::Return> for Return {
+    fn from(part: &model::Return) -> Self {
+        Self {
+            return_id: part.id.to_string(),
+            lines: units_of(&part.lines),
+            to_store_id: part.to.as_ref().map(ToString::to_string),
+            block_id: part.block.as_ref().map(ToString::to_string),
+            seq: part.seq.0,
+        }
+    }
+}
+
+impl OrdersAtRisk {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(short_by: u64, orders: Vec<Order>, next: Option<u64>) -> Self {
+        Self { short_by, orders, next }
+    }
+}
+
+fn immediate() -> String {
+    fulfillment_name(FulfillmentMode::Immediate).to_owned()
+}
+
+pub(crate) fn units_of(lines: &[Line]) -> Vec<OrderUnits> {
+    let units = |line: &Line| OrderUnits {
+        store_id: line.store.to_string(),
+        item_id: line.item.to_string(),
+        qty: line.qty.get(),
+    };
+    lines.iter().map(units).collect()
+}
+
+/// The name of a fulfillment mode in JSON.
+#[must_use]
+pub const fn fulfillment_name(mode: FulfillmentMode) -> &'static str {
+    if matches!(mode, FulfillmentMode::Deferred) { "DEFERRED" } else { "IMMEDIATE" }
+}
+
+/// The API name of an order event's kind.
+#[must_use]
+pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
+    match kind {
+        OrderEventKind::Placed => "ORDER_PLACED",
+        OrderEventKind::LinesReplaced => "ORDER_LINES_REPLACED",
+        OrderEventKind::Paid => "ORDER_PAID",
+        OrderEventKind::PaymentFailed => "ORDER_PAYMENT_FAILED",
+        OrderEventKind::Cancelled | OrderEventKind::CancelledAfterExpiry => "ORDER_CANCELLED",
+        OrderEventKind::Expired => "ORDER_EXPIRED",
+        OrderEventKind::RefundDue => "ORDER_REFUND_DUE",
+        OrderEventKind::Refunded => "ORDER_REFUNDED",
+        OrderEventKind::Fulfilled => "ORDER_FULFILLED",
+        OrderEventKind::LinesCancelled => "ORDER_LINES_CANCELLED",
+        OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
+        OrderEventKind::Returned => "ORDER_RETURNED",
+        OrderEventKind::Reversed => "ORDER_REVERSED",
+    }
+}

@@ -1,0 +1,189 @@
+//! The routes of orders, with their batch operations and OpenAPI descriptions.
+
+use holdfast_model::OrderId;
+
+use super::requests::{
+    CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
+};
+use crate::holds::Extend;
+use crate::wire::operation::operations;
+use crate::wire::route::{ANY_ROLE, READ, SELL, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes for orders. The order service serves these too.
+    OrderRoute {
+        Place: ("POST", "/orders", SELL, Named),
+        List: ("GET", "/orders", READ, LookedUp),
+        Get: ("GET", "/orders/{orderId}", READ, LookedUp),
+        ReplaceLines: ("PUT", "/orders/{orderId}/lines", SELL, Named),
+        Pay: ("POST", "/orders/{orderId}/payment", SELL, Named),
+        Cancel: ("POST", "/orders/{orderId}/cancel", SELL, Named),
+        Refund: ("POST", "/orders/{orderId}/refund", SELL, Named),
+        Extend: ("POST", "/orders/{orderId}/extend", SELL, Named),
+        // These two commands accept the sell role or the stock role, which the write path checks.
+        Fulfil: ("POST", "/orders/{orderId}/fulfillments", ANY_ROLE, Named),
+        Return: ("POST", "/orders/{orderId}/returns", ANY_ROLE, Named),
+    }
+}
+
+operations! {
+    order_commands:
+
+    Command::Order { action: OrderAction::Place { .. } | OrderAction::Checkout(_), .. } =>
+        "placeOrder" [] (body: NewOrder) => body.into_command()?;
+    Command::Order { action: OrderAction::ReplaceLines { .. } | OrderAction::ReplaceSourced { .. }, .. } =>
+        "replaceOrderLines" ["orderId" order: OrderId] (body: NewOrderLines) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. } =>
+        "payOrder" ["orderId" order: OrderId] (body: ReportPayment) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Cancel { .. } | OrderAction::CancelLines { .. }, .. } =>
+        "cancelOrder" ["orderId" order: OrderId] (body: CancelOrder) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Refund { .. } | OrderAction::RefundLines { .. }, .. } =>
+        "refundOrder" ["orderId" order: OrderId] (body: ReportRefund) => body.into_command(order)?;
+    Command::Order { action: OrderAction::Extend { .. }, .. } =>
+        "extendOrder" ["orderId" order: OrderId] (body: Extend) => body.into_order_command(order);
+    Command::Order { action: OrderAction::Fulfil { .. }, .. } =>
+        "fulfilOrder" ["orderId" order: OrderId] (body: NewFulfillment) => body.into_command(order);
+    Command::Order { action: OrderAction::Return(_), .. } =>
+        "returnOrder" ["orderId" order: OrderId] (body: NewReturn) => body.into_command(order);
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi {
+    use holdfast_model::{ItemId, Reference, StoreId};
+
+    use super::OrderRoute;
+    use crate::holds::Extend;
+    use crate::openapi::Document;
+    use crate::openapi::codes::{CART, RESERVE, SOURCE};
+    use crate::orders::{
+        CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage, ReportPayment,
+        ReportRefund, order_selections,
+    };
+    use crate::problem::ErrorCode as Code;
+    use crate::wire::route::Route;
+
+    /// Error codes of a request that adds a fulfillment, refund or return to an order.
+    const RECORD_UNITS: &[Code] =
+        &[Code::UnknownOrder, Code::OrderConflict, Code::NoLines, Code::TooManyLines, Code::OrderHistoryFull];
+
+    /// Adds the order operations.
+    pub fn describe_orders(document: &mut Document) {
+        document.tag("Orders");
+        let selections: Vec<&str> = order_selections().map(|(name, _)| name).collect();
+        for &route in OrderRoute::ALL {
+            match route {
+                OrderRoute::Place => document
+                    .operation(route, "placeOrder", "Place an order, from lines or from an open hold")
+                    .takes::<NewOrder>()
+                    .changes()
+                    .creates::<Order>("The order")
+                    .refuses(RESERVE)
+                    .refuses(SOURCE)
+                    .refuses(CART)
+                    .refuses(&[Code::OrderExists]),
+                OrderRoute::List => document
+                    .operation(route, "orders", "List orders")
+                    .query_of(
+                        "status",
+                        &selections,
+                        "Filter by status. `REFUND_DUE` selects orders with an outstanding refund, \
+                         `AWAITING_FULFILLMENT` paid orders with open units, and `OPEN` all that reserve stock.",
+                    )
+                    .query::<StoreId>("storeId", "Only orders with a line in this store.")
+                    .query::<ItemId>("itemId", "Only orders with a line of this item.")
+                    .query::<Reference>(
+                        "reference",
+                        "Only orders with this external reference, including archived ones.",
+                    )
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<OrderPage>(
+                        200,
+                        "A page of open and recent orders. Archived ones are listed only with `reference`.",
+                    )
+                    .refuses(&[Code::Overloaded, Code::LedgerRebuilding]),
+                OrderRoute::Get => document
+                    .operation(route, "order", "Get an order")
+                    .looks()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[Code::UnknownOrder, Code::LedgerRebuilding]),
+                OrderRoute::ReplaceLines => document
+                    .operation(route, "replaceOrderLines", "Replace an order's lines")
+                    .takes::<NewOrderLines>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RESERVE)
+                    .refuses(SOURCE)
+                    .refuses(&[
+                        Code::UnknownOrder,
+                        Code::OrderConflict,
+                        Code::TotalsChanged,
+                        Code::RecordChanged,
+                        Code::OrderHistoryFull,
+                    ]),
+                OrderRoute::Pay => document
+                    .operation(route, "payOrder", "Record the outcome of a payment")
+                    .takes::<ReportPayment>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[
+                        Code::UnknownOrder,
+                        Code::PaymentExists,
+                        Code::TooManyPayments,
+                        Code::OrderConflict,
+                    ]),
+                OrderRoute::Cancel => document
+                    .operation(route, "cancelOrder", "Cancel an unpaid order, or open units of a paid one")
+                    .may_take::<CancelOrder>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RECORD_UNITS)
+                    .refuses(&[
+                        Code::ExceedsOrder,
+                        Code::RefundExists,
+                        Code::RecordChanged,
+                        Code::RefundExceedsPayment,
+                        Code::IdempotencyKeyRequired,
+                    ]),
+                OrderRoute::Refund => document
+                    .operation(route, "refundOrder", "Record that a refund was paid")
+                    .takes::<ReportRefund>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[
+                        Code::UnknownOrder,
+                        Code::UnknownPayment,
+                        Code::UnknownRefund,
+                        Code::RefundNotDue,
+                    ]),
+                OrderRoute::Extend => document
+                    .operation(route, "extendOrder", "Extend an unpaid order's deadline")
+                    .takes::<Extend>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::TtlOutOfRange]),
+                OrderRoute::Fulfil => document
+                    .operation(route, "fulfilOrder", "Record that units of a paid order left their stores")
+                    .takes::<NewFulfillment>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RECORD_UNITS)
+                    .refuses(&[
+                        Code::ExceedsOrder,
+                        Code::FulfillmentExists,
+                        Code::StockBlocked,
+                        Code::RecordChanged,
+                    ]),
+                OrderRoute::Return => document
+                    .operation(route, "returnOrder", "Take back units that left with an order")
+                    .takes::<NewReturn>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RECORD_UNITS)
+                    .refuses(&[Code::OverReturn, Code::ReturnExists, Code::UnknownItem, Code::HoldExists]),
+            };
+        }
+    }
+}

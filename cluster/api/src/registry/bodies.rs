@@ -1,0 +1,312 @@
+//! Request and response bodies for the registry, which holds the stores' webhook subscriptions and dead letters.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use holdfast_model::{
+    Command, DeadLetterId, DeadLetterView, Description, Direction, LetterAction, LetterBody, LetterStatus,
+    Reason, Secret, Signal, Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView,
+    WebhookUrl,
+};
+use serde::{Deserialize, Serialize};
+
+use super::post_url::read_post_url;
+use crate::ledger::signal_names;
+use crate::wire::macros::open_requests;
+use crate::wire::time::rfc3339;
+
+open_requests! {
+    /// Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewSubscription"))]
+    NewFilteredSubscription {
+        /// The store whose movements are sent.
+        store_id: StoreId,
+        /// The URL that webhook messages are posted to.
+        #[serde(deserialize_with = "read_post_url")]
+        url: WebhookUrl,
+        /// The secret with which webhook messages are signed.
+        secret: Secret,
+        ;
+        /// The caller's id for the subscription, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        subscription_id: Option<SubscriptionId>,
+        /// A human-readable description.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        description: Option<Description>,
+        /// If not empty, only movements with one of these signals are sent.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::signals"))]
+        signals: Vec<String>,
+    }
+}
+
+/// Stores an undeliverable message as a dead letter.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NewDeadLetter {
+    /// The dead letter id. Generated if absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dead_letter_id: Option<DeadLetterId>,
+    /// The store that the message was addressed to or came from.
+    pub store_id: StoreId,
+    /// `TO_STORE` or `FROM_STORE`.
+    #[cfg_attr(feature = "openapi", schemars(extend("enum" = ["TO_STORE", "FROM_STORE"])))]
+    pub direction: String,
+    /// Why the message could not be delivered.
+    pub reason: Reason,
+    /// The message as base64. It may contain arbitrary bytes.
+    #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::base64"))]
+    pub body_base64: String,
+}
+
+/// A webhook subscription, which has one store's movements posted to a URL.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct Subscription {
+    /// The id that identifies this subscription in request paths.
+    pub subscription_id: String,
+    /// The store whose movements are sent.
+    pub store_id: String,
+    /// The URL that webhooks are posted to.
+    pub url: String,
+    /// A human-readable description.
+    pub description: Option<String>,
+    /// The webhook signing secrets, current one first. Present only if the request asked for them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secrets: Option<Vec<Secret>>,
+    /// If present, only movements with one of these signals are sent.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub signals: Vec<String>,
+}
+
+/// A page of subscriptions.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct SubscriptionPage {
+    /// The subscriptions, in creation order.
+    pub subscriptions: Vec<Subscription>,
+    /// The `after` value for the next page, or null on the last page.
+    pub next: Option<u64>,
+}
+
+/// A message that could not be delivered.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct DeadLetter {
+    /// The id that identifies this dead letter when it is read, requeued or deleted.
+    pub dead_letter_id: String,
+    /// The store that the message was addressed to or came from.
+    pub store_id: String,
+    /// `TO_STORE` or `FROM_STORE`.
+    pub direction: String,
+    /// `DEAD` or `REQUEUED`.
+    pub status: String,
+    /// The most recent reason why delivery failed.
+    pub reason: String,
+    /// When the dead letter was first stored, in RFC 3339.
+    pub at: String,
+    /// The message as base64.
+    pub body_base64: String,
+}
+
+/// A page of dead letters.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase")]
+pub struct DeadLetterPage {
+    /// The dead letters, in creation order.
+    pub dead_letters: Vec<DeadLetter>,
+    /// The `after` value for the next page, or null on the last page.
+    pub next: Option<u64>,
+}
+
+/// Parses the names of signals.
+///
+/// # Errors
+/// If a name is unknown.
+pub fn parse_signals<'a>(names: impl IntoIterator<Item = &'a str>) -> Result<Signals, String> {
+    names.into_iter().map(|name| name.parse::<Signal>().map_err(|error| error.to_string())).collect()
+}
+
+impl NewFilteredSubscription {
+    /// Converts the body into its command, which is the released one if there is no filter.
+    ///
+    /// # Errors
+    /// If a signal is unknown.
+    pub fn into_command(self) -> Result<Command, String> {
+        let signals = parse_signals(self.signals.iter().map(String::as_str))?;
+        let Self { subscription_id, store_id: store, url, secret, description, .. } = self;
+        let action = if signals.is_empty() {
+            SubscriptionAction::Subscribe { store, url, secret, description }
+        } else {
+            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals }
+        };
+        Ok(Command::Subscription {
+            subscription: subscription_id.unwrap_or(SubscriptionId::from_uuid(uuid::Uuid::nil())),
+            action,
+        })
+    }
+}
+
+impl NewDeadLetter {
+    /// Creates the request for a store's dead letter, encoding `body` as base64.
+    #[must_use]
+    pub fn new(
+        id: Option<DeadLetterId>,
+        store: StoreId,
+        direction: Direction,
+        reason: Reason,
+        body: &[u8],
+    ) -> Self {
+        Self {
+            dead_letter_id: id,
+            store_id: store,
+            direction: direction_name(direction).to_owned(),
+            reason,
+            body_base64: STANDARD.encode(body),
+        }
+    }
+
+    /// Builds the command. An absent id becomes the nil id, which is replaced with a generated one later.
+    ///
+    /// # Errors
+    /// Returns a message if the direction is unknown or the body is not valid base64.
+    pub fn into_command(self) -> Result<Command, String> {
+        let direction = match self.direction.as_str() {
+            "TO_STORE" => Direction::ToStore,
+            "FROM_STORE" => Direction::FromStore,
+            other => return Err(format!("direction must be TO_STORE or FROM_STORE, got {other:?}")),
+        };
+        let body = STANDARD.decode(&self.body_base64);
+        let body = LetterBody::new(body.map_err(|error| format!("bodyBase64 is not valid base64: {error}"))?);
+        let (store, reason) = (self.store_id, self.reason);
+        Ok(Command::DeadLetter {
+            letter: self.dead_letter_id.unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil())),
+            action: LetterAction::Keep { store, direction, reason, body },
+        })
+    }
+}
+
+impl Subscription {
+    /// Converts the model's view, including the secrets only if `with_secrets` is set.
+    #[must_use]
+    pub fn of(view: &SubscriptionView, with_secrets: bool) -> Self {
+        Self {
+            subscription_id: view.subscription.to_string(),
+            store_id: view.store.to_string(),
+            url: view.url.to_string(),
+            description: view.description.as_ref().map(ToString::to_string),
+            secrets: with_secrets.then(|| view.secrets.clone()),
+            signals: signal_names(view.signals),
+        }
+    }
+}
+
+impl DeadLetter {
+    /// Decodes the message.
+    ///
+    /// # Errors
+    /// Returns a message if `body_base64` is not valid base64.
+    pub fn body(&self) -> Result<Vec<u8>, String> {
+        STANDARD.decode(&self.body_base64).map_err(|error| format!("bodyBase64 is not valid base64: {error}"))
+    }
+}
+
+impl From<&DeadLetterView> for DeadLetter {
+    fn from(view: &DeadLetterView) -> Self {
+        Self {
+            dead_letter_id: view.letter.to_string(),
+            store_id: view.store.to_string(),
+            direction: direction_name(view.direction).to_owned(),
+            status: letter_status_name(view.status).to_owned(),
+            reason: view.reason.to_string(),
+            at: rfc3339(view.at_utc),
+            body_base64: STANDARD.encode(view.body.as_bytes()),
+        }
+    }
+}
+
+/// The API name of a dead letter's direction.
+#[must_use]
+pub const fn direction_name(direction: Direction) -> &'static str {
+    match direction {
+        Direction::ToStore => "TO_STORE",
+        Direction::FromStore => "FROM_STORE",
+    }
+}
+
+/// The API name of a dead letter's status.
+#[must_use]
+pub const fn letter_status_name(status: LetterStatus) -> &'static str {
+    match status {
+        LetterStatus::Dead => "DEAD",
+        LetterStatus::Requeued => "REQUEUED",
+    }
+}
+
+/// Parses a dead letter status from its API name.
+///
+/// # Errors
+/// Returns a message if the name is unknown.
+pub fn letter_status(name: &str) -> Result<LetterStatus, String> {
+    let all = [LetterStatus::Dead, LetterStatus::Requeued];
+    let known = all.into_iter().find(|&status| letter_status_name(status) == name);
+    known.ok_or_else(|| format!("status must be DEAD or REQUEUED, got {name:?}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::NewSubscription;
+
+    fn secret() -> Secret {
+        format!("whsec_{}", "QUJD".repeat(8)).parse().unwrap()
+    }
+
+    #[test]
+    fn secrets_are_shown_only_where_they_were_asked_for_and_never_printed() {
+        let view = SubscriptionView {
+            subscription: SubscriptionId::from_uuid(uuid::Uuid::nil()),
+            store: StoreId::new("S1").unwrap(),
+            url: "http://store/hook".parse().unwrap(),
+            secrets: vec![secret()],
+            description: None,
+            signals: Signals::default(),
+        };
+        let shown = |with| serde_json::to_string(&Subscription::of(&view, with)).unwrap();
+        assert!(!shown(false).contains("secrets") && shown(true).contains(secret().reveal()));
+        assert!(!format!("{:?}", Subscription::of(&view, true)).contains("QUJD"));
+        let wrong = r#"{"storeId": "S1", "url": "http://a", "secret": "whsec_QUJD"}"#;
+        let error = serde_json::from_str::<NewSubscription>(wrong).unwrap_err().to_string();
+        assert!(error.contains("secret must be") && !error.contains("QUJD"), "{error}");
+    }
+
+    #[test]
+    fn a_subscription_is_only_for_where_something_can_be_posted() {
+        let body =
+            |url: &str| format!(r#"{{"storeId": "S1", "url": "{url}", "secret": "{}"}}"#, secret().reveal());
+        serde_json::from_str::<NewSubscription>(&body("http://[::1]:9/hook")).unwrap();
+        for bad in ["http://[", "http://a:0/", "ftp://a"] {
+            let error = serde_json::from_str::<NewSubscription>(&body(bad)).unwrap_err().to_string();
+            assert!(error.contains("url"), "{error}");
+        }
+    }
+
+    #[test]
+    fn the_body_of_a_letter_is_any_bytes() {
+        let (store, reason) = (StoreId::new("S1").unwrap(), Reason::new("r").unwrap());
+        let letter = NewDeadLetter::new(None, store, Direction::FromStore, reason, &[0, 255]);
+        let Ok(Command::DeadLetter { action: LetterAction::Keep { body, .. }, .. }) =
+            letter.clone().into_command()
+        else {
+            panic!("a letter")
+        };
+        assert_eq!(body.as_bytes(), [0, 255]);
+        let broken = NewDeadLetter { body_base64: "=".to_owned(), ..letter.clone() };
+        assert!(broken.into_command().unwrap_err().contains("base64"));
+        assert!(NewDeadLetter { direction: "UP".to_owned(), ..letter }.into_command().is_err());
+    }
+}

@@ -1,0 +1,10 @@
+//! Webhook subscriptions and dead letters.
+
+mod bodies;
+mod post_url;
+pub(crate) mod routes;
+#[cfg(feature = "openapi")]
+pub(crate) mod webhooks;
+
+pub use bodies::*;
+pub use post_url::*;

@@ -1,0 +1,272 @@
+//! Bodies for bulk availability, which nodes and the sync service both serve, and for store groups.
+
+use std::collections::BTreeSet;
+
+use holdfast_model::{
+    Command, GroupId, GroupView, ItemId, MAX_PAIRS, MAX_TOTAL, PairAvailability, Refusal, StoreId,
+};
+
+use crate::wire::macros::{open_requests, open_responses};
+use crate::wire::time;
+use crate::{ErrorCode, Problem};
+
+open_requests! {
+    /// Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
+    /// `groupId` is required. A repeated id counts once.
+    AvailabilityQuery {
+        /// The items.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        item_ids: Vec<ItemId>,
+        ;
+        /// The stores.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        store_ids: Option<Vec<StoreId>>,
+        /// A group whose stores are read.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        group_id: Option<GroupId>,
+    }
+
+    /// Creates or replaces a group.
+    GroupStores {
+        /// The stores in order of preference. A repeated store keeps its first position.
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = holdfast_model::MAX_GROUP_STORES)))]
+        store_ids: Vec<StoreId>,
+        ;
+    }
+}
+
+open_responses! {
+    /// The availability of items in stores, all at one sequence number.
+    Availability {
+        /// The sequence number of the last movement that the quantities include.
+        seq: u64,
+        /// From the sync service only: an upper bound on how far its view is behind the cluster, in milliseconds.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        lag_ms: Option<u64>,
+        /// The items, in request order.
+        items: Vec<ItemAvailability>,
+        /// The pairs that have no row.
+        unknown: Vec<UnknownPair>,
+    }
+
+    /// The availability of one item.
+    ItemAvailability {
+        /// The item.
+        item_id: ItemId,
+        /// The sum of `sellable` over the stores where it is positive.
+        total: u64,
+        /// The stores that have a row for the item, in request or group order.
+        stores: Vec<StoreAvailability>,
+    }
+
+    /// The availability of an item in one store.
+    StoreAvailability {
+        /// The store.
+        store_id: StoreId,
+        /// The quantity that a new hold could reserve. It is negative if the row is overcommitted.
+        sellable: i64,
+        /// The quantity that is physically present according to the books.
+        on_hand: i64,
+        /// The quantities in transit to the store, earliest first and the undated one last. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        incoming: Vec<DatedQuantity>,
+    }
+
+    /// The quantity that is expected at one time.
+    DatedQuantity {
+        /// The number of units.
+        qty: u64,
+        /// When they are expected, in RFC 3339. Absent if the sender stated no time.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expected_at: Option<String>,
+    }
+
+    /// An item that a store has no row for.
+    UnknownPair {
+        /// The store.
+        store_id: StoreId,
+        /// The item.
+        item_id: ItemId,
+    }
+
+    /// An ordered list of stores.
+    Group {
+        /// The id by which lines and availability reads name the group.
+        group_id: GroupId,
+        /// The stores in order of preference.
+        store_ids: Vec<StoreId>,
+    }
+
+    /// One page of groups.
+    GroupPage {
+        /// The groups, ordered by id.
+        groups: Vec<Group>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<GroupId>,
+    }
+}
+
+impl AvailabilityQuery {
+    /// A query for `items` in `stores`.
+    #[must_use]
+    pub fn in_stores(items: Vec<ItemId>, stores: Vec<StoreId>) -> Self {
+        Self { store_ids: Some(stores), ..Self::new(items) }
+    }
+
+    /// A query for `items` in the stores of `group`.
+    #[must_use]
+    pub fn in_group(items: Vec<ItemId>, group: GroupId) -> Self {
+        Self { group_id: Some(group), ..Self::new(items) }
+    }
+
+    /// The distinct items and stores to read. `stores_of` looks a group up.
+    ///
+    /// # Errors
+    /// If a list is empty, the query has both or neither of stores and a group, the group is unknown, or there are too many pairs.
+    pub fn resolve(
+        self,
+        stores_of: impl FnOnce(&GroupId) -> Option<Vec<StoreId>>,
+    ) -> Result<(Vec<ItemId>, Vec<StoreId>), Problem> {
+        let stores = match (self.store_ids, self.group_id) {
+            (Some(stores), None) => stores,
+            (None, Some(group)) => {
+                stores_of(&group).ok_or_else(|| Problem::from(&Refusal::UnknownGroup { group }))?
+            }
+            _ => {
+                return Err(Problem::new(
+                    ErrorCode::Malformed,
+                    "the query must have either storeIds or a groupId",
+                ));
+            }
+        };
+        let too_many = |got: u64| Problem::from(&Refusal::TooManyPairs { got });
+        let listed = (self.item_ids.len() as u64).saturating_mul(stores.len() as u64);
+        if listed == 0 {
+            return Err(Problem::new(ErrorCode::Malformed, "itemIds and storeIds must not be empty"));
+        }
+        // A list that is too long by itself is refused before any work on it.
+        if self.item_ids.len().max(stores.len()) as u64 > MAX_PAIRS {
+            return Err(too_many(listed));
+        }
+        let (items, stores) = (distinct(self.item_ids), distinct(stores));
+        let pairs = (items.len() * stores.len()) as u64;
+        if pairs > MAX_PAIRS { Err(too_many(pairs)) } else { Ok((items, stores)) }
+    }
+}
+
+fn distinct<T: Ord + Clone>(mut ids: Vec<T>) -> Vec<T> {
+    let mut seen = BTreeSet::new();
+    ids.retain(|id| seen.insert(id.clone()));
+    ids
+}
+
+impl Availability {
+    /// Builds the response from `pairs`, which has the first item in each store, then the second item, and so on.
+    #[must_use]
+    pub fn of(
+        seq: u64,
+        items: Vec<ItemId>,
+        stores: &[StoreId],
+        pairs: Vec<Option<PairAvailability>>,
+    ) -> Self {
+        let (mut pairs, mut unknown) = (pairs.into_iter(), Vec::new());
+        let of_item = |item_id: ItemId| {
+            let (mut total, mut found) = (0, Vec::with_capacity(stores.len()));
+            for (store, pair) in stores.iter().zip(&mut pairs) {
+                let store_id = store.clone();
+                let Some(PairAvailability { sellable, on_hand, incoming, .. }) = pair else {
+                    unknown.push(UnknownPair { store_id, item_id: item_id.clone() });
+                    continue;
+                };
+                total = MAX_TOTAL.min(total + sellable.max(0).unsigned_abs());
+                let incoming = incoming
+                    .into_iter()
+                    .map(|(at, qty)| DatedQuantity { qty, expected_at: at.map(time::rfc3339) });
+                found.push(StoreAvailability { store_id, sellable, on_hand, incoming: incoming.collect() });
+            }
+            ItemAvailability { item_id, total, stores: found }
+        };
+        let items = items.into_iter().map(of_item).collect();
+        Self { seq, lag_ms: None, items, unknown }
+    }
+}
+
+impl GroupStores {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, group: GroupId) -> Command {
+        Command::SetGroup { group, stores: self.store_ids }
+    }
+}
+
+impl Group {
+    /// Creates the body.
+    #[must_use]
+    pub const fn new(group_id: GroupId, store_ids: Vec<StoreId>) -> Self {
+        Self { group_id, store_ids }
+    }
+}
+
+impl From<&GroupView> for Group {
+    fn from(view: &GroupView) -> Self {
+        Self::new(view.group.clone(), view.stores.clone())
+    }
+}
+
+impl GroupPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(groups: Vec<Group>, next: Option<GroupId>) -> Self {
+        Self { groups, next }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ids<T: std::str::FromStr<Err: std::fmt::Debug>>(numbers: impl IntoIterator<Item = u64>) -> Vec<T> {
+        numbers.into_iter().map(|number| number.to_string().parse().unwrap()).collect()
+    }
+
+    fn refusal(query: AvailabilityQuery) -> ErrorCode {
+        query.resolve(|_| None).unwrap_err().code
+    }
+
+    #[test]
+    fn a_repeated_id_counts_once_and_keeps_its_first_position() {
+        let query = AvailabilityQuery::in_stores(ids([2, 1, 2]), ids([9, 9, 3]));
+        assert_eq!(query.resolve(|_| None).unwrap(), (ids([2, 1]), ids([9, 3])));
+        let repeated = AvailabilityQuery::in_stores(ids([1; 200]), ids([1; 200]));
+        assert_eq!(repeated.resolve(|_| None).unwrap(), (ids([1]), ids([1])));
+    }
+
+    #[test]
+    fn the_pair_limit_is_exact_and_covers_groups() {
+        let stores = || ids(0..100);
+        let most = MAX_PAIRS / 100;
+        assert!(AvailabilityQuery::in_stores(ids(0..most), stores()).resolve(|_| None).is_ok());
+        assert_eq!(refusal(AvailabilityQuery::in_stores(ids(0..=most), stores())), ErrorCode::TooManyPairs);
+        let by_group = |items| AvailabilityQuery::in_group(items, "north".parse().unwrap());
+        assert_eq!(by_group(ids(0..most)).resolve(|_| Some(stores())).unwrap().1, stores());
+        let problem = by_group(ids(0..=most)).resolve(|_| Some(stores())).unwrap_err();
+        assert_eq!(problem.code, ErrorCode::TooManyPairs);
+        let one_long_list = AvailabilityQuery::in_stores(ids((0..=MAX_PAIRS).map(|_| 1)), ids([1]));
+        assert_eq!(refusal(one_long_list), ErrorCode::TooManyPairs);
+    }
+
+    #[test]
+    fn a_query_needs_items_and_exactly_one_source_of_stores() {
+        let by_group = AvailabilityQuery::in_group(ids([1]), "north".parse().unwrap());
+        assert_eq!(refusal(by_group.clone()), ErrorCode::UnknownGroup);
+        for query in [
+            AvailabilityQuery::new(ids([1])),
+            AvailabilityQuery { store_ids: Some(ids([1])), ..by_group },
+            AvailabilityQuery::in_stores(Vec::new(), ids([1])),
+            AvailabilityQuery::in_stores(ids([1]), Vec::new()),
+        ] {
+            assert_eq!(refusal(query.clone()), ErrorCode::Malformed, "{query:?}");
+        }
+    }
+}

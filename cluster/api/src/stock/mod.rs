@@ -1,0 +1,10 @@
+//! Stock rows, availability and groups of stores.
+
+mod availability;
+mod requests;
+mod responses;
+pub(crate) mod routes;
+
+pub use availability::*;
+pub use requests::*;
+pub use responses::*;

@@ -1,0 +1,104 @@
+//! Response bodies for stock rows.
+
+use holdfast_model::RowView;
+
+use crate::transfers::IncomingTransfer;
+use crate::wire::macros::bodies;
+
+bodies! {
+    /// The stock of one item in one store.
+    Row {
+        /// The store that keeps this stock.
+        store_id: String,
+        /// The item that this row counts.
+        item_id: String,
+        /// The units on hand minus the units reserved.
+        available: i64,
+        /// The units reserved by open holds.
+        reserved: u64,
+        /// The units physically present according to the records. Negative when goods are owed.
+        on_hand: i64,
+        /// The units that a new hold could reserve now. It is 0 for a retired row.
+        sellable: i64,
+        /// The row's version, which increases with every change.
+        version: u64,
+        /// The sequence number of the row's last movement.
+        last_seq: u64,
+        /// The units that holds can never reserve.
+        safety_stock: u64,
+        /// The units that may be sold beyond the stock on hand.
+        backorder_limit: u64,
+        /// Whether more is reserved or sold than the stock and the backorder limit cover.
+        oversold: bool,
+        /// Whether the row is retired. A retired row accepts no new holds.
+        retired: bool,
+        /// The quantity on hand when the row was created.
+        opening: u64,
+        /// The total received from deliveries and returns.
+        received: u64,
+        /// The sum of all adjustments.
+        adjusted: i64,
+        /// The sum of all corrections made by stock counts.
+        counted: i64,
+        /// The total received from other stores.
+        transferred_in: u64,
+        /// The total shipped to other stores.
+        transferred_out: u64,
+        /// The total units sold since the row was created.
+        sold: u64,
+        /// The part of `reserved` that paid orders have yet to fulfil.
+        #[serde(default)]
+        committed: u64,
+        /// The part of `reserved` that is blocked.
+        #[serde(default)]
+        blocked: u64,
+        /// The quantity in transit to the row, from other stores and from suppliers.
+        #[serde(default)]
+        incoming: u64,
+        /// The sellable quantity at or below which the row is low on stock, if one is set.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        low_stock_at: Option<u64>,
+        /// In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        incoming_transfers: Vec<IncomingTransfer>,
+    }
+
+    /// A page of stock rows.
+    RowPage {
+        /// The rows, in creation order.
+        rows: Vec<Row>,
+        /// The `after` value for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl From<&RowView> for Row {
+    fn from(row: &RowView) -> Self {
+        Self {
+            store_id: row.row.store.to_string(),
+            item_id: row.row.item.to_string(),
+            available: row.available,
+            reserved: row.reserved,
+            on_hand: row.on_hand(),
+            sellable: row.sellable(),
+            version: row.version,
+            last_seq: row.last_seq.0,
+            safety_stock: row.policy.safety_stock,
+            backorder_limit: row.policy.backorder_limit,
+            oversold: row.oversold(),
+            retired: row.retired,
+            opening: row.opening,
+            received: row.received,
+            adjusted: row.adjusted,
+            counted: row.counted,
+            transferred_in: row.transferred_in,
+            transferred_out: row.transferred_out,
+            sold: row.sold,
+            committed: row.detail.committed,
+            blocked: row.detail.blocked,
+            incoming: row.detail.incoming,
+            low_stock_at: row.detail.low_stock_at,
+            incoming_transfers: Vec::new(),
+        }
+    }
+}

@@ -1,0 +1,36 @@
+//! The routes of the sync service, which describes them itself.
+
+use crate::wire::route::{ADMIN, READ, STOCK, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes that read from the sync service's view of the stock.
+    ViewRoute {
+        Stores: ("GET", "/stores", READ, AllStores),
+        Rows: ("GET", "/state/{storeId}", READ, Named),
+        Row: ("GET", "/state/{storeId}/{itemId}", READ, Named),
+        Feed: ("GET", "/stores/{storeId}/feed", READ, Named),
+    }
+    /// Routes for a store's webhook subscriptions at the sync service.
+    WebhookRoute {
+        List: ("GET", "/stores/{storeId}/subscriptions", ADMIN, Named),
+        Subscribe: ("POST", "/stores/{storeId}/subscriptions", ADMIN, Named),
+        Unsubscribe: ("DELETE", "/stores/{storeId}/subscriptions/{subscriptionId}", ADMIN, Named),
+        Enable: ("POST", "/stores/{storeId}/subscriptions/{subscriptionId}/enable", ADMIN, Named),
+    }
+    /// Routes through which stores report events to the sync service.
+    EventRoute {
+        Submit: ("POST", "/stores/{storeId}/events", STOCK, Named),
+    }
+    /// Routes for the message brokers to which the sync service publishes the feed.
+    SinkRoute {
+        List: ("GET", "/sinks", ADMIN, AllStores),
+        SetCursor: ("PUT", "/sinks/{sinkId}/cursor", ADMIN, AllStores),
+    }
+    /// Routes for the sync service's dead-letter queue.
+    DlqRoute {
+        List: ("GET", "/dlq", ADMIN, Parameter),
+        Remove: ("DELETE", "/dlq/{letterId}", ADMIN, AllStores),
+        Replay: ("POST", "/dlq/{letterId}/replay", ADMIN, AllStores),
+    }
+}

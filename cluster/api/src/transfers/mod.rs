@@ -1,0 +1,8 @@
+//! Transfers between stores, and expected deliveries from suppliers.
+
+mod requests;
+mod responses;
+pub(crate) mod routes;
+
+pub use requests::*;
+pub use responses::*;

@@ -1,0 +1,160 @@
+//! Request bodies for transfers and expected deliveries, and their conversion into commands.
+
+use holdfast_model::{
+    Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId,
+};
+use uuid::Uuid;
+
+use crate::wire::macros::open_requests;
+use crate::wire::parameters::{dated, only_if};
+use crate::wire::time;
+use crate::wire::time::Timestamp;
+
+open_requests! {
+    /// Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    /// `expectedAt` or a `supplier`.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewTransfer"))]
+    NewShipment {
+        /// The item to send.
+        item_id: ItemId,
+        /// The destination store.
+        to_store_id: StoreId,
+        /// The number of units.
+        qty: Quantity,
+        ;
+        /// The source store, whose stock the transfer takes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_store_id: Option<StoreId>,
+        /// The name of the supplier of a delivery.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        supplier: Option<Reference>,
+        /// When the goods are expected, in RFC 3339. Passing this time never makes stock arrive.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        expected_at: Option<String>,
+        /// Whether the goods of a transfer between stores arrive in the same step.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        at_once: bool,
+        /// The caller's id for the transfer, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        transfer_id: Option<TransferId>,
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// The business document behind the transfer, such as a purchase order.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+        /// When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// A block whose units are shipped. They are not incoming, and arrive in a new block.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_block_id: Option<HoldId>,
+    }
+
+    /// Records the receipt of a transfer at its destination.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ReceiveTransfer"))]
+    TransferReceipt {
+        ;
+        /// The quantity received. Defaults to everything still in transit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty: Option<Quantity>,
+        /// When the goods arrived, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this many units are in transit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
+    }
+
+    /// Closes a transfer whose remaining units will not arrive.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Close"))]
+    TransferClosure {
+        /// The reason for the shortfall.
+        reason: Reason,
+        ;
+        /// If given, the request is refused unless this many units are in transit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_open_qty: Option<u64>,
+    }
+
+    /// Cancels a transfer.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Cancel"))]
+    TransferCancellation {
+        ;
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// When the goods were back in the source store, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        occurred_at: Option<Timestamp>,
+    }
+}
+
+impl NewShipment {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the fields contradict each other, or `expectedAt` is not a time.
+    pub fn into_command(self) -> Result<Command, String> {
+        let Self { item_id: item, to_store_id: to, qty, at_once, reason, reference, .. } = self;
+        let transfer = self.transfer_id.unwrap_or(TransferId::from_uuid(Uuid::nil()));
+        let parse = |text: String| {
+            time::parse(&text).ok_or_else(|| {
+                format!("expectedAt must be RFC 3339, such as 2026-11-24T13:05:00Z, got {text:?}")
+            })
+        };
+        let expected_at = self.expected_at.map(parse).transpose()?;
+        let mut options = dated(self.occurred_at);
+        options.from_block = self.from_block_id;
+        if self.from_store_id.is_none() && (self.occurred_at.is_some() || self.from_block_id.is_some()) {
+            return Err("occurredAt and fromBlockId need a fromStoreId; for a delivery, state occurredAt when you receive it".to_owned());
+        }
+        let from = match (self.from_store_id, self.supplier, expected_at) {
+            (Some(from), None, None) => {
+                return Ok(Command::Transfer { transfer, item, from, to, qty, at_once, reason, reference }
+                    .with_options(options));
+            }
+            (Some(_), Some(_), _) => {
+                return Err("a transfer must not have both a fromStoreId and a supplier".to_owned());
+            }
+            (None, None, None) => {
+                return Err(
+                    "a transfer needs a fromStoreId, and a delivery needs an expectedAt or a supplier"
+                        .to_owned(),
+                );
+            }
+            _ if at_once => return Err("atOnce cannot be combined with expectedAt or supplier".to_owned()),
+            (Some(from), None, Some(_)) => Origin::Store(from),
+            (None, supplier, _) => Origin::Supplier(supplier),
+        };
+        Ok(Command::Ship { transfer, item, from: Box::new(from), to, qty, expected_at, reason, reference }
+            .with_options(options))
+    }
+}
+
+impl TransferReceipt {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, transfer: TransferId) -> Command {
+        let options = only_if(dated(self.occurred_at), None, self.if_open_qty);
+        Command::ReceiveTransfer { transfer, qty: self.qty }.with_options(options)
+    }
+}
+
+impl TransferClosure {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, transfer: TransferId) -> Command {
+        let options = only_if(CommandOptions::default(), None, self.if_open_qty);
+        Command::CloseTransfer { transfer, reason: self.reason }.with_options(options)
+    }
+}
+
+impl TransferCancellation {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, transfer: TransferId) -> Command {
+        Command::CancelTransfer { transfer, reason: self.reason }.with_options(dated(self.occurred_at))
+    }
+}

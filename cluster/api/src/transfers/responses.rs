@@ -1,0 +1,121 @@
+//! Response bodies for transfers and expected deliveries.
+
+use holdfast_model::{Incoming, TransferView};
+
+use crate::problem::transfer_status_name;
+use crate::wire::macros::{bodies, open_responses};
+use crate::wire::time::rfc3339;
+
+bodies! {
+    /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty.
+    Transfer {
+        /// The id that identifies this transfer when it is received, closed or cancelled.
+        transfer_id: String,
+        /// `SHIPPED`, `RECEIVED` or `CANCELLED`.
+        status: String,
+        /// The item being transferred.
+        item_id: String,
+        /// The source store. It is empty for a supplier's delivery.
+        from_store_id: String,
+        /// The destination store.
+        to_store_id: String,
+        /// The quantity shipped.
+        qty: u64,
+        /// The quantity received so far.
+        received: u64,
+        /// The quantity still in transit.
+        in_transit: u64,
+        /// The quantity written off because it will never arrive.
+        shortfall: u64,
+        /// The quantity returned to the source store.
+        returned: u64,
+        /// `DELIVERY` for goods from a supplier, whose `fromStoreId` is empty. Absent for a transfer between stores.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        kind: Option<String>,
+        /// The name of a delivery's supplier.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        supplier: Option<String>,
+        /// When the goods are expected, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expected_at: Option<String>,
+        /// The block that the goods were shipped from. They are then not incoming.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from_block_id: Option<String>,
+        /// For goods from a block, the `holdId` of the block that their latest arrival created.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        block_id: Option<String>,
+    }
+}
+
+open_responses! {
+    /// The units of one transfer or expected delivery that are in transit.
+    IncomingTransfer {
+        /// The transfer.
+        transfer_id: String,
+        /// The destination store.
+        to_store_id: String,
+        /// The quantity that is still in transit.
+        qty: u64,
+        /// When the goods are expected, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expected_at: Option<String>,
+    }
+
+    /// One page of transfers and expected deliveries.
+    TransferPage {
+        /// The transfers, in creation order.
+        transfers: Vec<Transfer>,
+        /// The value of `after` for the next page, or null on the last page.
+        next: Option<u64>,
+    }
+}
+
+impl From<&TransferView> for Transfer {
+    fn from(transfer: &TransferView) -> Self {
+        Self {
+            transfer_id: transfer.transfer.to_string(),
+            status: transfer_status_name(transfer.status).to_owned(),
+            item_id: transfer.item.to_string(),
+            from_store_id: if transfer.detail.is_delivery {
+                String::new()
+            } else {
+                transfer.from.to_string()
+            },
+            to_store_id: transfer.to.to_string(),
+            qty: transfer.qty,
+            received: transfer.received,
+            in_transit: transfer.in_transit(),
+            shortfall: transfer.shortfall,
+            returned: transfer.returned,
+            kind: transfer.detail.is_delivery.then(|| "DELIVERY".to_owned()),
+            supplier: transfer.detail.supplier.as_ref().map(ToString::to_string),
+            expected_at: transfer.detail.expected_at.map(rfc3339),
+            from_block_id: transfer.detail.blocked.as_ref().map(|goods| goods.from.to_string()),
+            block_id: transfer
+                .detail
+                .blocked
+                .as_ref()
+                .and_then(|goods| goods.arrived_in)
+                .map(|block| block.to_string()),
+        }
+    }
+}
+
+impl From<&Incoming> for IncomingTransfer {
+    fn from(incoming: &Incoming) -> Self {
+        Self {
+            transfer_id: incoming.transfer.to_string(),
+            to_store_id: incoming.to.to_string(),
+            qty: incoming.qty,
+            expected_at: incoming.expected_at.map(rfc3339),
+        }
+    }
+}
+
+impl TransferPage {
+    /// Creates a page.
+    #[must_use]
+    pub const fn new(transfers: Vec<Transfer>, next: Option<u64>) -> Self {
+        Self { transfers, next }
+    }
+}

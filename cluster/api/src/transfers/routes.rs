@@ -1,0 +1,123 @@
+//! The routes of transfers and expected deliveries, with their batch operations and OpenAPI descriptions.
+
+use holdfast_model::TransferId;
+
+use super::requests::{NewShipment, TransferCancellation, TransferClosure, TransferReceipt};
+use crate::wire::operation::operations;
+use crate::wire::route::{READ, STOCK, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes for transfers between stores.
+    TransferRoute {
+        Create: ("POST", "/transfers", STOCK, Named),
+        List: ("GET", "/transfers", READ, LookedUp),
+        Get: ("GET", "/transfers/{transferId}", READ, LookedUp),
+        Receive: ("POST", "/transfers/{transferId}/receive", STOCK, Named),
+        Close: ("POST", "/transfers/{transferId}/close", STOCK, Named),
+        Cancel: ("POST", "/transfers/{transferId}/cancel", STOCK, Named),
+    }
+}
+
+operations! {
+    transfer_commands:
+
+    Command::Transfer { .. } | Command::Ship { .. } =>
+        "transfer" [] (body: NewShipment) => body.into_command()?;
+    Command::ReceiveTransfer { .. } =>
+        "receiveTransfer" ["transferId" transfer: TransferId] (body: TransferReceipt) =>
+        body.into_command(transfer);
+    Command::CloseTransfer { .. } =>
+        "closeTransfer" ["transferId" transfer: TransferId] (body: TransferClosure) =>
+        body.into_command(transfer);
+    Command::CancelTransfer { .. } =>
+        "cancelTransfer" ["transferId" transfer: TransferId] (body: TransferCancellation) =>
+        body.into_command(transfer);
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi {
+    use holdfast_model::{ItemId, Reference, StoreId};
+
+    use super::TransferRoute;
+    use crate::openapi::Document;
+    use crate::problem::ErrorCode as Code;
+    use crate::transfers::{
+        NewShipment, Transfer, TransferCancellation, TransferClosure, TransferPage, TransferReceipt,
+    };
+    use crate::wire::route::Route;
+
+    /// Adds the operations for transfers between stores.
+    pub fn describe_transfers(document: &mut Document) {
+        document.tag("Transfers");
+        for &route in TransferRoute::ALL {
+            match route {
+                TransferRoute::Create => document
+                    .operation(route, "createTransfer", "Transfer stock between stores, or announce a delivery")
+                    .takes::<NewShipment>()
+                    .changes()
+                    .creates::<Transfer>("The transfer")
+                    .refuses(&[
+                        Code::UnknownItem,
+                        Code::ItemRetired,
+                        Code::InsufficientStock,
+                        Code::TransferExists,
+                        Code::UnknownHold, Code::NotABlock, Code::HoldReleased, Code::HoldConfirmed, Code::ExceedsHold,
+                        Code::SameStore,
+                        Code::QuantityOutOfRange,
+                    ]),
+                TransferRoute::List => document
+                    .operation(route, "transfers", "List transfers and expected deliveries")
+                    .query::<StoreId>("storeId", "Only transfers from or to this store.")
+                    .query::<StoreId>("fromStoreId", "Only transfers from this store.")
+                    .query::<StoreId>("toStoreId", "Only transfers to this store.")
+                    .query::<ItemId>("itemId", "Filter by item.")
+                    .query_of("status", &["SHIPPED", "RECEIVED", "CANCELLED"], "Filter by status.")
+                    .query::<Reference>(
+                        "reference",
+                        "Only transfers created with exactly this reference. A page can then be short and still have a `next`.",
+                    )
+                    .refuses(&[Code::LedgerRebuilding, Code::LedgerDamaged])
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<TransferPage>(
+                        200,
+                        "A page of open and recent transfers. Archived ones are not listed.",
+                    )
+                    .refuses(&[Code::Overloaded]),
+                TransferRoute::Get => document
+                    .operation(route, "transfer", "Get a transfer")
+                    .looks()
+                    .answers::<Transfer>(200, "The transfer.")
+                    .refuses(&[Code::UnknownTransfer, Code::LedgerRebuilding]),
+                TransferRoute::Receive => document
+                    .operation(route, "receiveTransfer", "Receive a transfer, fully or partially")
+                    .may_take::<TransferReceipt>()
+                    .changes()
+                    .answers::<Transfer>(200, "The transfer.")
+                    .refuses(&[
+                        Code::UnknownTransfer,
+                        Code::UnknownItem,
+                        Code::TransferConflict,
+                        Code::OverReceipt,
+                        Code::RecordChanged,
+                        Code::IdempotencyKeyRequired,
+                    ]),
+                TransferRoute::Close => document
+                    .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
+                    .takes::<TransferClosure>()
+                    .changes()
+                    .refuses(&[Code::RecordChanged])
+                    .answers::<Transfer>(200, "The transfer.")
+                    .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
+                TransferRoute::Cancel => document
+                    .operation(route, "cancelTransfer", "Cancel a transfer")
+                    .may_take::<TransferCancellation>()
+                    .changes()
+                    .answers::<Transfer>(200, "The transfer.")
+                    .refuses(&[Code::UnknownTransfer, Code::UnknownItem, Code::TransferConflict]),
+            };
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! What the resources share: the macros that declare their bodies, routes and batch operations, and the conversion of common fields.
+
+pub mod idempotency;
+pub mod lines;
+pub mod macros;
+pub mod operation;
+pub mod parameters;
+pub mod path_segment;
+pub mod route;
+pub mod time;

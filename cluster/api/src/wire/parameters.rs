@@ -1,0 +1,35 @@
+//! Converts the fields that many request bodies share: times to live, times of occurrence and conditions.
+
+use holdfast_model::{CommandOptions, HoldId};
+
+use super::macros::closed_requests;
+use super::time::Timestamp;
+
+closed_requests! {
+    /// The empty body of a request without parameters, such as retiring a row.
+    Retire {
+    }
+}
+
+/// Converts a time to live from seconds to milliseconds. It saturates, so that an overflowing value is still out of range.
+#[must_use]
+pub fn ttl_ms(seconds: Option<u64>) -> Option<u64> {
+    seconds.map(|seconds| seconds.saturating_mul(1000))
+}
+
+/// The options of a command whose goods moved at a stated time, if there is one.
+pub(crate) fn dated(occurred_at: Option<Timestamp>) -> CommandOptions {
+    let mut options = CommandOptions::default();
+    options.occurred_at = occurred_at.map(Timestamp::get);
+    options
+}
+
+/// `options` with the caller's conditions.
+pub(crate) const fn only_if(
+    mut options: CommandOptions,
+    hold: Option<HoldId>,
+    open_qty: Option<u64>,
+) -> CommandOptions {
+    (options.if_hold, options.if_open_qty) = (hold, open_qty);
+    options
+}
