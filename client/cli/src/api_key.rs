@@ -7,7 +7,7 @@ use clap::parser::ValueSource;
 use clap::{ArgMatches, Args, Command, FromArgMatches};
 use holdfast_sdk::ApiKey;
 
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 // These do not use clap's `conflicts_with`, which also counts values from the environment.
 #[derive(Args)]

@@ -5,57 +5,14 @@
 #![warn(clippy::print_stdout, clippy::print_stderr)]
 
 mod api_key;
-mod archive;
-mod audit;
-mod availability;
 mod backup;
-mod batch;
-mod bench;
-mod blocks;
-mod cell_text;
-mod cert;
-mod closed_pipe;
 mod cluster;
-mod columns;
-mod compare;
-mod dead_letters;
 mod dev;
 mod duration;
-mod export;
-mod failure;
-#[cfg(test)]
-mod fuzz;
-mod groups;
-mod holds;
-mod import;
-mod input;
-mod key;
-mod lag;
-mod ledger;
-mod line_args;
-mod members;
-mod movements;
-mod occurred;
-mod order_output;
-mod orders;
+mod files;
+mod load;
 mod output;
-mod paging;
-mod paths;
-mod program;
-mod recover;
-mod rejects;
-mod replay;
-mod restore;
-mod row_args;
-mod row_name;
-mod sink;
-mod sku;
-mod status;
-mod subscriptions;
-mod tables;
-mod top;
-mod transfers;
-mod watch;
+mod retail;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -66,8 +23,17 @@ use holdfast_process::Manual;
 use holdfast_sdk::{Client, Options};
 
 use crate::api_key::KeySource;
-use crate::failure::Failure;
+use crate::backup::{recover, restore};
+use crate::cluster::{audit, cert, compare, key, ledger, sink, status, top};
+use crate::files::{export, import};
+use crate::load::{bench, lag, replay};
+use crate::output::closed_pipe;
+use crate::output::failure::{CliResult, Failure};
 use crate::output::{Format, Output};
+use crate::retail::{
+    availability, batch, blocks, dead_letters, groups, holds, movements, orders, row_args, sku,
+    subscriptions, transfers, watch,
+};
 
 /// The example with which the top-level `--help` opens.
 const EXAMPLE: &str = "Example: start a local cluster and make a first sale
@@ -231,7 +197,7 @@ enum Command {
     Audit(audit::AuditArgs),
     /// Manage membership, leadership, snapshots and replicated settings
     #[command(subcommand)]
-    Cluster(cluster::ClusterCommand),
+    Cluster(cluster::admin::ClusterCommand),
     /// Manage ledger retention
     #[command(subcommand)]
     Ledger(ledger::LedgerCommand),
@@ -284,9 +250,6 @@ enum Command {
 #[cfg(not(test))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
-
-/// The result of a subcommand or helper function that returns no value on success.
-type CliResult = Result<(), Failure>;
 
 fn main() -> ExitCode {
     let cli = holdfast_process::parse_args::<Cli>();

@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::{Builder, NamedTempFile};
 
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 /// The file mode for backups: owner-only access, because they contain webhook secrets.
 pub const SECRET_MODE: u32 = 0o600;

@@ -9,8 +9,7 @@ use tokio::select;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinHandle;
 
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 /// The mode of the temporary directory: owner-only access, because backups contain webhook secrets.
 const SECRET_DIR_MODE: u32 = 0o700;

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde_json::{Map, Value};
 
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 /// An upper bound on the length of the header line.
 pub const MAX_HEADER_BYTES: u64 = 2048;

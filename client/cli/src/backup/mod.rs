@@ -6,7 +6,10 @@ mod bucket;
 mod copies;
 mod header;
 mod names;
+mod program;
+pub mod recover;
 mod repository;
+pub mod restore;
 mod schedule;
 mod writer_lock;
 
@@ -27,11 +30,10 @@ pub use self::header::BackupHeader;
 use self::names::{BackupName, chains, orphans};
 pub use self::repository::{LocalFiles, Repository};
 use self::schedule::Schedule;
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::backup::program::run_node;
 use crate::output::Output;
-use crate::program::run_node;
-use crate::tables::one_row;
+use crate::output::failure::{CliResult, Failure};
+use crate::output::tables::one_row;
 
 /// Arguments of `holdfast backup`.
 #[derive(Debug, Args)]
@@ -140,7 +142,7 @@ async fn nodes(client: &Client, chosen: Option<&str>) -> Vec<String> {
     if let Some(node) = chosen {
         return vec![node.to_owned()];
     }
-    let mut asked = crate::members::discover(client).await;
+    let mut asked = crate::cluster::members::discover(client).await;
     asked.retain(|(_, status)| status.is_ok());
     asked.sort_by_key(|(_, status)| status.as_ref().is_ok_and(|status| status.role == "LEADER"));
     let nodes: Vec<String> = asked.into_iter().map(|(node, _)| node).collect();

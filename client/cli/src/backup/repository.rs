@@ -19,8 +19,7 @@ use super::bucket;
 use super::copies::TempCopies;
 use super::header::{BackupHeader, MAX_HEADER_BYTES};
 use super::names::{BackupName, Chain, chains, orphans};
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 const S3_SCHEME: &str = "s3://";
 

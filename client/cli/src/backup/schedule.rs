@@ -22,11 +22,10 @@ use super::names::{BackupName, chains, outdated};
 use super::repository::{Repository, now};
 use super::writer_lock::LeaseObserver;
 use super::{confirm, nodes, verify_args};
-use crate::CliResult;
+use crate::backup::program::run_node_captured;
 use crate::duration;
-use crate::failure::Failure;
 use crate::output::Output;
-use crate::program::run_node_captured;
+use crate::output::failure::{CliResult, Failure};
 
 /// The backoff after the first failure. It doubles with each further failure, up to the backup interval.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(5);

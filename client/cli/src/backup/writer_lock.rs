@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 
 use super::names::BackupName;
 use super::repository::Repository;
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 /// The name of the lock file or lease object.
 const NAME: &str = "in-use";

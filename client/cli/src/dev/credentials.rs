@@ -12,8 +12,7 @@ use super::directory::remove;
 use super::layout::{ENDPOINTS_PREFIX, Layout};
 use super::programs::{admin_cli, cli, stdout_of};
 use super::welcome::quote;
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 /// The first bytes of the generated files, by which `wipe` recognises them.
 pub const ENV_PREFIX: &str = "# For clients of the local cluster";

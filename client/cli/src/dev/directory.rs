@@ -10,9 +10,8 @@ use super::component::Component;
 use super::credentials::{CURL_PREFIX, ENV_PREFIX};
 use super::layout::{LOG_FILE, Layout, PID_FILE, absolute_dir};
 use super::welcome::dev_command;
-use crate::CliResult;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
 
 /// An exclusive `flock` on the directory itself, which leaves no file behind and which child processes do not inherit.
 pub struct Lock {

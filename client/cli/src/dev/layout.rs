@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use super::DevOptions;
 use super::component::{Component, MAX_NODES};
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 /// Leaves room for the ports of the largest cluster.
 pub const MAX_BASE_PORT: u16 = 64_000;

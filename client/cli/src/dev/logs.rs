@@ -11,9 +11,8 @@ use serde_json::json;
 use super::component::Component;
 use super::directory::{is_same_file, require_cluster};
 use super::layout::Layout;
-use crate::CliResult;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
 
 const INITIAL_LINES: usize = 100;
 /// Bounds the search for the last lines of a large log.

@@ -21,10 +21,9 @@ use clap::{Args, Subcommand, value_parser};
 use self::component::{Component, MAX_NODES};
 use self::directory::Lock;
 use self::layout::Layout;
-use crate::CliResult;
-use crate::closed_pipe::while_stdout_is_read;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::closed_pipe::while_stdout_is_read;
+use crate::output::failure::{CliResult, Failure};
 
 /// Arguments of `holdfast dev`.
 #[derive(Debug, Args)]

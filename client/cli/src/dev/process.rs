@@ -13,8 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::component::Component;
 use super::directory::is_same_file;
 use super::layout::Layout;
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
 /// A killed process needs seconds to free a large heap. One that takes this long is stuck in the kernel.

@@ -8,7 +8,7 @@ use rustix::fs::{Access, access};
 use tokio::process::Command;
 
 use super::layout::Layout;
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 /// The shell may have these set for another cluster, or for one that has been wiped.
 const CLIENT_VARIABLES: [&str; 4] =

@@ -12,8 +12,7 @@ use super::layout::Layout;
 use super::logs::last_lines;
 use super::process::{Process, first_running};
 use super::welcome::dev_command;
-use crate::CliResult;
-use crate::failure::Failure;
+use crate::output::failure::{CliResult, Failure};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const READY_TIMEOUT: Duration = Duration::from_secs(30);

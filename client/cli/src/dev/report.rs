@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 use super::component::Component;
 use super::layout::Layout;
 use super::process::Process;
-use crate::CliResult;
 use crate::output::Output;
+use crate::output::failure::CliResult;
 
 #[derive(Debug, Clone, Copy)]
 pub enum State {

@@ -15,9 +15,8 @@ use super::readiness::{await_listening, await_ready};
 use super::report::{Report, State};
 use super::welcome::{Welcome, dev_command};
 use super::{credentials, programs};
-use crate::CliResult;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
 
 pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     let nodes: Vec<Component> = layout.node_components().collect();

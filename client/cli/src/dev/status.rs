@@ -9,9 +9,8 @@ use super::process::Process;
 use super::programs::admin_cli;
 use super::report::{Report, State};
 use super::welcome::dev_command;
-use crate::CliResult;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
 
 pub async fn status(layout: &Layout, out: &Output) -> CliResult {
     require_cluster(layout)?;

@@ -10,9 +10,8 @@ use super::directory::{owned_paths, remove};
 use super::layout::Layout;
 use super::process::Process;
 use super::report::{Report, State};
-use crate::CliResult;
-use crate::failure::Failure;
 use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
 
 /// The time that a process gets to drain before it is killed.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(15);

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::directory::is_same_file;
 use super::layout::Layout;
 use super::programs::{admin_cli, in_path};
-use crate::failure::Failure;
+use crate::output::failure::Failure;
 
 /// The row of the first sale. Its store is not one that the guides use.
 const ROW: [&str; 2] = ["DEMO", "MUG"];

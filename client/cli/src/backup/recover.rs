@@ -1,0 +1,64 @@
+//! `holdfast recover`: explains recovery from quorum loss, or delegates to `holdfast-node recover`, because only that program
+//! accesses a node's data directory.
+
+use std::ffi::OsString;
+use std::path::PathBuf;
+
+use clap::Args;
+use serde_json::json;
+
+use crate::backup::program::run_node;
+use crate::output::Output;
+use crate::output::failure::CliResult;
+
+const EXPLANATION: &str = "\
+A cluster stays available while a quorum (a majority of its voters) is reachable. If the quorum is lost permanently,
+an operator must decide whether to recover: acknowledged writes that never reached the surviving node will be lost.
+
+  1. Make sure that the lost nodes will never start again with their old data directories.
+  2. Choose the survivor with the highest applied index (holdfast status), and stop it.
+  3. On its machine:  holdfast recover --id ID --dir DIR --peer HOST:PORT --http HOST:PORT
+     This prints what would happen. Add --accept-data-loss to proceed: the survivor becomes the only member of a
+     new cluster, with a new ID and a new epoch.
+  4. Start the survivor, and add new nodes with empty data directories: holdfast cluster add.";
+
+/// Arguments of `holdfast recover`.
+#[derive(Debug, Args)]
+pub struct Recover {
+    /// Node ID of the surviving node
+    #[arg(long, requires = "dir")]
+    id: Option<u64>,
+    /// The node's data directory. The node must be stopped
+    #[arg(long, requires = "id")]
+    dir: Option<PathBuf>,
+    /// The node's address for peers in the new cluster, as host:port
+    #[arg(long, requires = "id")]
+    peer: Option<String>,
+    /// The node's address for clients in the new cluster, as host:port
+    #[arg(long, requires = "id")]
+    http: Option<String>,
+    /// Perform the recovery, losing any writes that this node never received. Without it, only prints what would happen
+    #[arg(long, requires = "id")]
+    accept_data_loss: bool,
+}
+
+impl Recover {
+    pub async fn run(self, out: &Output) -> CliResult {
+        let (Some(id), Some(dir)) = (self.id, &self.dir) else {
+            return if out.is_json() {
+                out.json(&json!({"explanation": EXPLANATION}))
+            } else {
+                out.line(EXPLANATION)
+            };
+        };
+        let mut args: Vec<OsString> =
+            vec!["recover".into(), "--id".into(), id.to_string().into(), "--dir".into(), dir.into()];
+        for (flag, value) in [("--peer", &self.peer), ("--http", &self.http)] {
+            args.extend(value.iter().flat_map(|value| [flag.into(), value.into()]));
+        }
+        if self.accept_data_loss {
+            args.push("--accept-data-loss".into());
+        }
+        run_node(args).await
+    }
+}

@@ -1,0 +1,257 @@
+//! `holdfast cluster`: manages membership, leadership, snapshots, the archive and replicated settings.
+
+use std::time::Duration;
+
+use clap::Subcommand;
+use comfy_table::Table;
+use holdfast_sdk::Client;
+use holdfast_sdk::api::{AddMember, Settings, Status};
+use holdfast_sdk::model::Setting;
+use serde_json::{Value, json};
+
+use crate::cluster::archive;
+use crate::cluster::audit::{Agreement, agree};
+use crate::cluster::members::discover;
+use crate::cluster::status::status_with_leader;
+use crate::duration;
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+use crate::output::tables::{numbers, one_row, table};
+
+/// Subcommands of `holdfast cluster`.
+#[derive(Debug, Subcommand)]
+pub enum ClusterCommand {
+    /// List the cluster's members
+    Members,
+    /// Add a node that was started with an empty data directory
+    Add {
+        /// Node ID, which must never have been used in this cluster
+        id: u64,
+        /// The node's address for peers, as host:port
+        #[arg(long)]
+        peer: String,
+        /// The node's address for clients, as host:port
+        #[arg(long)]
+        http: String,
+        /// Add the node as a non-voting learner
+        #[arg(long)]
+        learner: bool,
+    },
+    /// Promote a learner to a voter
+    Promote {
+        /// Node ID of the learner
+        id: u64,
+    },
+    /// Remove a member permanently
+    Remove {
+        /// Node ID of the member
+        id: u64,
+    },
+    /// Transfer leadership to another member
+    TransferLeader {
+        /// Node ID of the new leader. Defaults to the most up-to-date member
+        to: Option<u64>,
+    },
+    /// Raise the state machine's version, once every node runs a release that supports it
+    RaiseModelVersion {
+        /// Target model version. Defaults to the highest that the leader supports
+        to: Option<u32>,
+    },
+    /// Take a snapshot now, on all nodes or the given ones
+    Snapshot {
+        /// Node addresses, as host:port. Defaults to all reachable members
+        nodes: Vec<String>,
+    },
+    /// Wait until the nodes have applied the same log entries and have equal digests
+    Wait {
+        /// Minimum number of nodes that must respond
+        #[arg(long, default_value_t = 3)]
+        nodes: usize,
+        /// Maximum time to wait, such as 2m. A bare number is in seconds
+        #[arg(long, default_value = "60s", value_name = "DURATION", value_parser = duration::wait)]
+        within: Duration,
+    },
+    /// Show each member's copy of the archive of ended holds, orders and transfers, event ids and idempotency keys
+    Archive,
+    /// Give up the archived records that every member has lost, so that the cluster accepts requests again
+    AcceptArchiveLoss {
+        /// Give them up, so that a retry of their requests takes effect again. Without it, only prints what would happen
+        #[arg(long)]
+        accept_data_loss: bool,
+    },
+    /// Show or change replicated settings
+    #[command(subcommand)]
+    Config(ConfigCommand),
+}
+
+/// Subcommands of `holdfast cluster config`.
+#[derive(Debug, Subcommand)]
+pub enum ConfigCommand {
+    /// Show all settings or the given ones
+    Get {
+        /// Names of the settings to show
+        names: Vec<String>,
+    },
+    /// Change one or more settings atomically
+    Set {
+        /// Settings to change, each as NAME=VALUE. A setting whose name ends in Ms also takes a duration, as in maxTtlMs=7d
+        #[arg(required = true, value_parser = change)]
+        changes: Vec<(String, u64)>,
+    },
+}
+
+fn change(text: &str) -> Result<(String, u64), String> {
+    let (name, value) = text.split_once('=').ok_or_else(|| format!("expected NAME=VALUE, got {text:?}"))?;
+    let value = if name.ends_with("Ms") {
+        duration::millis(value)?
+    } else {
+        value.parse().map_err(|_| format!("expected a whole number, got {value:?}"))?
+    };
+    Ok((name.to_owned(), value))
+}
+
+impl ClusterCommand {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let status = match self {
+            Self::Members => status_with_leader(client).await?,
+            Self::Add { id, peer, http, learner } => {
+                client.add_member(&AddMember { id, peer, http, voter: !learner }).await?
+            }
+            Self::Promote { id } => client.promote(id).await?,
+            Self::Remove { id } => client.remove_member(id).await?,
+            Self::TransferLeader { to } => client.transfer_leadership(to).await?,
+            Self::RaiseModelVersion { to } => {
+                let status = client.raise_model_version(to).await?;
+                return out.print(&status, |status| {
+                    one_row(&["model version"], vec![status.model_version.to_string()])
+                });
+            }
+            Self::Snapshot { nodes } => return snapshot(client, out, nodes).await,
+            Self::Wait { nodes, within } => return wait(client, out, nodes, within).await,
+            Self::Archive => return archive::show(client, out).await,
+            Self::AcceptArchiveLoss { accept_data_loss } => {
+                return archive::accept_loss(client, out, accept_data_loss).await;
+            }
+            Self::Config(command) => return command.run(client, out).await,
+        };
+        out.print(&status, members_table)
+    }
+}
+
+impl ConfigCommand {
+    async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let settings = match self {
+            Self::Get { names } => chosen(client.settings().await?, &names)?,
+            Self::Set { changes } => {
+                let wanted: Settings = changes.iter().cloned().collect();
+                if wanted.len() < changes.len() {
+                    return Err(Failure::Usage("a setting is given more than once".to_owned()));
+                }
+                client.configure(&wanted).await?
+            }
+        };
+        out.print(&settings, |settings| {
+            let mut table = table(&["setting", "value"]);
+            for (name, value) in settings {
+                table.add_row(vec![name.clone(), value.to_string()]);
+            }
+            numbers(table, 1)
+        })
+    }
+}
+
+fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
+    if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
+        if let Some(newer) = Setting::all().find(|setting| setting.name() == unknown) {
+            return Err(Failure::Usage(format!(
+                "{unknown} needs model version {}: upgrade every node, then run `holdfast cluster raise-model-version`",
+                newer.model_version()
+            )));
+        }
+        let known: Vec<&str> = all.keys().map(String::as_str).collect();
+        return Err(Failure::Usage(format!(
+            "unknown setting {unknown:?}; the settings are {}",
+            known.join(", ")
+        )));
+    }
+    Ok(all.into_iter().filter(|(name, _)| names.is_empty() || names.contains(name)).collect())
+}
+
+/// The members that are endpoints or reachable from here.
+async fn default_nodes(client: &Client) -> Vec<String> {
+    let mut members = discover(client).await;
+    members.retain(|(endpoint, status)| status.is_ok() || client.endpoints().contains(endpoint));
+    members.into_iter().map(|(endpoint, _)| endpoint).collect()
+}
+
+async fn snapshot(client: &Client, out: &Output, nodes: Vec<String>) -> CliResult {
+    let nodes = if nodes.is_empty() { default_nodes(client).await } else { nodes };
+    let mut taken: Vec<Value> = Vec::new();
+    for node in &nodes {
+        let index = client.snapshot_of(node).await?["snapshotIndex"].clone();
+        taken.push(json!({"endpoint": node, "snapshotIndex": index}));
+    }
+    out.print(&taken, |taken| {
+        let mut table = table(&["node", "snapshot at index"]);
+        for (node, one) in nodes.iter().zip(taken) {
+            table.add_row(vec![node.clone(), one["snapshotIndex"].to_string()]);
+        }
+        numbers(table, 1)
+    })
+}
+
+async fn wait(client: &Client, out: &Output, nodes: usize, within: Duration) -> CliResult {
+    let Agreement { nodes, applied_index, digest } = agree(client, nodes, within).await?;
+    let value = json!({"nodes": nodes, "appliedIndex": applied_index, "digest": digest});
+    out.print(&value, |_| {
+        one_row(
+            &["nodes", "applied", "digest"],
+            vec![nodes.to_string(), applied_index.to_string(), digest.clone()],
+        )
+    })
+}
+
+fn members_table(status: &Status) -> Table {
+    let mut table = table(&["member", "peers", "clients", "vote", "leads"]);
+    for member in &status.members {
+        let leads = status.leader.as_ref().is_some_and(|leader| leader.id == member.id);
+        table.add_row(vec![
+            member.id.to_string(),
+            member.peer.clone(),
+            member.http.clone(),
+            yes(member.voter),
+            yes(leads),
+        ]);
+    }
+    table
+}
+
+fn yes(is: bool) -> String {
+    if is { "yes" } else { "no" }.to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_change_is_a_name_and_a_whole_number() {
+        assert_eq!(change("maxHoldLines=20"), Ok(("maxHoldLines".to_owned(), 20)));
+        assert_eq!(change("maxTtlMs=2h"), Ok(("maxTtlMs".to_owned(), 7_200_000)));
+        assert_eq!(change("maxTtlMs=2000"), Ok(("maxTtlMs".to_owned(), 2000)));
+        for bad in ["maxHoldLines=2h", "maxHoldLines", "maxHoldLines=", "maxHoldLines=-1", "maxHoldLines=1.5"]
+        {
+            assert!(change(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn settings_are_chosen_by_name() {
+        let all: Settings = [("a".to_owned(), 1), ("b".to_owned(), 2)].into();
+        assert_eq!(chosen(all.clone(), &[]).ok(), Some(all.clone()));
+        assert_eq!(chosen(all.clone(), &["b".to_owned()]).ok(), Some([("b".to_owned(), 2)].into()));
+        let newer = chosen(all.clone(), &["ledgerRetentionMs".to_owned()]);
+        assert!(newer.is_err_and(|failure| failure.text().contains("needs model version 6")));
+        assert!(chosen(all, &["c".to_owned()]).is_err());
+    }
+}

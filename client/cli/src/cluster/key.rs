@@ -1,0 +1,148 @@
+//! `holdfast key`: creates, lists and revokes API keys.
+
+use std::path::{Path, PathBuf};
+
+use clap::Subcommand;
+use holdfast_sdk::Client;
+use holdfast_sdk::api::{ApiKey, NewApiKey};
+use holdfast_sdk::model::{Actor, Role, SecretHash, StoreId};
+use serde_json::json;
+use sha2::{Digest, Sha256};
+use uuid::Uuid;
+
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+use crate::output::tables::table;
+
+/// The prefix of generated secrets, which makes a leaked secret recognisable.
+const SECRET_PREFIX: &str = "hfk_";
+
+/// The minimum length of a secret read from a file: 128 bits as hexadecimal digits.
+const MIN_SECRET_BYTES: usize = 32;
+
+/// Subcommands of `holdfast key`.
+#[derive(Debug, Subcommand)]
+pub enum KeyCommand {
+    /// Create an API key and print its secret
+    ///
+    /// The secret is generated locally and cannot be shown again: the cluster stores only its hash.
+    Create {
+        /// Name of the key, recorded as the actor of every movement made with it
+        name: Actor,
+        /// Role to grant: read, sell (holds, orders), stock (rows, deliveries, transfers) or admin. May be repeated
+        #[arg(long, required = true, value_delimiter = ',')]
+        role: Vec<Role>,
+        /// Restrict the key to this store. May be repeated. Defaults to all stores
+        #[arg(long, value_name = "STORE")]
+        store: Vec<StoreId>,
+        /// Use the secret in this file instead of generating one. The secret is not printed, and the command becomes idempotent
+        #[arg(long, value_name = "FILE")]
+        secret_file: Option<PathBuf>,
+    },
+    /// List all API keys, without their secrets
+    List,
+    /// Revoke an API key, so that it can no longer authenticate requests
+    Revoke {
+        /// Name of the key
+        name: Actor,
+    },
+    /// Show the name, roles and stores of the API key in use
+    Whoami,
+}
+
+impl KeyCommand {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        match self {
+            Self::Create { name, role, store, secret_file } => {
+                let (secret, is_known) = match secret_file {
+                    Some(file) => (read_secret(&file)?, true),
+                    None => (random_secret(), false),
+                };
+                create(client, &name, role, store, &secret).await?;
+                match (out.is_json(), is_known) {
+                    (true, true) => out.json(&json!({"name": name})),
+                    (true, false) => out.json(&json!({"name": name, "secret": secret})),
+                    (false, true) => out.line(&format!("API key {name} is registered with the given secret")),
+                    (false, false) => out.line(&secret),
+                }
+            }
+            Self::List => out.print(&client.api_keys().await?, |list| listing(&list.keys)),
+            Self::Revoke { name } => {
+                client.revoke_api_key(&name).await?;
+                if out.is_json() {
+                    out.json(&json!({"name": name}))
+                } else {
+                    out.line(&format!("API key {name} is revoked"))
+                }
+            }
+            Self::Whoami => {
+                let me = client.who_am_i().await?;
+                out.print(&me, |me| {
+                    let name = me.name.as_ref().map_or("-", Actor::as_str).to_owned();
+                    let mut shown = table(&["name", "roles", "stores"]);
+                    shown.add_row(vec![name, roles(&me.roles), stores(me.stores.as_deref())]);
+                    shown
+                })
+            }
+        }
+    }
+}
+
+async fn create(
+    client: &Client,
+    name: &Actor,
+    roles: Vec<Role>,
+    stores: Vec<StoreId>,
+    secret: &str,
+) -> CliResult {
+    let hash = SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex();
+    let stores = (!stores.is_empty()).then_some(stores);
+    let key = NewApiKey { name: name.clone(), roles, stores, secret_hash: Some(hash) };
+    client.create_api_key(&key).await?;
+    Ok(())
+}
+
+/// Generates a secret with 244 random bits.
+fn random_secret() -> String {
+    format!("{SECRET_PREFIX}{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple())
+}
+
+/// Reads a secret from a file, trimming whitespace in the same way as the clients that use the file.
+fn read_secret(path: &Path) -> Result<String, Failure> {
+    let text = holdfast_process::read_text(path).map_err(|error| Failure::file(path, &error))?;
+    let secret = text.trim();
+    if secret.len() < MIN_SECRET_BYTES || !secret.bytes().all(|byte| byte.is_ascii_graphic()) {
+        let what = format!(
+            "{}: a secret must have at least {MIN_SECRET_BYTES} printable characters",
+            path.display()
+        );
+        return Err(Failure::Usage(what));
+    }
+    Ok(secret.to_owned())
+}
+
+fn listing(keys: &[ApiKey]) -> comfy_table::Table {
+    let mut shown = table(&["name", "roles", "stores", "made"]);
+    for key in keys {
+        let stores = stores(key.stores.as_deref());
+        shown.add_row(vec![key.name.to_string(), roles(&key.roles), stores, key.at.clone()]);
+    }
+    shown
+}
+
+fn roles(roles: &[Role]) -> String {
+    roles.iter().map(|role| role.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+fn stores(stores: Option<&[StoreId]>) -> String {
+    match stores {
+        Some(stores) => stores.iter().map(listed_store).collect::<Vec<_>>().join(", "),
+        None => "all".to_owned(),
+    }
+}
+
+/// Quotes a store's ID if it could be mistaken for several entries of a list, or for a quoted ID.
+fn listed_store(store: &StoreId) -> String {
+    let id = store.as_str();
+    if id.contains(", ") || id.starts_with('"') { json!(id).to_string() } else { id.to_owned() }
+}

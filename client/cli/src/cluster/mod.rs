@@ -1,0 +1,13 @@
+//! The subcommands that inspect and administer a cluster and its sync service.
+
+pub mod admin;
+pub mod archive;
+pub mod audit;
+pub mod cert;
+pub mod compare;
+pub mod key;
+pub mod ledger;
+pub mod members;
+pub mod sink;
+pub mod status;
+pub mod top;

@@ -1,0 +1,277 @@
+//! `holdfast export`: writes rows, movements or open holds in formats that other programs read. This module defines the columns.
+
+mod lines;
+mod parquet_file;
+
+use std::fs::File;
+use std::os::unix::fs::PermissionsExt;
+use std::path::{Path, PathBuf};
+
+use clap::{Args, ValueEnum};
+use futures_util::TryStreamExt;
+use holdfast_sdk::Client;
+use holdfast_sdk::api::HoldLine;
+use holdfast_sdk::model::{ItemId, StoreId};
+use serde::Serialize;
+use serde_json::json;
+
+use self::lines::{ExportWriter, Form, Target};
+use crate::backup::AtomicFile;
+use crate::output::Output;
+use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::row_name::{self, RowId};
+use crate::output::tables::one_row;
+
+/// The permissions of a newly created file, before the umask is applied.
+const NEW_FILE_MODE: u32 = 0o666;
+
+/// The data type of a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Kind {
+    Text,
+    Number,
+    Flag,
+    Time,
+    /// A list or an object, written as JSON text.
+    Json,
+}
+use Kind::{Flag, Json, Number, Text, Time};
+
+/// A column's name, which is the API's field name, and its type.
+type Column = (&'static str, Kind);
+
+/// The columns of a stock row. In every export, new columns go last, because readers may rely on positions.
+const ROW: &[Column] = &[
+    ("storeId", Text),
+    ("itemId", Text),
+    ("available", Number),
+    ("reserved", Number),
+    ("onHand", Number),
+    ("sellable", Number),
+    ("version", Number),
+    ("lastSeq", Number),
+    ("safetyStock", Number),
+    ("backorderLimit", Number),
+    ("oversold", Flag),
+    ("retired", Flag),
+    ("opening", Number),
+    ("received", Number),
+    ("adjusted", Number),
+    ("counted", Number),
+    ("transferredIn", Number),
+    ("transferredOut", Number),
+    ("sold", Number),
+    ("committed", Number),
+    ("blocked", Number),
+    ("incoming", Number),
+    ("lowStockAt", Number),
+    ("incomingTransfers", Json),
+];
+
+/// The columns of a ledger record.
+const RECORD: &[Column] = &[
+    ("seq", Number),
+    ("at", Time),
+    ("kind", Text),
+    ("storeId", Text),
+    ("itemId", Text),
+    ("qty", Number),
+    ("available", Number),
+    ("reserved", Number),
+    ("onHand", Number),
+    ("version", Number),
+    ("prevSeq", Number),
+    ("holdId", Text),
+    ("orderId", Text),
+    ("transferId", Text),
+    ("eventId", Text),
+    ("safetyStock", Number),
+    ("backorderLimit", Number),
+    ("actor", Text),
+    ("reason", Text),
+    ("reference", Text),
+    ("status", Text),
+    ("paymentId", Text),
+    ("amountMinor", Number),
+    ("currency", Text),
+    ("occurredAt", Time),
+    ("receiptKind", Text),
+    ("committed", Number),
+    ("blocked", Number),
+    ("lowStockAt", Number),
+    ("signals", Json),
+    ("incoming", Json),
+    ("fulfillmentId", Text),
+    ("refundId", Text),
+    ("returnId", Text),
+    ("lines", Json),
+    ("reversesSeq", Number),
+    ("reversedKind", Text),
+    ("alreadyCounted", Flag),
+];
+
+/// The columns of one line of an open hold.
+const HOLD: &[Column] = &[
+    ("holdId", Text),
+    ("storeId", Text),
+    ("itemId", Text),
+    ("requested", Number),
+    ("granted", Number),
+    ("reserved", Number),
+    ("confirmed", Number),
+    ("released", Number),
+    ("expired", Number),
+    ("owner", Text),
+    ("orderId", Text),
+    ("expiresAt", Time),
+    ("kind", Text),
+    ("reason", Text),
+    ("writtenOff", Number),
+];
+
+/// The data to export.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum What {
+    /// All stock rows, from a consistent snapshot
+    Rows,
+    /// The ledger, oldest record first
+    Movements,
+    /// The lines of all open holds, from a consistent snapshot
+    Holds,
+}
+
+/// Arguments of `holdfast export`.
+#[derive(Debug, Args)]
+pub struct Export {
+    /// Data to export
+    #[arg(value_enum)]
+    what: What,
+    /// Export only this row
+    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
+    row: Option<RowId>,
+    /// Output file. Defaults to standard output
+    #[arg(long, value_name = "FILE")]
+    to: Option<PathBuf>,
+    /// File format. Without it, the extension of --to decides (.csv, .jsonl, .ndjson or .parquet), and otherwise it is CSV
+    #[arg(long, visible_alias = "format", value_enum)]
+    form: Option<Form>,
+    /// Write CSV text cells exactly as stored, for programs. By default, an apostrophe goes before text that a spreadsheet would
+    /// run as a formula
+    #[arg(long)]
+    raw: bool,
+    /// Export only this store
+    #[arg(long)]
+    store: Option<StoreId>,
+    /// Export only this item
+    #[arg(long)]
+    item: Option<ItemId>,
+    /// Export only records after this sequence number (movements only)
+    #[arg(long, value_name = "SEQ", default_value_t = 0)]
+    after: u64,
+}
+
+impl Export {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        if self.what != What::Movements && self.after > 0 {
+            return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
+        }
+        let pipe = PipeMonitor::default();
+        let done = match &self.to {
+            None => {
+                let target = Box::new(pipe.observe(std::io::stdout()));
+                while_stdout_is_read(async { self.write(client, target).await.map(drop) }).await
+            }
+            Some(path) => self.write_file(client, out, path, &pipe).await,
+        };
+        if pipe.is_closed() { Ok(()) } else { done }
+    }
+
+    async fn write_file(&self, client: &Client, out: &Output, path: &Path, pipe: &PipeMonitor) -> CliResult {
+        let (target, partial) = open(path)?;
+        let count = self.write(client, Box::new(pipe.observe(target))).await?;
+        if let Some(file) = partial {
+            file.finish()?;
+        }
+        out.print(&json!({"exported": count}), |_| one_row(&["exported"], vec![count.to_string()]))
+    }
+
+    /// Writes the export and returns its number of lines.
+    async fn write(&self, client: &Client, target: Target) -> Result<u64, Failure> {
+        let (store, item) = row_name::filter(self.row.clone(), self.store.clone(), self.item.clone());
+        // A snapshot can be filtered only by store.
+        let is_selected = |id: &str| item.as_ref().is_none_or(|item| item.as_str() == id);
+        let columns = match self.what {
+            What::Rows => ROW,
+            What::Movements => RECORD,
+            What::Holds => HOLD,
+        };
+        let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
+        let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
+        match self.what {
+            What::Rows => {
+                let mut rows = client.snapshot(store.as_ref()).await?.into_rows();
+                while let Some(row) = rows.try_next().await? {
+                    if is_selected(&row.item_id) {
+                        lines.put(&row)?;
+                    }
+                }
+            }
+            What::Movements => {
+                let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
+                while let Some(record) = records.try_next().await? {
+                    lines.put(&record)?;
+                }
+            }
+            What::Holds => {
+                let mut holds = client.open_holds(store.as_ref()).await?;
+                while let Some(hold) = holds.try_next().await? {
+                    let (hold_id, owner) = (&hold.hold_id, &hold.owner);
+                    let (order_id, expires_at) = (&hold.order_id, &hold.expires_at);
+                    let (kind, reason) = (&hold.kind, &hold.reason);
+                    for line in hold.lines.iter().filter(|line| is_selected(&line.item_id)) {
+                        lines.put(&OpenLine { hold_id, line, owner, order_id, expires_at, kind, reason })?;
+                    }
+                }
+            }
+        }
+        lines.finish()
+    }
+}
+
+/// Opens the output file. A regular file is replaced atomically, so an earlier export survives until this one is complete.
+/// Anything else, such as a pipe, is written directly.
+fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
+    let failed = |error: std::io::Error| Failure::file(path, &error);
+    let partial = match path.metadata() {
+        Ok(found) if !found.is_file() => {
+            return Ok((Box::new(File::create(path).map_err(failed)?) as Target, None));
+        }
+        // If the path is a symlink, its target is replaced rather than the link.
+        Ok(found) => {
+            AtomicFile::create(&path.canonicalize().map_err(failed)?, found.permissions().mode() & 0o777)?
+        }
+        Err(_) => AtomicFile::create(path, NEW_FILE_MODE)?,
+    };
+    let target = Box::new(partial.file().try_clone().map_err(failed)?) as Target;
+    Ok((target, Some(partial)))
+}
+
+/// One line of an open hold, together with the hold's own fields.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct OpenLine<'a> {
+    hold_id: &'a str,
+    #[serde(flatten)]
+    line: &'a HoldLine,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    owner: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    order_id: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    expires_at: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    kind: &'a Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: &'a Option<String>,
+}

@@ -1,0 +1,230 @@
+//! Counts what an import did to each row, and prints the result.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use holdfast_files::cell_text::printable;
+use holdfast_sdk::api::Problem;
+use holdfast_sdk::model::{ItemId, Refusal, StoreId};
+use indicatif::ProgressBar;
+use serde::Serialize;
+use serde_json::Value;
+
+use super::table::{FileRow, RowState};
+use crate::output::Output;
+use crate::output::failure::CliResult;
+use crate::output::tables::{numbers, one_row, table};
+
+/// A row of the file that the cluster refused.
+pub struct Refused {
+    /// The row's position in the file's table.
+    pub position: usize,
+    pub reason: Rc<str>,
+}
+
+/// A rejected line, as the report lists it.
+#[derive(Serialize)]
+pub struct Rejection {
+    pub line: u64,
+    pub reason: String,
+}
+
+/// A row that changed or that differs from the file, as the report lists it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedRow {
+    line: u64,
+    store_id: StoreId,
+    item_id: ItemId,
+    file: RowState,
+    /// `None` if the import creates the row.
+    before: Option<RowState>,
+    after: RowState,
+}
+
+/// The results for the rows of a file.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Tally {
+    dry_run: bool,
+    created: u64,
+    existed: u64,
+    /// The number of existing rows that the import changed.
+    changed: u64,
+    /// The number of rows that differ from the file after the import.
+    differ: u64,
+    /// The first changed rows. A dry run lists new rows too.
+    changes: Vec<ListedRow>,
+    differences: Vec<ListedRow>,
+    #[serde(skip)]
+    refused: Vec<Refused>,
+    #[serde(skip)]
+    max_listed: usize,
+    #[serde(skip)]
+    bar: ProgressBar,
+}
+
+impl Tally {
+    /// Starts a tally that advances `bar` by one for each row.
+    pub fn new(dry_run: bool, max_listed: usize, bar: ProgressBar) -> Self {
+        Self {
+            dry_run,
+            created: 0,
+            existed: 0,
+            changed: 0,
+            differ: 0,
+            changes: Vec::new(),
+            differences: Vec::new(),
+            refused: Vec::new(),
+            max_listed,
+            bar,
+        }
+    }
+
+    /// Records a row's state before and after the import. `before` is `None` for a new row.
+    pub fn record(&mut self, row: &FileRow, before: Option<RowState>, after: RowState) {
+        let file = row.over(after);
+        let is_changed = before.is_some_and(|before| before != after);
+        self.created += u64::from(before.is_none());
+        self.existed += u64::from(before.is_some());
+        self.changed += u64::from(is_changed);
+        self.differ += u64::from(file != after);
+        let listed = || ListedRow {
+            line: row.line,
+            store_id: row.store.clone(),
+            item_id: row.item.clone(),
+            file,
+            before,
+            after,
+        };
+        if (is_changed || (self.dry_run && before.is_none())) && self.changes.len() < self.max_listed {
+            self.changes.push(listed());
+        }
+        if file != after && self.differences.len() < self.max_listed {
+            self.differences.push(listed());
+        }
+        self.bar.inc(1);
+    }
+
+    /// Records that the cluster refused the row at `position`.
+    pub fn refuse(&mut self, position: usize, refusal: &Refusal) {
+        let problem = Problem::from(refusal);
+        self.reject(position, &format!("{}: {}", problem.code.as_str(), problem.detail));
+    }
+
+    /// Records that the row at `position` was not imported as stated.
+    pub fn reject(&mut self, position: usize, reason: &str) {
+        // A whole file is often refused for one reason, which is then stored once.
+        let reason = match self.refused.last() {
+            Some(last) if *last.reason == *reason => Rc::clone(&last.reason),
+            _ => Rc::from(reason),
+        };
+        self.refused.push(Refused { position, reason });
+        self.bar.inc(1);
+    }
+
+    /// Removes the progress bar and returns the refused rows.
+    pub fn finish(&mut self) -> Vec<Refused> {
+        self.bar.finish_and_clear();
+        std::mem::take(&mut self.refused)
+    }
+}
+
+/// The result of an import, in the shape of `-o json`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report<'a> {
+    #[serde(flatten)]
+    pub tally: &'a Tally,
+    pub rejected: u64,
+    /// `None` in a dry run.
+    pub reject_file: Option<String>,
+    pub rejections: &'a [Rejection],
+    pub skipped: u64,
+    pub skipped_by_reason: &'a BTreeMap<&'static str, u64>,
+    pub summed: u64,
+    /// The time of the counts, in `--mode set`.
+    pub as_of: Option<String>,
+    pub detected: Value,
+    pub warnings: Vec<String>,
+}
+
+impl Report<'_> {
+    /// Prints the totals and, in table format, the lists.
+    pub fn print(&self, out: &Output) -> CliResult {
+        let tally = self.tally;
+        let totals = [tally.created, tally.existed, self.rejected, self.skipped, tally.changed, tally.differ];
+        out.print(self, |_| {
+            let header = ["created", "existed", "rejected", "skipped", "changed", "differ"];
+            one_row(&header, totals.map(|count| count.to_string()).to_vec())
+        })?;
+        for (reason, count) in self.skipped_by_reason {
+            out.line(&format!("skipped {count}: {reason}"))?;
+        }
+        if self.summed > 0 {
+            out.line(&format!("{} duplicate lines were added to earlier ones", self.summed))?;
+        }
+        let (verb, changes) = if tally.dry_run {
+            ("would change", tally.changed + tally.created)
+        } else {
+            ("changed", tally.changed)
+        };
+        print_rows(out, changes, verb, &tally.changes)?;
+        let why = match &self.as_of {
+            Some(as_of) => format!("differ from the file because of movements or counts after {as_of}"),
+            None => {
+                "differ from the file and stay as they are; --mode set applies the file to them".to_owned()
+            }
+        };
+        print_rows(out, tally.differ, &why, &tally.differences)?;
+        if tally.dry_run {
+            for Rejection { line, reason } in self.rejections {
+                out.line(&format!("line {line} would be rejected: {}", printable(reason)))?;
+            }
+            out.line("dry run: nothing was changed")?;
+        }
+        Ok(())
+    }
+}
+
+fn print_rows(out: &Output, count: u64, what: &str, rows: &[ListedRow]) -> CliResult {
+    if count == 0 {
+        return Ok(());
+    }
+    out.line(&format!("\n{count} rows {what}"))?;
+    if !rows.is_empty() {
+        let mut list = table(&["store", "item", "line", "in the file", "before", "after"]);
+        for row in rows {
+            list.add_row(vec![
+                row.store_id.to_string(),
+                row.item_id.to_string(),
+                row.line.to_string(),
+                describe(row.file),
+                row.before.map_or_else(|| "no row".to_owned(), describe),
+                describe(row.after),
+            ]);
+        }
+        out.line(&numbers(list, 2).to_string())?;
+    }
+    let unlisted = count - rows.len() as u64;
+    if unlisted > 0 {
+        out.line(&format!("and {unlisted} more; raise --max-listed to see them"))?;
+    }
+    Ok(())
+}
+
+/// Formats the quantity on hand, followed by every setting that is not the default.
+fn describe(state: RowState) -> String {
+    let mut parts = vec![state.on_hand.to_string()];
+    if state.safety_stock > 0 {
+        parts.push(format!("safety stock {}", state.safety_stock));
+    }
+    if state.backorder_limit > 0 {
+        parts.push(format!("backorder limit {}", state.backorder_limit));
+    }
+    parts.extend(state.low_stock_at.map(|level| format!("low stock at {level}")));
+    if state.retired {
+        parts.push("retired".to_owned());
+    }
+    parts.join(", ")
+}

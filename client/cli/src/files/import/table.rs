@@ -1,0 +1,234 @@
+//! The usable rows of an input file, one per store and item. The file is read to its end before anything is sent, so a truncated
+//! file changes nothing.
+
+use std::collections::hash_map::Entry;
+use std::collections::{BTreeMap, HashMap};
+
+use holdfast_files::columns::{StockLine, StockOutcome, StockReader, StockRow};
+use holdfast_sdk::api::Row;
+use holdfast_sdk::model::{ItemId, MAX_TOTAL, RowView, StoreId};
+use serde::Serialize;
+
+use crate::output::failure::{CliResult, Failure};
+
+/// The parts of a stock row that an import can set.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct RowState {
+    pub on_hand: i64,
+    pub safety_stock: u64,
+    pub backorder_limit: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub low_stock_at: Option<u64>,
+    pub retired: bool,
+}
+
+impl From<&RowView> for RowState {
+    fn from(view: &RowView) -> Self {
+        Self {
+            on_hand: view.on_hand(),
+            safety_stock: view.policy.safety_stock,
+            backorder_limit: view.policy.backorder_limit,
+            low_stock_at: view.detail.low_stock_at,
+            retired: view.retired,
+        }
+    }
+}
+
+impl From<&Row> for RowState {
+    fn from(row: &Row) -> Self {
+        Self {
+            on_hand: row.on_hand,
+            safety_stock: row.safety_stock,
+            backorder_limit: row.backorder_limit,
+            low_stock_at: row.low_stock_at,
+            retired: row.retired,
+        }
+    }
+}
+
+/// A row as the file states it.
+pub struct FileRow {
+    pub store: StoreId,
+    pub item: ItemId,
+    /// The first line that names the row.
+    pub line: u64,
+    pub on_hand: i64,
+    /// Boxed because most files have none, and every row is held in memory.
+    settings: Option<Box<Settings>>,
+}
+
+/// The optional columns of a row.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Settings {
+    safety_stock: Option<u64>,
+    backorder_limit: Option<u64>,
+    low_stock_at: Option<u64>,
+    retired: Option<bool>,
+}
+
+impl Settings {
+    fn of(row: &StockRow) -> Self {
+        Self {
+            safety_stock: row.safety_stock,
+            backorder_limit: row.backorder_limit,
+            low_stock_at: row.low_stock_at,
+            retired: row.retired,
+        }
+    }
+
+    fn or(self, other: Self) -> Self {
+        Self {
+            safety_stock: self.safety_stock.or(other.safety_stock),
+            backorder_limit: self.backorder_limit.or(other.backorder_limit),
+            low_stock_at: self.low_stock_at.or(other.low_stock_at),
+            retired: self.retired.or(other.retired),
+        }
+    }
+
+    fn boxed(self) -> Option<Box<Self>> {
+        (self != Self::default()).then(|| Box::new(self))
+    }
+}
+
+impl FileRow {
+    /// Returns the state that the file states, taking what it does not state from `base`.
+    pub fn over(&self, base: RowState) -> RowState {
+        let settings = self.settings();
+        RowState {
+            on_hand: self.on_hand,
+            safety_stock: settings.safety_stock.unwrap_or(base.safety_stock),
+            backorder_limit: settings.backorder_limit.unwrap_or(base.backorder_limit),
+            low_stock_at: settings.low_stock_at.or(base.low_stock_at),
+            retired: settings.retired.unwrap_or(base.retired),
+        }
+    }
+
+    fn settings(&self) -> Settings {
+        self.settings.as_deref().copied().unwrap_or_default()
+    }
+
+    /// Adds another line for the same store and item.
+    fn add(&mut self, other: &StockRow) -> Result<(), String> {
+        let (own, others) = (self.settings(), Settings::of(other));
+        if own.or(others) != others.or(own) {
+            return Err(format!("the policy or the retired flag differs from that on line {}", self.line));
+        }
+        let sum = self.on_hand + other.on_hand;
+        if sum.unsigned_abs() > MAX_TOTAL {
+            return Err(format!("the sum with the row on line {} exceeds {MAX_TOTAL}", self.line));
+        }
+        self.on_hand = sum;
+        self.settings = own.or(others).boxed();
+        Ok(())
+    }
+}
+
+/// The rows of a file, with an index by store and item.
+#[derive(Default)]
+pub struct StockTable {
+    /// The rows, in file order.
+    pub rows: Vec<FileRow>,
+    /// The number of records that hold no stock, by reason.
+    pub skipped: BTreeMap<&'static str, u64>,
+    /// The number of lines that were added to an earlier one.
+    pub summed: u64,
+    positions: HashMap<StoreId, HashMap<ItemId, usize>>,
+}
+
+impl StockTable {
+    /// Reads the rest of a file, calling `reject` with the line number, reason and text of each unusable record.
+    pub fn read(
+        reader: &mut StockReader,
+        sum_duplicates: bool,
+        mut reject: impl FnMut(u64, &str, &str) -> CliResult,
+    ) -> Result<Self, Failure> {
+        let mut table = Self::default();
+        while let Some(StockLine { line, outcome }) = reader.next()? {
+            let added = match outcome {
+                StockOutcome::Row(row) => table.add(line, row, sum_duplicates),
+                StockOutcome::Skipped(reason) => {
+                    *table.skipped.entry(reason).or_default() += 1;
+                    Ok(())
+                }
+                StockOutcome::Rejected(reason) => Err(reason),
+            };
+            if let Err(reason) = added {
+                reject(line, &reason, &reader.record_text())?;
+            }
+        }
+        Ok(table)
+    }
+
+    /// Returns the stores that the file names.
+    pub fn stores(&self) -> impl ExactSizeIterator<Item = &StoreId> {
+        self.positions.keys()
+    }
+
+    /// Returns the position of a row in `rows`.
+    pub fn position(&self, store: &str, item: &str) -> Option<usize> {
+        self.positions.get(&StoreId::new(store).ok()?)?.get(&ItemId::new(item).ok()?).copied()
+    }
+
+    fn add(&mut self, line: u64, row: StockRow, sum_duplicates: bool) -> Result<(), String> {
+        // The cluster checks this too, but could then refuse only some of the row's commands.
+        if row.on_hand.unsigned_abs() > MAX_TOTAL
+            || row.safety_stock.max(row.backorder_limit).max(row.low_stock_at) > Some(MAX_TOTAL)
+        {
+            return Err(format!("a quantity must not exceed {MAX_TOTAL}"));
+        }
+        let items = self.positions.entry(row.store.clone());
+        // All rows of a store share one copy of its ID.
+        let store = items.key().clone();
+        match items.or_default().entry(row.item.clone()) {
+            Entry::Vacant(position) => {
+                position.insert(self.rows.len());
+                let settings = Settings::of(&row).boxed();
+                self.rows.push(FileRow { store, item: row.item, line, on_hand: row.on_hand, settings });
+            }
+            Entry::Occupied(position) if sum_duplicates => {
+                self.rows[*position.get()].add(&row)?;
+                self.summed += 1;
+            }
+            Entry::Occupied(position) => {
+                let earlier = self.rows[*position.get()].line;
+                return Err(format!(
+                    "duplicate of the row on line {earlier}; --sum-duplicates adds such lines up"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(on_hand: i64, safety_stock: Option<u64>) -> StockRow {
+        let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
+        StockRow {
+            store,
+            item,
+            on_hand,
+            safety_stock,
+            backorder_limit: None,
+            low_stock_at: None,
+            retired: None,
+        }
+    }
+
+    #[test]
+    fn duplicates_are_summed_only_on_request_and_if_they_agree() {
+        let mut table = StockTable::default();
+        table.add(2, row(5, None), false).unwrap();
+        assert!(table.add(3, row(1, None), false).unwrap_err().contains("duplicate of the row on line 2"));
+        table.add(4, row(-2, Some(1)), true).unwrap();
+        assert!(table.add(5, row(1, Some(2)), true).unwrap_err().contains("differs"));
+        assert!(table.add(6, row((1 << 53) - 1, None), true).unwrap_err().contains("exceeds"));
+        assert!(table.add(7, row(i64::MIN, None), true).is_err());
+        let base = RowState { backorder_limit: 9, ..RowState::default() };
+        assert_eq!(table.rows[0].over(base), RowState { on_hand: 3, safety_stock: 1, ..base });
+        assert_eq!((table.rows.len(), table.summed, table.position("S1", "A")), (1, 1, Some(0)));
+    }
+}

@@ -1,0 +1,6 @@
+//! The subcommands that import and export files. `holdfast-files` does the reading.
+
+pub mod export;
+pub mod import;
+pub mod paths;
+pub mod rejects;

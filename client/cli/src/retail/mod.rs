@@ -1,0 +1,19 @@
+//! The subcommands on stock, holds, orders, transfers and webhooks, and the arguments that they share.
+
+pub mod availability;
+pub mod batch;
+pub mod blocks;
+pub mod dead_letters;
+pub mod groups;
+pub mod holds;
+pub mod line_args;
+pub mod movements;
+pub mod occurred;
+pub mod order_output;
+pub mod orders;
+pub mod paging;
+pub mod row_args;
+pub mod sku;
+pub mod subscriptions;
+pub mod transfers;
+pub mod watch;

@@ -1,0 +1,167 @@
+//! Checks the cells that hold IDs for what spreadsheets and data frames do to them. A value that has lost information is rejected.
+//! A value that only looks suspicious is kept, with a warning, because it is also a valid ID.
+
+use std::collections::HashMap;
+
+use holdfast_model::StoreId;
+
+use super::header::key;
+use super::number::is_digits;
+use super::warnings::{Warnings, quoted};
+use crate::input::{Cell, CellKind};
+
+/// The most stores that `Stores` remembers, which bounds its memory. Further stores are still read.
+const MAX_REMEMBERED_STORES: usize = 10_000;
+
+const SPREADSHEET_ERRORS: [&str; 9] =
+    ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!"];
+const MISSING_VALUES: [&str; 6] = ["nan", "null", "none", "n/a", "<na>", "\\n"];
+const TOTAL_LABELS: [&str; 8] =
+    ["total", "totals", "total:", "grand total", "subtotal", "sum", "summe", "gesamt"];
+const MONTHS: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
+/// How to treat IDs that look damaged.
+#[derive(Clone, Copy)]
+pub struct IdRules {
+    /// Whether text is accepted even if it looks damaged.
+    pub trusts_text: bool,
+    /// Whether `391.0` is read as `391`. A replay does that, because its IDs only have to agree with each other.
+    pub strips_point_zero: bool,
+}
+
+impl IdRules {
+    /// Returns the ID in a cell that is not empty. `column` and `line` locate the cell in messages.
+    pub fn check<'a>(
+        self,
+        cell: Cell<'a>,
+        column: &str,
+        line: u64,
+        warnings: &mut Warnings,
+    ) -> Result<&'a str, String> {
+        let text = cell.text;
+        let reject = |why: &str| Err(format!("{column} {} {why}", quoted(text)));
+        let mut warn = |why: &'static str| {
+            warnings.once(why, || format!("line {line}: {column} {} {why}", quoted(text)));
+        };
+        match cell.kind {
+            CellKind::Text | CellKind::Number => {}
+            CellKind::Boolean => return reject("is a Boolean, not an ID; write it as text"),
+            CellKind::Date => return reject("is a date, not an ID; format the column as text"),
+            CellKind::Other => return reject("cannot be used as an ID"),
+        }
+        let without_zero = strip_point_zero(text);
+        if let Some(digits) = without_zero.filter(|_| self.strips_point_zero) {
+            warn("was read without its \".0\", as were all IDs like it");
+            return Ok(digits);
+        }
+        if cell.kind == CellKind::Number && text.contains('.') {
+            return reject("is a floating-point number, not an ID; write it as text or as an integer");
+        }
+        if is_scientific(text) {
+            if !self.trusts_text {
+                return reject(
+                    "is a barcode or number that a spreadsheet rounded; export the column as text, or pass --raw if this is the ID",
+                );
+            }
+            warn("looks like a number that a spreadsheet rounded, but was taken as written");
+        } else if SPREADSHEET_ERRORS.contains(&text) && !self.trusts_text {
+            return reject("is a spreadsheet error; fix the formula, or pass --raw if this is the ID");
+        } else if without_zero.is_some() {
+            warn(
+                "looks like an ID that became a floating-point number, as in pandas, but was taken as written",
+            );
+        } else if is_one_of(&MISSING_VALUES, text) {
+            warn("looks like a missing value, but was taken as an ID");
+        } else if is_total_label(text) {
+            warn("looks like the label of a total row, but was taken as an ID");
+        } else if is_short_date(text) {
+            warn("looks like an ID that a spreadsheet turned into a date, but was taken as written");
+        } else if !text.is_ascii() && text.contains(is_invisible) {
+            warn("contains a no-break space or an invisible character, which is part of the ID");
+        }
+        Ok(text)
+    }
+}
+
+/// Shares one allocation among all rows of a store, and notices stores whose IDs are nearly the same.
+#[derive(Default)]
+pub struct Stores {
+    by_text: HashMap<String, StoreId>,
+    by_key: HashMap<String, StoreId>,
+}
+
+impl Stores {
+    pub fn get(&mut self, text: &str, line: u64, warnings: &mut Warnings) -> Result<StoreId, String> {
+        if let Some(store) = self.by_text.get(text) {
+            return Ok(store.clone());
+        }
+        let store = StoreId::new(text).map_err(|error| error.to_string())?;
+        if self.by_text.len() < MAX_REMEMBERED_STORES {
+            self.by_text.insert(text.to_owned(), store.clone());
+            let first = self.by_key.entry(key(store.as_str())).or_insert_with(|| store.clone());
+            if *first != store {
+                warnings.once("similar stores", || {
+                    let (first, second) = (quoted(first.as_str()), quoted(store.as_str()));
+                    format!(
+                        "line {line}: {first} and {second} differ only in case or punctuation, but are different stores"
+                    )
+                });
+            }
+        }
+        Ok(store)
+    }
+}
+
+/// Returns whether `text` is one of the `words`, in any case.
+pub fn is_one_of(words: &[&str], text: &str) -> bool {
+    words.iter().any(|word| word.eq_ignore_ascii_case(text))
+}
+
+pub fn is_total_label(text: &str) -> bool {
+    is_one_of(&TOTAL_LABELS, text)
+}
+
+/// Returns the code in Odoo's `[CODE] name`.
+pub fn product_code(text: &str) -> Option<&str> {
+    let rest = text.strip_prefix('[')?;
+    let code = rest.split_once("] ").map(|(code, _)| code).or_else(|| rest.strip_suffix(']'))?;
+    Some(code.trim())
+}
+
+/// Returns the text in `="00123"`, which some programs write to keep a spreadsheet from dropping the zeros.
+pub fn text_formula(text: &str) -> Option<&str> {
+    text.strip_prefix("=\"")?.strip_suffix('"').filter(|inner| !inner.contains('"'))
+}
+
+fn strip_point_zero(text: &str) -> Option<&str> {
+    let digits = text.strip_suffix(".0").or_else(|| text.strip_suffix(".00"))?;
+    (!digits.is_empty() && is_digits(digits)).then_some(digits)
+}
+
+/// Matches `4.00638E+12`, `4,00638E+12` and `4E+12`, but not `12E4` or `1E-5`, which are plausible part numbers.
+fn is_scientific(text: &str) -> bool {
+    let Some((mantissa, exponent)) = text.split_once('+') else {
+        return false;
+    };
+    let mantissa_fits = match mantissa.as_bytes() {
+        [first, b'e' | b'E'] => first.is_ascii_digit(),
+        [first, b'.' | b',', fraction @ .., b'e' | b'E'] => {
+            first.is_ascii_digit() && fraction.iter().all(u8::is_ascii_digit)
+        }
+        _ => false,
+    };
+    mantissa_fits && !exponent.is_empty() && is_digits(exponent)
+}
+
+/// Matches `1-Mar` and `Mar-01`, which is what a spreadsheet makes of `3-1` and `MAR1`.
+fn is_short_date(text: &str) -> bool {
+    let is_date =
+        |day: &str, month: &str| (1..=2).contains(&day.len()) && is_digits(day) && MONTHS.contains(&month);
+    text.len() <= "01-Mar".len()
+        && text.split_once('-').is_some_and(|(left, right)| is_date(left, right) || is_date(right, left))
+}
+
+fn is_invisible(c: char) -> bool {
+    matches!(c, '\u{a0}' | '\u{ad}' | '\u{200b}' | '\u{202f}' | '\u{2060}' | '\u{feff}')
+}

@@ -1,0 +1,82 @@
+//! Gives meaning to the tables that `crate::input` reads: which column holds which field, what number or ID a cell holds, and
+//! which records are not data. `import` uses `StockReader`, and `replay` uses `SaleReader`.
+
+mod header;
+mod ids;
+mod layout;
+mod number;
+mod sales;
+mod source;
+mod stock;
+#[cfg(test)]
+mod tests;
+mod warnings;
+
+use clap::Args;
+use holdfast_model::{ItemId, StoreId};
+
+use self::header::ColumnChoice;
+use self::number::DecimalMark;
+pub use self::sales::{SaleOutcome, SaleReader};
+pub use self::stock::StockReader;
+use crate::input::FormatArgs;
+
+/// The options of `import` and `replay` that say how to read the input file.
+#[derive(Debug, Args)]
+pub struct StockArgs {
+    /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
+    /// quantity; also safetyStock, backorderLimit, lowStockAt and retired for import, and basket for replay
+    #[arg(long = "column", value_name = "FIELD=HEADER")]
+    columns: Vec<ColumnChoice>,
+    /// Store of every row, for a file that does not name one or that calls its only store something else
+    #[arg(long)]
+    store: Option<StoreId>,
+    /// Decimal mark of the file's numbers, which decides values such as 1,200 [default: the one that the file's other
+    /// quantities prove]
+    #[arg(long, value_enum, value_name = "MARK")]
+    decimal_mark: Option<DecimalMark>,
+    /// Take IDs exactly as written, and write the reject file without protection against spreadsheet formulas
+    #[arg(long)]
+    pub raw: bool,
+    #[command(flatten)]
+    format: FormatArgs,
+}
+
+/// The stock of one item in one store, as a file states it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StockRow {
+    /// The store.
+    pub store: StoreId,
+    /// The item.
+    pub item: ItemId,
+    /// The units on hand. Negative if the row is oversold or backordered.
+    pub on_hand: i64,
+    /// The safety stock. It is `None` if the file has no such column or the cell is empty, as are the fields below.
+    pub safety_stock: Option<u64>,
+    /// The backorder limit.
+    pub backorder_limit: Option<u64>,
+    /// The low-stock level.
+    pub low_stock_at: Option<u64>,
+    /// Whether the row accepts no new holds.
+    pub retired: Option<bool>,
+}
+
+/// The result of parsing one record of a stock file.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum StockOutcome {
+    /// The record states a row's stock.
+    Row(StockRow),
+    /// The record is valid but holds no stock, such as a parent product. The text is a short label to count it under.
+    Skipped(&'static str),
+    /// The record cannot be used, for this reason.
+    Rejected(String),
+}
+
+/// One result of reading a stock file. A record with one quantity column per location yields one result for each.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StockLine {
+    /// The line on which the record starts, counted from 1.
+    pub line: u64,
+    /// What the record holds.
+    pub outcome: StockOutcome,
+}

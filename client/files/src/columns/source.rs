@@ -1,0 +1,384 @@
+//! The part that `StockReader` and `SaleReader` share: it steps through a table and reads the current record's cells as IDs,
+//! numbers and flags.
+
+use std::borrow::Cow;
+use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
+
+use holdfast_model::{ItemId, StoreId};
+use indicatif::ProgressBar;
+use serde_json::{Value, json};
+
+use super::StockArgs;
+use super::header::{ColumnChoice, Field, Header, key_chars};
+use super::ids::{IdRules, Stores, is_one_of, is_total_label, product_code, text_formula};
+use super::layout::{Layout, StoreSource};
+use super::number::{DecimalMark, NumberError, proven_mark, whole};
+use super::warnings::{Warnings, quoted};
+use crate::FileError;
+use crate::cell_text::unescape;
+use crate::input::{Cell, CellKind, FormatArgs, Record, Table};
+
+/// The label of rows that sum up others.
+pub const TOTAL_ROW: &str = "total row";
+/// The label of copies of the header, which joined files and printed reports have.
+const REPEATED_HEADER: &str = "repeated header";
+
+/// The columns that a reader uses.
+#[derive(Default)]
+pub struct Mapping {
+    /// The layout's name.
+    pub layout: &'static str,
+    /// Each column with its field, and with its store if the column itself stands for one.
+    pub columns: Vec<(Field, usize, Option<StoreId>)>,
+}
+
+impl Mapping {
+    fn columns_of(&self, fields: &'static [Field]) -> impl Iterator<Item = usize> {
+        self.columns.iter().filter(move |(field, ..)| fields.contains(field)).map(|(_, column, _)| *column)
+    }
+
+    fn id_columns(&self) -> impl Iterator<Item = usize> {
+        self.columns_of(&[Field::Basket, Field::Store, Field::Item])
+    }
+}
+
+/// An open table and its current record.
+pub struct Source {
+    path: PathBuf,
+    format: FormatArgs,
+    choices: Vec<ColumnChoice>,
+    is_header: fn(&Header) -> bool,
+    table: Table,
+    raw: bool,
+    /// Whether text cells may carry the protection of a CSV export.
+    unescapes: bool,
+    stores: Stores,
+    /// The value of `--decimal-mark`.
+    given_mark: Option<DecimalMark>,
+    /// The decimal mark that the whole file proves. The outer `None` means that no value has needed it yet.
+    file_mark: Option<Option<DecimalMark>>,
+    pub header: Header,
+    pub record: Record,
+    pub mapping: Mapping,
+    pub id_rules: IdRules,
+    pub warnings: Warnings,
+}
+
+impl Source {
+    pub fn open(
+        path: &Path,
+        args: &StockArgs,
+        is_header: fn(&Header) -> bool,
+        bar: &ProgressBar,
+    ) -> Result<Self, FileError> {
+        let table = open_table(path, &args.format, &args.columns, is_header, bar)?;
+        Ok(Self {
+            path: path.to_owned(),
+            format: args.format.clone(),
+            choices: args.columns.clone(),
+            is_header,
+            raw: args.raw,
+            unescapes: !args.raw && table.detected().format == "CSV",
+            stores: Stores::default(),
+            given_mark: args.decimal_mark,
+            file_mark: None,
+            header: Header::new(table.header(), &args.columns),
+            record: Record::default(),
+            mapping: Mapping::default(),
+            id_rules: IdRules { trusts_text: args.raw, strips_point_zero: false },
+            warnings: Warnings::default(),
+            table,
+        })
+    }
+
+    /// Builds an error about the whole file.
+    pub fn failure(&self, reason: &str) -> FileError {
+        FileError::new(&self.path, &reason)
+    }
+
+    /// Returns whether spreadsheets commonly save this format.
+    pub fn is_spreadsheet(&self) -> bool {
+        matches!(self.table.detected().format, "CSV" | "xlsx")
+    }
+
+    /// Moves to the next record. Returns false at the end of the file.
+    pub fn advance(&mut self) -> Result<bool, FileError> {
+        self.table.next(&mut self.record)
+    }
+
+    /// Takes over the keys that a JSON record has added to the header. Returns whether there were any.
+    pub fn refresh_header(&mut self) -> bool {
+        let has_grown = self.table.header().len() != self.header.width();
+        if has_grown {
+            self.header = Header::new(self.table.header(), &self.choices);
+        }
+        has_grown
+    }
+
+    /// Returns the trimmed text of a cell, which is empty if the cell is missing.
+    pub fn text(&self, column: usize) -> &str {
+        text_of(&self.record, column)
+    }
+
+    pub fn store(&mut self, source: &StoreSource) -> Result<StoreId, String> {
+        match source {
+            StoreSource::Fixed(store) => Ok(store.clone()),
+            StoreSource::Column(column) => {
+                let (name, line) = (self.header.name(*column), self.record.line());
+                let (text, kind) = id_text(&self.record, *column, name, self.unescapes)?;
+                let text = self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?;
+                self.stores.get(text, line, &mut self.warnings)
+            }
+        }
+    }
+
+    pub fn item(&mut self, column: usize) -> Result<ItemId, String> {
+        let has_codes = !self.raw && matches!(self.header.key(column), "product" | "productid");
+        self.id(column, |text| {
+            let code = if has_codes { product_code(text) } else { None };
+            ItemId::new(code.unwrap_or(text)).map_err(|error| error.to_string())
+        })
+    }
+
+    /// Checks the ID in a cell and passes it to `build`.
+    pub fn id<T>(
+        &mut self,
+        column: usize,
+        build: impl FnOnce(&str) -> Result<T, String>,
+    ) -> Result<T, String> {
+        let (name, line) = (self.header.name(column), self.record.line());
+        let (text, kind) = id_text(&self.record, column, name, self.unescapes)?;
+        build(self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?)
+    }
+
+    /// Reads a cell as a whole number.
+    pub fn whole(&mut self, column: usize) -> Result<i64, String> {
+        let mut result = self.whole_with(column, self.given_mark);
+        if result == Err(NumberError::Ambiguous)
+            && let Some(mark) = self.file_mark()
+        {
+            result = self.whole_with(column, Some(mark));
+        }
+        result.map_err(|error| {
+            let (name, text) = (self.header.name(column), self.text(column));
+            match (error, self.given_mark) {
+                _ if text.is_empty() => format!("{name} is missing"),
+                (NumberError::Invalid, Some(mark)) => {
+                    format!(
+                        "{name} {} is not a whole number with --decimal-mark {}",
+                        quoted(text),
+                        mark.name()
+                    )
+                }
+                _ => format!("{name} {} {}", quoted(text), error.explanation()),
+            }
+        })
+    }
+
+    /// Reads a cell as a number that is not negative.
+    pub fn unsigned(&mut self, column: usize) -> Result<u64, String> {
+        let value = self.whole(column)?;
+        u64::try_from(value)
+            .map_err(|_| format!("{} must not be negative, got {value}", self.header.name(column)))
+    }
+
+    /// Reads a cell as true or false.
+    pub fn flag(&self, column: usize) -> Result<bool, String> {
+        match self.text(column) {
+            text if is_one_of(&["true", "yes", "y", "t", "1", "1.0", "wahr"], text) => Ok(true),
+            text if is_one_of(&["false", "no", "n", "f", "0", "0.0", "falsch"], text) => Ok(false),
+            text => Err(format!("{} must be true or false, got {}", self.header.name(column), quoted(text))),
+        }
+    }
+
+    /// Returns whether every ID of the record is a label such as `Total`, so that it would be misread as a valid row.
+    pub fn has_only_total_labels(&self) -> bool {
+        !self.id_rules.trusts_text
+            && self.mapping.layout != Layout::Holdfast.name()
+            && self.mapping.id_columns().all(|column| is_total_label(self.text(column)))
+    }
+
+    /// Returns the label of a record that could not be read because it is a total row or a copy of the header.
+    ///
+    /// # Errors
+    /// Fails at a second header with another column order, below which every row would be misread.
+    pub fn non_data_label(&self) -> Result<Option<&'static str>, FileError> {
+        let used = || self.mapping.columns.iter().map(|(_, column, _)| *column);
+        let cells = || 0..self.header.width();
+        let names = |cell: usize, column: usize| {
+            !self.text(cell).is_empty() && key_chars(self.text(cell)).eq(self.header.key(column).chars())
+        };
+        if used().all(|column| names(column, column)) {
+            return Ok(Some(REPEATED_HEADER));
+        }
+        if used().all(|column| cells().any(|cell| names(cell, column))) {
+            let line = self.record.line();
+            return Err(self.failure(&format!(
+                "line {line} is a second header with another column order; split the file there"
+            )));
+        }
+        let lacks_id = self.mapping.id_columns().any(|column| self.text(column).is_empty());
+        let is_subtotal =
+            self.mapping.columns_of(&[Field::Store]).any(|at| self.text(at).ends_with(" Total"));
+        let is_total = lacks_id && (is_subtotal || cells().any(|cell| is_total_label(self.text(cell))));
+        Ok(is_total.then_some(TOTAL_ROW))
+    }
+
+    /// Checks that the column that `--store` replaces names only one store. Merging several by accident would overwrite their stock.
+    pub fn check_single_store(&self, column: usize) -> Result<(), FileError> {
+        let name = self.header.name(column);
+        let mut stores: Vec<String> = Vec::new();
+        let is_scanned = self.scan(|record| {
+            let text = text_of(record, column);
+            if !text.is_empty() && text != name && !is_total_label(text) && !stores.iter().any(|s| s == text)
+            {
+                stores.push(text.to_owned());
+            }
+            if stores.len() > 1 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        })?;
+        let found = match &stores[..] {
+            [first, second, ..] => {
+                format!("names several stores, such as {} and {}", quoted(first), quoted(second))
+            }
+            _ if !is_scanned => "may name several stores".to_owned(),
+            _ => return Ok(()),
+        };
+        Err(self.failure(&format!(
+            "the column {} {found}. Omit --store to keep them apart, or add --column store= to put every row in one store",
+            quoted(name)
+        )))
+    }
+
+    /// Describes the format, the layout and the use of each column, in one line.
+    pub fn describe(&self) -> String {
+        let field = |(field, column, store): &(Field, usize, Option<StoreId>)| {
+            let store = store.as_ref().map(|store| format!(" of store {}", quoted(store.as_str())));
+            format!(
+                "{}{} from {}",
+                field.name(),
+                store.unwrap_or_default(),
+                quoted(self.header.name(*column))
+            )
+        };
+        let fields: Vec<String> = self.mapping.columns.iter().map(field).collect();
+        let mut text =
+            format!("{}; {} layout; {}", self.table.detected(), self.mapping.layout, fields.join(", "));
+        let ignored = self.ignored();
+        if !ignored.is_empty() {
+            text.push_str("; ignored ");
+            text.push_str(&self.header.listed(ignored.into_iter()));
+        }
+        text
+    }
+
+    /// Returns what `describe` says, for programs.
+    pub fn detected(&self) -> Value {
+        let column = |(field, column, store): &(Field, usize, Option<StoreId>)| {
+            let header = self.header.name(*column);
+            json!({"field": field.name(), "header": header, "storeId": store})
+        };
+        let ignored: Vec<&str> = self.ignored().into_iter().map(|column| self.header.name(column)).collect();
+        let mut value = json!(self.table.detected());
+        value["layout"] = json!(self.mapping.layout);
+        value["columns"] = self.mapping.columns.iter().map(column).collect();
+        value["ignoredColumns"] = json!(ignored);
+        value["decimalMark"] = json!(self.given_mark.or(self.file_mark.flatten()).map(DecimalMark::name));
+        value
+    }
+
+    fn ignored(&self) -> Vec<usize> {
+        let is_used = |column: usize| self.mapping.columns.iter().any(|(_, used, _)| *used == column);
+        (0..self.header.width()).filter(|at| !is_used(*at) && !self.header.name(*at).is_empty()).collect()
+    }
+
+    fn whole_with(&self, column: usize, mark: Option<DecimalMark>) -> Result<i64, NumberError> {
+        let cell = self.record.cell(column).ok_or(NumberError::Invalid)?;
+        match cell.kind {
+            CellKind::Text => whole(cell.text.trim(), mark),
+            CellKind::Number => whole(cell.text, Some(DecimalMark::Point)),
+            CellKind::Boolean | CellKind::Date | CellKind::Other => Err(NumberError::Invalid),
+        }
+    }
+
+    /// Returns the decimal mark that some of the file's numbers prove and none contradicts. The first call reads the whole file, so
+    /// the result does not depend on the order of the rows.
+    fn file_mark(&mut self) -> Option<DecimalMark> {
+        if let Some(mark) = self.file_mark {
+            return mark;
+        }
+        let numbers = &[Field::Quantity, Field::SafetyStock, Field::BackorderLimit];
+        let mut proof: Option<(DecimalMark, u64, String)> = None;
+        let scanned = self.scan(|record| {
+            let cells = self.mapping.columns_of(numbers).filter_map(|column| record.cell(column));
+            for cell in cells.filter(|cell| cell.kind == CellKind::Text) {
+                let Some(mark) = proven_mark(cell.text.trim()) else { continue };
+                if proof.get_or_insert_with(|| (mark, record.line(), quoted(cell.text))).0 != mark {
+                    proof = None;
+                    return ControlFlow::Break(());
+                }
+            }
+            ControlFlow::Continue(())
+        });
+        // A file that cannot be read to its end proves nothing. The main pass reports the error when it gets there.
+        let proof = proof.filter(|_| scanned.is_ok());
+        if let Some((mark, line, text)) = &proof {
+            self.warnings.once("decimal mark", || {
+                format!(
+                    "numbers such as 1,200 and 1.200 were read with a decimal {}, because line {line} has {text}; --decimal-mark overrides this",
+                    mark.name()
+                )
+            });
+        }
+        *self.file_mark.insert(proof.map(|(mark, ..)| mark))
+    }
+
+    /// Reads the file a second time and passes each well-formed record to `visit`. Returns false for a pipe, which cannot be reread.
+    fn scan(&self, mut visit: impl FnMut(&Record) -> ControlFlow<()>) -> Result<bool, FileError> {
+        // On some systems, reopening a descriptor by its path shares the read position.
+        if !self.path.is_file() || self.path.starts_with("/dev/stdin") || self.path.starts_with("/dev/fd") {
+            return Ok(false);
+        }
+        let mut table =
+            open_table(&self.path, &self.format, &self.choices, self.is_header, &ProgressBar::hidden())?;
+        let mut record = Record::default();
+        while table.next(&mut record)? {
+            if record.problem().is_none() && visit(&record).is_break() {
+                break;
+            }
+        }
+        Ok(true)
+    }
+}
+
+fn open_table(
+    path: &Path,
+    format: &FormatArgs,
+    choices: &[ColumnChoice],
+    is_header: fn(&Header) -> bool,
+    bar: &ProgressBar,
+) -> Result<Table, FileError> {
+    Table::open(path, format, &|names: &[String]| is_header(&Header::new(names, choices)), bar)
+}
+
+fn text_of(record: &Record, column: usize) -> &str {
+    record.cell(column).map_or("", |cell| cell.text.trim())
+}
+
+/// Returns the trimmed text of an ID's cell, without protection against spreadsheets if `unescapes` is set, and the cell's type.
+fn id_text<'a>(
+    record: &'a Record,
+    column: usize,
+    name: &str,
+    unescapes: bool,
+) -> Result<(Cow<'a, str>, CellKind), String> {
+    let cell = record.cell(column).filter(|cell| !cell.text.trim().is_empty());
+    let cell = cell.ok_or_else(|| format!("{name} is missing"))?;
+    let text = cell.text.trim();
+    let text = if unescapes {
+        text_formula(text).map_or_else(|| unescape(text), Cow::Borrowed)
+    } else {
+        Cow::Borrowed(text)
+    };
+    Ok((text, cell.kind))
+}

@@ -1,0 +1,136 @@
+//! Turns the input file of `import` and `replay` into a header and a stream of records. This layer knows formats, encodings and
+//! limits; it knows nothing about the meaning of a column.
+
+mod container;
+mod delimited;
+mod detected;
+mod encoding;
+mod header;
+mod json;
+mod options;
+mod parquet_file;
+mod record;
+mod splitter;
+#[cfg(test)]
+mod tests;
+mod window;
+mod workbook;
+mod workbook_limits;
+
+use std::path::{Path, PathBuf};
+
+use indicatif::ProgressBar;
+
+use self::container::Content;
+use self::delimited::DelimitedReader;
+pub use self::detected::Detected;
+use self::json::JsonReader;
+pub use self::options::FormatArgs;
+use self::parquet_file::ParquetReader;
+pub use self::record::{Cell, CellKind, Record};
+use self::window::Window;
+use self::workbook::WorkbookReader;
+use crate::FileError;
+
+/// An open input file, positioned after its header.
+pub struct Table {
+    path: PathBuf,
+    header: Vec<String>,
+    detected: Detected,
+    reader: FormatReader,
+}
+
+enum FormatReader {
+    Delimited(Box<DelimitedReader>),
+    Json(Box<JsonReader>),
+    Workbook(Box<WorkbookReader>),
+    Parquet(Box<ParquetReader>),
+}
+
+impl Table {
+    /// Opens a file or a pipe and finds its header. The progress bar `bar` tracks the bytes read.
+    ///
+    /// `is_header` says whether a row has the caller's required columns. It is used to skip title rows and to choose the separator
+    /// and the sheet. If no row qualifies, the most plausible one is the header, so that the caller can name what is missing.
+    ///
+    /// # Errors
+    /// Fails if the file is unreadable, empty, in an unsupported format or beyond a limit.
+    pub fn open(
+        path: &Path,
+        options: &FormatArgs,
+        is_header: &dyn Fn(&[String]) -> bool,
+        bar: &ProgressBar,
+    ) -> Result<Self, FileError> {
+        let mut detected = Detected::default();
+        let (reader, header) = FormatReader::open(path, options, is_header, bar, &mut detected)
+            .map_err(|reason| FileError::new(path, &reason))?;
+        Ok(Self { path: path.to_owned(), header, detected, reader })
+    }
+
+    /// Returns the column names, without unnamed columns at the end.
+    ///
+    /// The header of a JSON file starts as the keys of its first thousand objects, and **grows** when `next` meets a new key.
+    /// Existing columns keep their positions, so a caller only has to match the columns again when the length changes.
+    pub fn header(&self) -> &[String] {
+        &self.header
+    }
+
+    /// Returns what was detected. The encoding is final only at the end of the file, because ASCII text fits several encodings.
+    pub fn detected(&self) -> &Detected {
+        &self.detected
+    }
+
+    /// Reads the next record that is not empty into `record`, reusing its buffers. Returns false at the end of the file.
+    ///
+    /// # Errors
+    /// Fails if the rest of the file cannot be read. A fault in a single record is reported by [`Record::problem`] instead.
+    pub fn next(&mut self, record: &mut Record) -> Result<bool, FileError> {
+        let result = match &mut self.reader {
+            FormatReader::Delimited(reader) => reader.read(record, &mut self.detected),
+            FormatReader::Json(reader) => reader.read(record, &mut self.header, &mut self.detected),
+            FormatReader::Workbook(reader) => reader.read(record),
+            FormatReader::Parquet(reader) => reader.read(record),
+        };
+        result.map_err(|reason| FileError::new(&self.path, &reason))
+    }
+}
+
+impl FormatReader {
+    fn open(
+        path: &Path,
+        options: &FormatArgs,
+        is_header: &dyn Fn(&[String]) -> bool,
+        bar: &ProgressBar,
+        detected: &mut Detected,
+    ) -> Result<(Self, Vec<String>), String> {
+        let content = container::open(path, bar, detected)?;
+        if options.sheet.is_some() && !matches!(content, Content::Zip(_)) {
+            return Err("--sheet was given, but the file is not an xlsx workbook".to_owned());
+        }
+        match content {
+            Content::Zip(file) => {
+                let (reader, header) =
+                    WorkbookReader::open(file, options.sheet.as_deref(), is_header, detected)?;
+                Ok((Self::Workbook(Box::new(reader)), header))
+            }
+            Content::Parquet(file) => {
+                let (reader, header) = ParquetReader::open(file, detected)?;
+                Ok((Self::Parquet(Box::new(reader)), header))
+            }
+            Content::Text(bytes) => {
+                let (text, mut charset) = encoding::open(bytes, options.encoding)?;
+                let window = Window::new(text)?;
+                charset.observe(window.bytes(), window.is_last());
+                detected.encoding = Some(charset.name());
+                detected.line_ends = window.line_ends();
+                if json::is_json(window.bytes()) {
+                    let (reader, header) = JsonReader::open(window, charset, is_header, detected)?;
+                    return Ok((Self::Json(Box::new(reader)), header));
+                }
+                let (reader, header) =
+                    DelimitedReader::open(window, charset, options.separator, is_header, detected)?;
+                Ok((Self::Delimited(Box::new(reader)), header))
+            }
+        }
+    }
+}

@@ -1,0 +1,12 @@
+//! Reads stock and sales files as people save them: delimited text, JSON, workbooks and Parquet, in any common encoding.
+//!
+//! `input` turns a file into a header and records, and [`columns`] recognises what they mean. The `holdfast` command uses this crate.
+
+pub mod cell_text;
+pub mod columns;
+mod error;
+#[cfg(test)]
+mod fuzz;
+mod input;
+
+pub use error::FileError;
