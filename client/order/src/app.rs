@@ -1,11 +1,10 @@
-//! The state that handlers share, and the router with its middleware. `run` builds both.
+//! The state that handlers share. `run` builds it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use axum::Router;
-use holdfast_http::{MemoryBudget, with_problems};
+use holdfast_http::MemoryBudget;
 use holdfast_metrics::Histogram;
 use holdfast_sdk::{Client, Relay};
 use holdfast_trace::Tracer;
@@ -13,7 +12,6 @@ use tokio::sync::Semaphore;
 
 use crate::config::Config;
 use crate::metrics::Counters;
-use crate::routes;
 
 /// The timeout of the readiness check's read from the cluster.
 const READY_WITHIN: Duration = Duration::from_secs(2);
@@ -67,9 +65,4 @@ impl App {
         let look = Relay::get("/config", READY_WITHIN.min(self.config.request_timeout));
         self.client.relay(&look).await.is_ok_and(|answer| answer.status == 200)
     }
-}
-
-/// Builds the service's router, with `app` as the handlers' state.
-pub fn router(app: &App) -> Router {
-    with_problems(routes::router(app)).with_state(app.clone())
 }

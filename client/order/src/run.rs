@@ -13,9 +13,10 @@ use holdfast_trace::Tracer;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::timeout;
 
-use crate::app::{App, Shared, router};
+use crate::app::{App, Shared};
 use crate::config::Config;
 use crate::refunds::Refunds;
+use crate::routes::router;
 
 /// How long shutdown waits for the remaining spans to be exported.
 const TRACE_FLUSH_TIMEOUT: Duration = Duration::from_secs(1);

@@ -1,25 +1,23 @@
-//! The state that handlers share, and the router with its middleware. `run` builds both.
+//! The state that handlers share. `run` builds it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use axum::http::HeaderMap;
 use axum::http::header::AUTHORIZATION;
-use axum::{Router, middleware};
-use holdfast_api::{ErrorCode, Problem, access};
-use holdfast_http::{MemoryBudget, with_problems};
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::MemoryBudget;
 use holdfast_sdk::Client;
-use holdfast_service::{Callers, require_access};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 
 use crate::config::Config;
+use crate::delivered::Delivered;
 use crate::groups::Groups;
 use crate::metrics::Counters;
 use crate::progress::Progress;
-use crate::push::{Delivered, Sender};
+use crate::push::Sender;
 use crate::registry::Registry;
-use crate::routes;
 use crate::sinks::SinkStatus;
 use crate::view::{Generation, ViewError, Views};
 use crate::wakers::Wakers;
@@ -114,13 +112,4 @@ impl App {
     pub fn is_near(&self) -> bool {
         self.views.current().is_some() && self.progress.lag_ms() <= self.config.ready_lag_ms
     }
-}
-
-/// Builds the router. Callers are authenticated only if this service has its own API key.
-pub fn router(app: &App) -> Router {
-    let Config { api_key, rate_limit, .. } = &app.config;
-    let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), access::SYNC, *rate_limit));
-    let judged =
-        with_problems(routes::router()).layer(middleware::from_fn_with_state(callers, require_access));
-    judged.with_state(app.clone())
 }

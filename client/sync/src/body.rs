@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 
-use crate::push::Standing;
+use crate::delivered::Standing;
 use crate::view::{Page, ResetReason, Row};
 
 /// Formats the cursor for a sequence number in an epoch.

@@ -12,10 +12,10 @@ use tokio::sync::{Notify, watch};
 use tokio::time::sleep;
 
 use crate::config::Outbox;
+use crate::delivered::Delivered;
 use crate::metrics::Counters;
 use crate::pending::PendingRecords;
 use crate::progress::Progress;
-use crate::push::Delivered;
 use crate::source::{self, Snapshot, SourceError};
 use crate::view::{FeedRecord, Generation, SnapshotRow, ViewError, Views};
 use crate::wakers::Wakers;

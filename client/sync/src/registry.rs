@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
-use crate::push::{Message, Secret};
+use crate::signature::Secret;
 
 /// The maximum length of the failure reason stored with a dead letter, in bytes.
 const MAX_REASON_BYTES: usize = 256;
@@ -100,18 +100,24 @@ impl Letter {
         }
     }
 
-    /// Creates the dead letter for a message whose delivery attempts are exhausted.
+    /// Creates the dead letter for the webhook message `id`, whose delivery attempts are exhausted.
     ///
     /// # Panics
     /// Never in practice: serializing strings and an ID cannot fail.
-    pub fn undelivered(subscription: &Subscription, message: &Message, attempts: u32, error: &str) -> Self {
+    pub fn undelivered(
+        subscription: &Subscription,
+        id: &str,
+        body: &str,
+        attempts: u32,
+        error: &str,
+    ) -> Self {
         let kept = Undelivered {
             subscription_id: subscription.id,
-            message_id: message.id.clone(),
-            body: message.body.clone(),
+            message_id: id.to_owned(),
+            body: body.to_owned(),
         };
         Self {
-            id: letter_id(&[message.id.as_bytes()]),
+            id: letter_id(&[id.as_bytes()]),
             store: subscription.store.clone(),
             direction: Direction::ToStore,
             reason: reason(&format!("not delivered in {attempts} attempts: {error}")),

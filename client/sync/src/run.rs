@@ -12,14 +12,15 @@ use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 use tokio::time::timeout;
 
-use crate::app::{App, Shared, router};
+use crate::app::{App, Shared};
 use crate::config::Config;
+use crate::dead_letters::requeued;
 use crate::follow::Follower;
 use crate::groups::Groups;
 use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
-use crate::requeued;
+use crate::routes::router;
 use crate::sinks::{self, SinkStatus};
 use crate::view::Views;
 use crate::wakers::Wakers;

@@ -1,4 +1,4 @@
-//! The HTTP routes, with one module per group. `app` mounts them.
+//! The HTTP routes, with one module per group. `run` serves them.
 
 mod availability;
 mod health;
@@ -9,7 +9,7 @@ mod orders;
 
 use axum::Router;
 use axum::middleware;
-use holdfast_http::Routes;
+use holdfast_http::{Routes, with_problems};
 use holdfast_sdk::model::HoldId;
 use uuid::Uuid;
 
@@ -17,9 +17,10 @@ use crate::app::App;
 use crate::relay::{BufferedRequest, admit};
 
 /// Builds the router. The health and OpenAPI routes bypass the in-flight limit, so they respond under overload.
-pub fn router(app: &App) -> Router<App> {
+pub fn router(app: &App) -> Router {
     let admission = middleware::from_fn_with_state(app.clone(), admit);
-    forwarded().into_router().route_layer(admission).merge(own().into_router())
+    let routes = forwarded().into_router().route_layer(admission).merge(own().into_router());
+    with_problems(routes).with_state(app.clone())
 }
 
 /// The routes that are forwarded to the cluster.

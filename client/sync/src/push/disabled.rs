@@ -7,7 +7,7 @@
 use futures_util::future::try_join_all;
 use holdfast_sdk::Error;
 
-use super::delivered::{Delivered, Standing};
+use crate::delivered::{Delivered, Standing};
 use crate::registry::{Letter, Registry, Subscription};
 
 /// The maximum number of markers looked up concurrently.

@@ -1,11 +1,9 @@
 //! Delivers movements to stores by webhook. `run` keeps one worker task for each enabled subscription in the cluster.
 
 mod circuit;
-mod delivered;
 mod disabled;
 mod message;
 mod sender;
-mod signature;
 mod traces;
 mod worker;
 
@@ -19,13 +17,12 @@ use holdfast_trace::Tracer;
 use tokio::sync::{Notify, watch};
 use tokio::task::JoinHandle;
 
-pub use delivered::{Delivered, Standing};
 pub use disabled::{current_standing, disable, enable};
 pub use message::Message;
 pub use sender::Sender;
-pub use signature::Secret;
 
 use crate::config::Webhooks;
+use crate::delivered::Delivered;
 use crate::metrics::Counters;
 use crate::registry::{Registry, Subscription};
 use crate::view::Views;

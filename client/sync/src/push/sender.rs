@@ -8,9 +8,9 @@ use reqwest::StatusCode;
 use reqwest::header::{CONTENT_TYPE, USER_AGENT};
 
 use super::message::Message;
-use super::signature::{Secret, signatures};
 use crate::clock;
 use crate::config::Webhooks;
+use crate::signature::{Secret, signatures};
 
 /// The maximum number of bytes read from a webhook receiver's response body. The content is ignored, but a truncated response
 /// counts as a failed delivery.

@@ -263,7 +263,7 @@ impl Worker {
 
     /// Stores a message as a dead letter. Returns false if the cluster cannot store it now.
     async fn store_dead_letter(&self, message: &Message, error: &str, attempts: u32) -> bool {
-        let letter = Letter::undelivered(&self.subscription, message, attempts, error);
+        let letter = Letter::undelivered(&self.subscription, &message.id, &message.body, attempts, error);
         let kept = self.shared.registry.keep(std::slice::from_ref(&letter)).await;
         let kept = match kept.map(|mut kept| kept.pop()) {
             Ok(Some(kept)) => kept.map_err(|problem| problem.detail),

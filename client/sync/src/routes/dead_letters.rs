@@ -4,21 +4,19 @@ use axum::extract::{Path, State};
 use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::DlqRoute;
-use holdfast_api::{DeadLetter, ErrorCode, Problem};
+use holdfast_api::{DeadLetter, Problem};
 use holdfast_http::query::{Params, id};
-use holdfast_http::response::{self, HandlerResult, malformed};
-use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::Client;
+use holdfast_http::response::HandlerResult;
+use holdfast_http::{Routes, endpoint, response};
 use holdfast_sdk::model::{DeadLetterId, StoreId};
 use holdfast_service::of_cluster;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
 
 use crate::app::App;
-use crate::body::{Letter, LetterPage, ReplayResult, Replayed};
-use crate::events;
-use crate::push::{self, Message};
-use crate::registry::{Marker, Registry, Subscription, Undelivered};
+use crate::body::{Letter, LetterPage};
+use crate::dead_letters::replay::{body, try_again};
+use crate::registry::Registry;
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
@@ -57,10 +55,6 @@ fn display_body(body: &[u8]) -> Box<RawValue> {
     json.unwrap_or_else(|_| to_raw_value(&String::from_utf8_lossy(body)).expect("a text can be written"))
 }
 
-fn body(letter: &DeadLetter) -> Result<Vec<u8>, Problem> {
-    letter.body().map_err(|error| Problem::new(ErrorCode::LedgerDamaged, error))
-}
-
 async fn remove(State(app): State<App>, Path(letter): Path<String>, parts: Parts) -> HandlerResult {
     let letter: DeadLetterId = id(&letter)?;
     Params::of(&parts.uri, &[])?;
@@ -75,49 +69,6 @@ async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts
     let client = app.client_for(&parts.headers);
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
     Ok(response::json(200, &try_again(&app, client, &found).await?))
-}
-
-/// Retries a dead letter on behalf of `client` and deletes it on success. A crash in between leaves the letter, and another
-/// retry is safe: events are deduplicated by id, and receivers skip messages that they already have.
-///
-/// # Errors
-/// If the retry fails or the dead letter cannot be deleted.
-pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<Replayed, Problem> {
-    let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
-    let result = if found.direction == "FROM_STORE" {
-        ReplayResult::Event(events::apply_again(app, &client, &store, &body).await?)
-    } else if serde_json::from_slice::<Marker>(&body).is_ok() {
-        // Removing the marker enables its subscription.
-        ReplayResult::Message { status: "ENABLED" }
-    } else {
-        deliver(app, &store, &body).await?;
-        ReplayResult::Message { status: "DELIVERED" }
-    };
-    Registry::new(client).remove_letter(id(&found.dead_letter_id)?).await.map_err(of_cluster)?;
-    Ok(Replayed { letter_id: found.dead_letter_id.clone(), result })
-}
-
-async fn deliver(app: &App, store: &StoreId, body: &[u8]) -> Result<(), Problem> {
-    let kept: Undelivered = serde_json::from_slice(body)
-        .map_err(|error| malformed(format!("the letter holds no message: {error}")))?;
-    let found = app.registry.subscriptions(Some(store)).await.map_err(of_cluster)?;
-    let subscription = found.into_iter().find(|one| one.id == kept.subscription_id).ok_or_else(|| {
-        let detail = format!("{store} has no subscription {} any more", kept.subscription_id);
-        Problem::new(ErrorCode::UnknownSubscription, detail)
-    })?;
-    let standing = push::current_standing(&app.registry, &app.delivered, &subscription).await;
-    if standing.map_err(of_cluster)?.disabled {
-        let detail = format!("subscription {} is disabled; enable it first", subscription.id);
-        return Err(Problem::new(ErrorCode::DeliveryFailed, detail));
-    }
-    let Subscription { url, secrets, .. } = &subscription;
-    let message = Message { id: kept.message_id, body: kept.body, upto: 0, movements: 0, traceparent: None };
-    let sent = app.sender.send(url, secrets, &message).await;
-    if sent.as_ref().is_err_and(|failure| failure.is_gone) {
-        push::disable(&app.registry, &app.delivered, &subscription).await;
-        app.changed.notify_one();
-    }
-    sent.map_err(|failure| Problem::new(ErrorCode::DeliveryFailed, failure.detail))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The HTTP routes, with one module per group. `app` mounts them.
+//! The HTTP routes, with one module per group. `run` serves them.
 
 mod availability;
 mod dead_letters;
@@ -12,12 +12,13 @@ mod stores;
 mod subscriptions;
 mod tickets;
 
-use axum::Router;
-use holdfast_http::Routes;
-
-pub use dead_letters::try_again;
+use axum::{Router, middleware};
+use holdfast_api::access;
+use holdfast_http::{Routes, with_problems};
+use holdfast_service::{Callers, require_access};
 
 use crate::app::App;
+use crate::config::Config;
 
 fn all() -> Routes<App> {
     state::routes()
@@ -31,7 +32,10 @@ fn all() -> Routes<App> {
         .merge(openapi::routes())
 }
 
-/// The router for all routes.
-pub fn router() -> Router<App> {
-    all().into_router()
+/// Builds the router. Callers are authenticated only if this service has its own API key.
+pub fn router(app: &App) -> Router {
+    let Config { api_key, rate_limit, .. } = &app.config;
+    let callers = api_key.as_ref().map(|_| Callers::new(app.client.clone(), access::SYNC, *rate_limit));
+    let authorization = middleware::from_fn_with_state(callers, require_access);
+    with_problems(all().into_router()).layer(authorization).with_state(app.clone())
 }

@@ -10,7 +10,7 @@ use holdfast_sdk::model::StoreId;
 
 use crate::app::App;
 use crate::body::{StoreBody, StoresBody, cursor};
-use crate::push::Standing;
+use crate::delivered::Standing;
 use crate::view::{Generation, Head};
 
 pub async fn stores(State(app): State<App>, uri: Uri) -> HandlerResult {

@@ -17,8 +17,10 @@ use uuid::Uuid;
 
 use crate::app::App;
 use crate::body::{SubscriptionBody, Subscriptions};
-use crate::push::{self, Secret, Standing};
+use crate::delivered::Standing;
+use crate::push;
 use crate::registry::{Registry, Subscription};
+use crate::signature::Secret;
 
 /// The maximum size of a request body, in bytes.
 const MAX_BODY_BYTES: usize = 64 << 10;

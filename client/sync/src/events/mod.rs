@@ -4,6 +4,7 @@
 //! An event that cannot be parsed or applied is stored verbatim as a dead letter, with the reason. So is one that was applied but
 //! contradicts its order, transfer or block, because a person must look at it.
 
+mod batch;
 #[cfg(test)]
 mod fuzz;
 mod parse;
@@ -24,7 +25,6 @@ pub use self::parse::StoreEvent;
 use self::parse::{command, object};
 use crate::app::App;
 use crate::body::{EventResult, EventStatus};
-use crate::event_batch;
 use crate::registry::Letter;
 
 /// The maximum number of events in one request. They are sent to the cluster as a single batch.
@@ -100,7 +100,7 @@ pub async fn apply(
         .flatten()
         .map(|command| BatchCommand { command: command.clone(), idempotency_key: None })
         .collect();
-    let mut replies = event_batch::submit(client, requests).await?.into_iter();
+    let mut replies = batch::submit(client, requests).await?.into_iter();
     let outcomes: Vec<Outcome> = commands
         .into_iter()
         .map(|command| {
@@ -116,7 +116,7 @@ pub async fn apply(
     // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
         store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
-    event_batch::check_store_is_accepted(store, &kept)?;
+    batch::check_store_is_accepted(store, &kept)?;
     let mut kept = kept.into_iter();
     Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
 }

@@ -27,18 +27,18 @@ pub struct Standing {
 
 impl Standing {
     /// Marks the subscription as disabled. It then has no position, so it does not keep movements from being trimmed.
-    pub(super) fn disable(&mut self) {
+    pub fn disable(&mut self) {
         let last_error = Some("it answered 410, which disabled the subscription".to_owned());
         *self = Self { last_error, disabled: true, ..Self::default() };
     }
 
     /// Marks a disabled subscription as enabled.
-    pub(super) fn enable(&mut self) {
+    pub fn enable(&mut self) {
         *self = Self::default();
     }
 
     /// Updates the status from whether the cluster has the marker that disables the subscription.
-    pub(super) fn follow_marker(&mut self, has_marker: bool) {
+    pub fn follow_marker(&mut self, has_marker: bool) {
         if has_marker {
             self.disable();
         } else if self.disabled && !self.is_marker_pending {

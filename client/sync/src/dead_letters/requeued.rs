@@ -5,8 +5,8 @@ use holdfast_api::{DeadLetter, ErrorCode};
 use tokio::sync::watch;
 
 use crate::app::App;
+use crate::dead_letters::replay::try_again;
 use crate::registry::Letter;
-use crate::routes::try_again;
 
 /// Polls for requeued letters and replays them until shutdown. A letter whose replay is interrupted stays requeued.
 pub async fn run(app: App, mut stop: watch::Receiver<bool>) {

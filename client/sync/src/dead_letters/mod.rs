@@ -1,0 +1,4 @@
+//! Replays dead letters.
+
+pub mod replay;
+pub mod requeued;
