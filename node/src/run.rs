@@ -12,9 +12,8 @@ use tokio::sync::oneshot;
 
 use crate::auth::Auth;
 use crate::config::Config;
-use crate::http::App;
-use crate::http::limit_metrics::LoadLimits;
 use crate::http::routes::app;
+use crate::http::{App, LoadLimits};
 use crate::last_backup::LastBackup;
 
 /// A connection whose client reads nothing is closed after this multiple of the feed's stall timeout. The extra time lets a slow

@@ -3,10 +3,10 @@ const js = require("@eslint/js");
 const globals = require("globals");
 
 module.exports = [
-  { ignores: ["*.js", "!store-*.js", "!operator-*.js"] },
+  { ignores: ["*.js"] },
   js.configs.recommended,
   {
-    files: ["*.js"],
+    files: ["store/*.js", "operator/*.js"],
     languageOptions: { globals: globals.browser },
     rules: { eqeqeq: "error", "no-shadow": "error", "no-var": "error", "prefer-const": "error" },
   },

@@ -25,16 +25,16 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 const PAGE: &str = include_str!("index.html");
 
 macro_rules! files {
-    ($($name:literal: $kind:expr,)*) => {
-        /// The page's assets, as name, content type and content.
-        const FILES: &[(&str, &str, &str)] = &[$(($name, $kind, include_str!($name))),*];
+    ($($($folder:ident /)? $name:literal: $kind:expr,)*) => {
+        /// The page's assets, as name, content type and content. They are served side by side, whatever folder they are in.
+        const FILES: &[(&str, &str, &str)] = &[$(($name, $kind, include_str!(concat!($(stringify!($folder), "/",)? $name)))),*];
     };
 }
 
 files! {
     "style.css": CSS,
     "panels.css": CSS,
-    "store.css": CSS,
+    store / "store.css": CSS,
     "icon.svg": SVG,
     "main.js": JS,
     "api.js": JS,
@@ -50,26 +50,26 @@ files! {
     "stream.js": JS,
     "dialog.js": JS,
     "actions.js": JS,
-    "store-api.js": JS,
-    "store-dom.js": JS,
-    "store-feed.js": JS,
-    "store-item.js": JS,
-    "store-lists.js": JS,
-    "store-movements.js": JS,
-    "store-pick.js": JS,
-    "store-route.js": JS,
-    "store-scanner.js": JS,
-    "store-search.js": JS,
-    "store-sheet.js": JS,
-    "store-tasks.js": JS,
-    "store-view.js": JS,
-    "store-write.js": JS,
-    "operator-lookup.js": JS,
-    "operator-movements.js": JS,
-    "operator-paging.js": JS,
-    "operator-records.js": JS,
-    "operator-search.js": JS,
-    "operator-stores.js": JS,
+    store / "store-api.js": JS,
+    store / "store-dom.js": JS,
+    store / "store-feed.js": JS,
+    store / "store-item.js": JS,
+    store / "store-lists.js": JS,
+    store / "store-movements.js": JS,
+    store / "store-pick.js": JS,
+    store / "store-route.js": JS,
+    store / "store-scanner.js": JS,
+    store / "store-search.js": JS,
+    store / "store-sheet.js": JS,
+    store / "store-tasks.js": JS,
+    store / "store-view.js": JS,
+    store / "store-write.js": JS,
+    operator / "operator-lookup.js": JS,
+    operator / "operator-movements.js": JS,
+    operator / "operator-paging.js": JS,
+    operator / "operator-records.js": JS,
+    operator / "operator-search.js": JS,
+    operator / "operator-stores.js": JS,
 }
 
 /// The routes of the page and its files. They need no state.

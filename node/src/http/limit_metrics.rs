@@ -3,18 +3,11 @@
 use holdfast_metrics::Text;
 use holdfast_model::{ARCHIVE_VERSION, Inventory, MAX_API_KEYS, MAX_GROUPS};
 
-use super::App;
+use crate::http::{App, LoadLimits};
 use crate::memory_limit::memory_limit_bytes;
 
 /// The bytes that an idempotency key or an event id counts against the cap of its table.
 const DEDUP_RECORD_BYTES: u64 = 64;
-
-/// The limits above which this node sheds load.
-#[derive(Debug, Clone, Copy)]
-pub struct LoadLimits {
-    pub connections: usize,
-    pub queued_commands: usize,
-}
 
 /// A replicated table that refuses new records at its limit.
 struct BoundedTable {

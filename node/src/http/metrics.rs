@@ -11,28 +11,7 @@ use holdfast_metrics::{Text, process};
 use holdfast_model::{Inventory, Stats};
 use holdfast_replica::{Role, Status};
 
-use super::{App, limit_metrics};
-
-/// Counts error responses by error code.
-pub struct Problems(Vec<AtomicU64>);
-
-impl Problems {
-    /// Creates the counters, all at zero.
-    pub fn new() -> Self {
-        Self(ErrorCode::ALL.iter().map(|_| AtomicU64::new(0)).collect())
-    }
-
-    /// Counts one error response.
-    pub fn count(&self, code: ErrorCode) {
-        holdfast_metrics::one(&self.0[code as usize]);
-    }
-
-    /// Each error code that has occurred at least once, with its count.
-    fn by_code(&self) -> impl Iterator<Item = (ErrorCode, u64)> {
-        let counts = self.0.iter().map(|count| count.load(Ordering::Relaxed));
-        ErrorCode::ALL.iter().copied().zip(counts).filter(|(_, count)| *count > 0)
-    }
-}
+use crate::http::{App, limit_metrics};
 
 /// Renders all metrics in the Prometheus text format.
 pub fn text(app: &App) -> String {

@@ -9,7 +9,7 @@ use std::future::ready;
 use holdfast_model::{HoldFilter, Inventory, Scan};
 use tokio::task::yield_now;
 
-use super::App;
+use crate::http::App;
 
 /// One page of a list whose cursor has the type `C`.
 pub struct Page<T, C> {

@@ -7,8 +7,8 @@ use holdfast_http::query::{Params, QueryRules};
 use holdfast_http::response::malformed;
 use holdfast_model::History;
 
-use super::App;
 use crate::errors::{of_archive_error, of_read_error};
+use crate::http::App;
 
 /// The query rules for the node's read routes: `consistency` is always accepted, and a repeated parameter is an error.
 const RULES: QueryRules =

@@ -10,7 +10,7 @@ use holdfast_api::{AnswerBody, Hold, Problem, header, settings_at_version};
 use holdfast_http::response::{json, problem};
 use holdfast_model::{History, HoldId, HoldKind, HoldStatus, Inventory, Outcome, Refusal, Reply};
 
-use super::App;
+use crate::http::App;
 
 /// Builds the HTTP response for a command's reply. If `created` is true, a success has status 201 unless it is an idempotent
 /// replay.

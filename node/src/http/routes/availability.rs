@@ -10,7 +10,7 @@ use holdfast_model::{ItemId, StoreId};
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write_path::BufferedRequest;
+use crate::http::write::BufferedRequest;
 
 /// The maximum size of a query, in bytes. It fits 10,000 of the longest IDs, even if every non-ASCII character is escaped.
 const MAX_QUERY_BYTES: usize = 4 << 20;

@@ -19,9 +19,9 @@ use holdfast_model::{
 use super::calls::calls;
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::idempotency::{KeyText, Submission};
 use crate::http::reply::EndedHolds;
-use crate::http::write_path::{BufferedRequest, execute_all, is_octets};
+use crate::http::write::idempotency::{KeyText, Submission};
+use crate::http::write::{BufferedRequest, execute_all, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;

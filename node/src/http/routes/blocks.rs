@@ -9,7 +9,7 @@ use holdfast_http::{Routes, endpoint};
 
 use super::holds::on_hold;
 use crate::http::App;
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that create, release and write off blocks.
 pub fn routes() -> Routes<App> {

@@ -2,10 +2,10 @@
 //! requests run concurrently, so that their commands share a log entry, and each gets the response that it would have got on its
 //! own.
 
+use axum::body;
 use axum::extract::{Extension, Request, State};
 use axum::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method, Uri};
-use axum::{Router, body};
 use futures_util::future::join_all;
 use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{CALLS_PATH, ErrorCode, OCTET_STREAM, Problem, WireAnswer, WireCall, WireCalls, header};
@@ -13,17 +13,13 @@ use holdfast_http::Delayed;
 use holdfast_http::response::{HandlerResult, malformed, problem, with_body};
 use holdfast_model::codec;
 
-use super::dispatch::dispatch;
+use super::dispatch::{CallRouter, dispatch};
 use crate::http::App;
-use crate::http::write_path::{BufferedRequest, is_octets};
+use crate::http::write::{BufferedRequest, is_octets};
 
 /// The maximum size of a combined request's body, in bytes: 4 KiB per embedded request at the maximum number of them. The
 /// responses to all embedded requests are held in memory at once.
 const MAX_BYTES: usize = 4 << 20;
-
-/// A request extension that carries the router with which the write requests embedded in a combined request are dispatched.
-#[derive(Clone)]
-pub struct CallRouter(pub Router);
 
 pub async fn calls(
     State(app): State<App>,

@@ -17,7 +17,7 @@ use super::member_address::check_client_address;
 use crate::auth::Audited;
 use crate::errors::of_admin_error;
 use crate::http::App;
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, administer};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, administer};
 
 /// The routes for cluster status, administration, backups and the invariant audit.
 pub fn routes() -> Routes<App> {

@@ -1,5 +1,5 @@
-//! The steps around every request: tracing, authorization, routing, error metrics and the cluster headers. `run` serves
-//! [`app`], and `calls` dispatches each of its embedded requests here as well.
+//! The steps around every request: tracing, authorization, routing, error metrics and the cluster headers. `calls` dispatches
+//! each of its embedded requests here as well.
 
 use std::convert::Infallible;
 
@@ -9,25 +9,18 @@ use axum::http::header::Entry;
 use axum::http::{HeaderName, HeaderValue, Method};
 use axum::response::{IntoResponse, Response};
 use holdfast_api::{CALLS_PATH, ErrorCode, access, header};
+use holdfast_http::as_problem;
 use holdfast_http::response::problem;
-use holdfast_http::{as_problem, with_fallbacks};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_trace::{Span, SpanKind};
-use tower::{Service, ServiceExt};
+use tower::ServiceExt;
 
-use super::calls::CallRouter;
 use super::inventory;
 use crate::http::App;
 
-/// Builds the node's HTTP service. The shared steps wrap the whole router instead of being router layers, because a layer costs a
-/// clone of the route and two allocations per request.
-pub fn app(
-    app: &App,
-) -> impl Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + use<> {
-    let router = with_fallbacks(super::router()).with_state(app.clone());
-    let app = app.clone();
-    tower::service_fn(move |request: Request| dispatch(app.clone(), router.clone(), request))
-}
+/// A request extension that carries the router with which the write requests embedded in a combined request are dispatched.
+#[derive(Clone)]
+pub struct CallRouter(pub Router);
 
 /// Traces, authorizes and routes one request, then adds the cluster and rate limit headers to its response.
 pub async fn dispatch(app: App, router: Router, mut request: Request) -> Result<Response, Infallible> {

@@ -12,7 +12,7 @@ use holdfast_model::{Command, GroupId, GroupView, Refusal, StoreId};
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// A page ends early once its groups have this many stores, because copying them blocks `apply`. A page of the default size fits
 /// even if every group has the most stores.

@@ -20,7 +20,7 @@ use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{count_holds, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The values of `status` in `GET /holds`, each with the model's status and whether it selects written-off blocks. The model counts
 /// such a block as confirmed.

@@ -23,7 +23,7 @@ use crate::errors::of_read_error;
 use crate::http::App;
 use crate::http::paging::read_page;
 use crate::http::read_path::{await_consistency, parse_query, read_history};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes for stock rows and for holds on a single row.
 pub fn routes() -> Routes<App> {

@@ -14,7 +14,7 @@ use crate::auth::{Principal, hash};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::reply::of_reply;
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
 
 /// The prefix of generated secrets, which makes a leaked one recognizable.
 const SECRET_PREFIX: &str = "hfk_";

@@ -1,4 +1,4 @@
-//! The route handlers, one file per family of routes, and the router that `dispatch` calls.
+//! The route handlers, one file per family of routes, and the HTTP service that `run` serves.
 
 mod archive;
 mod audit;
@@ -26,12 +26,27 @@ mod settings;
 mod tickets;
 mod transfers;
 
-use axum::Router;
-use holdfast_http::Routes;
+use std::convert::Infallible;
 
-pub use self::dispatch::app;
+use axum::Router;
+use axum::extract::Request;
+use axum::response::Response;
+use holdfast_http::{Routes, with_fallbacks};
+use tower::Service;
+
+use self::dispatch::dispatch;
 use crate::dashboard;
 use crate::http::App;
+
+/// Builds the node's HTTP service. The shared steps wrap the whole router instead of being router layers, because a layer costs a
+/// clone of the route and two allocations per request.
+pub fn app(
+    app: &App,
+) -> impl Service<Request, Response = Response, Error = Infallible, Future: Send> + Clone + Send + use<> {
+    let router = with_fallbacks(router()).with_state(app.clone());
+    let app = app.clone();
+    tower::service_fn(move |request: Request| dispatch(app.clone(), router.clone(), request))
+}
 
 fn all() -> Routes<App> {
     inventory::routes()

@@ -16,7 +16,7 @@ use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;

@@ -19,7 +19,7 @@ use crate::errors::of_archive_error;
 use crate::http::App;
 use crate::http::paging::{collect_page, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that take an order from checkout to fulfillment and return.
 pub fn routes() -> Routes<App> {

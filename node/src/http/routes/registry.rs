@@ -15,7 +15,7 @@ use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionA
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that manage webhook subscriptions and dead letters.
 pub fn routes() -> Routes<App> {

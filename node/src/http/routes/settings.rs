@@ -10,7 +10,7 @@ use holdfast_model::{Command, ConfigChange, Seq, Setting};
 
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The routes that read and change the replicated settings, and the route that trims the ledger.
 pub fn routes() -> Routes<App> {

@@ -12,7 +12,7 @@ use holdfast_http::{Routes, endpoint};
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::read_path::parse_query;
-use crate::http::write_path::BufferedRequest;
+use crate::http::write::BufferedRequest;
 
 /// The routes that issue and check feed tickets.
 pub fn routes() -> Routes<App> {

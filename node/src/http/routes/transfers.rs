@@ -21,7 +21,7 @@ use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::{Page, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
-use crate::http::write_path::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 const STATUSES: [TransferStatus; 3] =
     [TransferStatus::Shipped, TransferStatus::Received, TransferStatus::Cancelled];

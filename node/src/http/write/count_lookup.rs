@@ -3,27 +3,22 @@
 //!
 //! Look-ups run on blocking threads, hold no lock on the state, and take turns on one core, so other writes do not wait for them.
 
-use std::sync::Arc;
-
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
     Command, CountBasis, CountLookup, Inventory, ItemId, Record, Refusal, Reply, Request, ReversalLookup,
     ReversalQuery, Seq, StoreId,
 };
 use holdfast_replica::{LedgerError, Replica, SubmitError, Submitted, wall_clock};
-use parking_lot::{Mutex, MutexGuard};
-use tokio::sync::Semaphore;
+use parking_lot::MutexGuard;
 use tokio::time::{Instant, timeout_at};
 
+use super::attempt::{Attempt, catch_up_as_leader};
+use super::guards;
 use super::idempotency::is_atomic;
-use super::write_path::{Attempt, catch_up_as_leader};
-use super::{App, guards};
 use crate::blocking::blocking;
 use crate::errors::{of_archive_error, of_ledger_error, of_submit_error};
-
-/// The maximum number of blocking threads that look-ups may occupy. Further requests wait without a thread, so that the rest of
-/// the pool stays available for disk I/O.
-const MAX_THREADS: usize = 8;
+use crate::http::App;
+use crate::http::app::limits::LookupLimiter;
 
 /// A ledger look-up lets waiting look-ups run each time it has read this many records, so that a long one does not delay short
 /// ones.
@@ -32,20 +27,6 @@ const RECORDS_PER_TURN: u64 = 256;
 /// How often an atomic batch is proposed before its stale look-ups are reported. Its own commands can make a look-up stale, in
 /// which case no retry helps.
 const MAX_ATOMIC_ATTEMPTS: usize = 4;
-
-/// Limits the CPU time and threads spent reading the ledger for stock counts that were taken as of an earlier time or sequence
-/// number.
-#[derive(Clone)]
-pub struct LookupLimiter {
-    threads: Arc<Semaphore>,
-    turn: Arc<Mutex<()>>,
-}
-
-impl Default for LookupLimiter {
-    fn default() -> Self {
-        Self { threads: Arc::new(Semaphore::new(MAX_THREADS)), turn: Arc::default() }
-    }
-}
 
 /// Proposes `requests` as one log entry and returns one reply for each. A stock count taken as of an earlier time or sequence
 /// number is first looked up in the ledger, and is retried if the state machine refuses that look-up as stale.

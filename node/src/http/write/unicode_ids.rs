@@ -8,9 +8,9 @@ use holdfast_api::Problem;
 use holdfast_model::{Inventory, Refusal, UNICODE_IDS_VERSION};
 use tokio::time::{Instant, sleep};
 
-use super::App;
 use super::idempotency::Submission;
 use crate::errors::of_read_error;
+use crate::http::App;
 
 /// How often to check whether a new cluster has applied its first entry.
 const BOOTSTRAP_POLL_INTERVAL: Duration = Duration::from_millis(10);

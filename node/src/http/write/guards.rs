@@ -7,7 +7,7 @@ use std::time::Duration;
 use holdfast_model::{Inventory, Request, RowKey, SHOP_FLOOR_VERSION, StoreId, share_scopes};
 use holdfast_replica::{SubmitError, Submitted};
 
-use super::App;
+use crate::http::App;
 
 /// The guards of one submission.
 pub struct Guards<'a> {

@@ -1,5 +1,9 @@
 //! The state that all route handlers share. `run` builds it once at start-up.
 
+mod body_budgets;
+pub mod limits;
+mod problems;
+
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
@@ -11,14 +15,12 @@ use holdfast_tls::Tls;
 use holdfast_trace::Tracer;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use super::body_budgets::BodyBudgets;
-use super::count_lookup::LookupLimiter;
-use super::dead_letter_share::DeadLetterShares;
-use super::forward::Forwarder;
-use super::limit_metrics::LoadLimits;
-use super::metrics::Problems;
+use self::body_budgets::BodyBudgets;
+use self::limits::{DeadLetterShares, LoadLimits, LookupLimiter};
+use self::problems::Problems;
 use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
+use crate::http::forward::Forwarder;
 use crate::last_backup::LastBackup;
 use crate::storage::Storage;
 

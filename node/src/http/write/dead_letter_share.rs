@@ -8,38 +8,22 @@
 //!   many store IDs, real or invented, cannot take another store's part.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::Ordering;
 
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{
     Command, DeadLetterId, History, Inventory, LetterAction, Refusal, Reply, Request, Seq, StoreId,
 };
 use holdfast_replica::Submitted;
-use tokio::sync::Mutex;
 use tokio::time::{Instant, timeout_at};
 
-use super::write_path::Attempt;
-use super::{App, admin};
+use super::admin;
+use super::attempt::Attempt;
 use crate::errors::of_archive_error;
+use crate::http::App;
 
 /// The reserved part of the queue is its capacity divided by this.
 const RESERVE_DIVISOR: u64 = 4;
-
-/// The admission state that concurrent requests share.
-#[derive(Default)]
-pub struct DeadLetterShares {
-    /// Held from the check until the letters are applied, so that concurrent requests cannot claim the same space. The value is
-    /// true if the last holder timed out or was cancelled, in which case its letters may still be applied.
-    in_doubt: Mutex<bool>,
-    rejected: AtomicU64,
-}
-
-impl DeadLetterShares {
-    /// The number of dead letters that this node has rejected without proposing them.
-    pub fn rejected(&self) -> u64 {
-        self.rejected.load(Ordering::Relaxed)
-    }
-}
 
 /// Whether a request stores a dead letter.
 pub fn stores_letter(request: &Request) -> bool {

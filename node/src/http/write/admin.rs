@@ -9,10 +9,11 @@ use holdfast_model::{Command, Effect, Inventory, Refusal, Request};
 use holdfast_replica::{SubmitError, Submitted};
 use tokio::time::Instant;
 
-use super::write_path::Attempt;
-use super::{App, count_lookup, guards};
+use super::attempt::Attempt;
+use super::{count_lookup, guards};
 use crate::auth::needs_admin;
 use crate::errors::of_submit_error;
+use crate::http::App;
 
 /// Whether a command adds to the state, and so is rejected while disk space is low. Rotating a subscription's secret, recording
 /// that a dead letter failed again, or replacing a group without enlarging it does not.

@@ -1,0 +1,131 @@
+//! Gets a request to the leader: runs it here, or forwards or redirects it, and retries while that is safe.
+
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::http::StatusCode;
+use axum::http::header::LOCATION;
+use axum::http::request::Parts;
+use axum::response::Response;
+use holdfast_http::response::problem;
+use holdfast_replica::{Member, SubmitError};
+use tokio::time::{Instant, sleep, timeout_at};
+
+use super::attempt::Attempt;
+use super::request::BufferedRequest;
+use crate::errors::of_submit_error;
+use crate::http::App;
+use crate::http::forward::{Forwarded, leader_replaced, not_taken, was_forwarded};
+
+/// The delay between two attempts to reach a leader.
+const LEADER_RETRY_DELAY: Duration = Duration::from_millis(10);
+
+/// Runs `attempt` if this node is the leader, and otherwise forwards or redirects the request. Retries until the deadline, as
+/// long as nothing has been applied or the request is idempotent (`can_repeat`).
+pub async fn on_leader<T, F: Future<Output = Attempt<T>>>(
+    app: &App,
+    buffered: &BufferedRequest,
+    can_repeat: bool,
+    attempt: impl Fn(Duration) -> F,
+) -> Result<T, Response> {
+    let wishes = buffered.deadline(app).and_then(|deadline| Ok((deadline, buffered.wants_redirect()?)));
+    let (deadline, wants_redirect) = wishes.map_err(|refused| problem(&refused))?;
+    let mut may_be_done = false;
+    loop {
+        let leader = match attempt(deadline.saturating_duration_since(Instant::now())).await {
+            Attempt::Done(done) => return Ok(done),
+            Attempt::Refused(refused) => return Err(final_response(may_be_done, problem(&refused))),
+            Attempt::Elsewhere(leader) => leader,
+        };
+        if was_forwarded(&buffered.parts) {
+            return Err(not_taken());
+        }
+        if wants_redirect {
+            return Err(redirect(app, &leader, &buffered.parts));
+        }
+        let left = deadline.saturating_duration_since(Instant::now());
+        if left.is_zero() {
+            return Err(final_response(may_be_done, problem(&of_submit_error(&SubmitError::NoLeader))));
+        }
+        // Forwarding is rare, so its future is boxed. Inline, it would enlarge every request's future, which is moved several
+        // times.
+        let forward = Box::pin(async {
+            tokio::select! {
+                biased;
+                forwarded = app.forwarder().forward(&leader, &buffered.parts, buffered.body.clone(), left) => forwarded,
+                () = leader_replaced(app.replica(), &leader), if can_repeat => Forwarded::Unknown,
+            }
+        });
+        match timeout_at(deadline, forward).await {
+            Ok(Forwarded::Response(response)) => return Err(final_response(may_be_done, response)),
+            Ok(Forwarded::Unknown) if can_repeat && Instant::now() < deadline => {
+                may_be_done = true;
+                sleep(LEADER_RETRY_DELAY).await;
+            }
+            Ok(Forwarded::Unknown) | Err(_) => return Err(unknown()),
+            Ok(Forwarded::NotTaken) if Instant::now() < deadline => sleep(LEADER_RETRY_DELAY).await,
+            Ok(Forwarded::NotTaken) => {
+                let nobody = problem(&of_submit_error(&SubmitError::NoLeader));
+                return Err(final_response(may_be_done, nobody));
+            }
+        }
+    }
+}
+
+fn unknown() -> Response {
+    problem(&of_submit_error(&SubmitError::OutcomeUnknown))
+}
+
+/// Chooses the response to a write after its last attempt, whose response is `answer`. If an earlier attempt may have been
+/// applied (`may_be_done`), a rejection of the last attempt does not prove that the write had no effect, so the outcome is
+/// reported as unknown.
+fn final_response(may_be_done: bool, answer: Response) -> Response {
+    let is_not_taken = matches!(
+        answer.status(),
+        StatusCode::UNAUTHORIZED
+            | StatusCode::FORBIDDEN
+            | StatusCode::REQUEST_TIMEOUT
+            | StatusCode::TOO_MANY_REQUESTS
+            | StatusCode::SERVICE_UNAVAILABLE
+    );
+    if may_be_done && is_not_taken { unknown() } else { answer }
+}
+
+fn redirect(app: &App, leader: &Member, parts: &Parts) -> Response {
+    let mut response = Response::new(Body::empty());
+    *response.status_mut() = StatusCode::TEMPORARY_REDIRECT;
+    if let Some(location) = app.forwarder().location(leader, &parts.uri) {
+        response.headers_mut().insert(LOCATION, location);
+    }
+    response
+}
+
+#[cfg(test)]
+mod tests {
+    use holdfast_api::{ErrorCode, Problem};
+
+    use super::*;
+
+    async fn told(may_be_done: bool, answer: Response) -> (u16, String) {
+        let answer = final_response(may_be_done, answer);
+        let status = answer.status().as_u16();
+        let bytes = axum::body::to_bytes(answer.into_body(), 1 << 16).await.expect("a problem is short");
+        let body: serde_json::Value = serde_json::from_slice(&bytes).expect("a problem is JSON");
+        (status, body["code"].as_str().unwrap_or_default().to_owned())
+    }
+
+    #[tokio::test]
+    async fn after_an_attempt_that_may_have_been_taken_nobody_is_told_that_nothing_was_done() {
+        let nobody = || problem(&of_submit_error(&SubmitError::NoLeader));
+        let full = || problem(&of_submit_error(&SubmitError::Overloaded { queued: 1 }));
+        let late = || problem(&Problem::new(ErrorCode::RequestTimeout, "late"));
+        let expired = || problem(&Problem::new(ErrorCode::Unauthenticated, "the token has expired"));
+        for answer in [nobody(), full(), late(), expired()] {
+            assert_eq!(told(true, answer).await, (503, "outcome_unknown".to_owned()));
+        }
+        assert_eq!(told(false, nobody()).await, (503, "no_leader".to_owned()));
+        // A decision of the leader is final, whichever attempt it came from.
+        let decided = Problem::new(ErrorCode::InsufficientStock, "short");
+        assert_eq!(told(true, problem(&decided)).await, (409, "insufficient_stock".to_owned()));
+    }
+}

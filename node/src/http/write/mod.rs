@@ -1,0 +1,19 @@
+//! The write path, which the handlers of all write requests share.
+//!
+//! `request` buffers a request and `idempotency` attaches its key. `execute` then gets its commands to the leader and proposes them.
+
+mod admin;
+mod attempt;
+mod count_lookup;
+mod dead_letter_share;
+mod execute;
+mod guards;
+pub mod idempotency;
+mod leader;
+mod request;
+mod unicode_ids;
+mod withheld;
+
+pub use execute::{administer, execute, execute_all};
+pub use idempotency::keyed;
+pub use request::{BufferedRequest, MAX_BODY_BYTES, is_octets};

@@ -1,0 +1,110 @@
+//! A write request whose body has been read into memory, with its deadline and routing headers.
+
+use std::time::Duration;
+
+use axum::body::Bytes;
+use axum::extract::Request;
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use holdfast_api::{OCTET_STREAM, Problem, header, json_error_code};
+use holdfast_http::body::{Classifier, has_content_type, json_object_with, read_body};
+use holdfast_http::response::malformed;
+use holdfast_http::{Delayed, MemoryPermit};
+use serde::de::DeserializeOwned;
+use tokio::time::Instant;
+
+use crate::http::App;
+
+/// Header names, built at compile time so that they are not parsed for each request.
+const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
+
+const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
+
+/// The maximum body size of a request that carries a single command, in bytes.
+pub const MAX_BODY_BYTES: usize = 8 << 20;
+
+/// A request whose body has been read into memory.
+pub struct BufferedRequest {
+    /// The method, URI, headers and extensions.
+    pub parts: Parts,
+    /// The complete request body.
+    pub body: Bytes,
+    /// The times at which the headers and the body, respectively, finished arriving.
+    read_at: (Instant, Instant),
+    /// The permit that counts the body against the memory budget until this request is dropped.
+    _held: MemoryPermit,
+}
+
+impl BufferedRequest {
+    /// Reads the body of `request` into memory.
+    ///
+    /// # Errors
+    /// If the body exceeds `max_bytes` or the memory budget, is truncated, or does not arrive within the request timeout.
+    pub async fn read(app: &App, request: Request, max_bytes: usize) -> Result<Self, Problem> {
+        let (parts, body) = request.into_parts();
+        let head_read_at = Instant::now();
+        let budget = app.bodies().for_body(&parts, &body);
+        let (body, held) = read_body(budget, body, max_bytes, app.request_timeout()).await?;
+        Ok(Self { parts, body, read_at: (head_read_at, Instant::now()), _held: held })
+    }
+
+    /// Decodes the body as JSON. An empty body is treated as `{}`.
+    ///
+    /// # Errors
+    /// If the content type is not JSON, or the body is not a valid `T`.
+    pub fn json<T: DeserializeOwned>(&self) -> Result<T, Problem> {
+        self.json_with(json_error_code::<T>)
+    }
+
+    /// Decodes the body as JSON like [`Self::json`], but uses `classify` to choose the error code if decoding fails.
+    pub fn json_with<T: DeserializeOwned>(&self, classify: Classifier) -> Result<T, Problem> {
+        if self.body.is_empty() {
+            return serde_json::from_slice(b"{}")
+                .map_err(|error| malformed(format!("the body is missing: {error}")));
+        }
+        json_object_with(&self.parts.headers, &self.body, classify)
+    }
+
+    /// Computes the deadline for proposing or forwarding the request, from the node's request timeout or the client's, whichever
+    /// ends first. Time that the request may have waited unread in a socket counts against both.
+    ///
+    /// # Errors
+    /// When `Holdfast-Timeout-Ms` is malformed, or the deadline may have passed before the request was read.
+    pub(super) fn deadline(&self, app: &App) -> Result<Instant, Problem> {
+        let (head_read_at, body_read_at) = self.read_at;
+        let mut timeout = body_read_at - head_read_at + app.request_timeout();
+        if let Some(value) = self.parts.headers.get(TIMEOUT_MS) {
+            let millis =
+                value.to_str().ok().and_then(|text| text.parse().ok()).filter(|&millis: &u64| millis > 0);
+            let millis =
+                millis.ok_or_else(|| malformed("Holdfast-Timeout-Ms must be whole milliseconds from 1"))?;
+            timeout = timeout.min(Duration::from_millis(millis));
+        }
+        Ok(head_read_at + Delayed::remaining(&self.parts.extensions, timeout)?)
+    }
+
+    /// Whether the client prefers a redirect to the leader over having the request forwarded.
+    ///
+    /// # Errors
+    /// If `Holdfast-Redirect` is neither 0 nor 1.
+    pub(super) fn wants_redirect(&self) -> Result<bool, Problem> {
+        match self.parts.headers.get(REDIRECT).map(HeaderValue::as_bytes) {
+            None | Some(b"0") => Ok(false),
+            Some(b"1") => Ok(true),
+            Some(_) => Err(malformed("Holdfast-Redirect must be 0 or 1")),
+        }
+    }
+
+    /// Validates the timeout and redirect headers. Only a handler that does not execute the request needs to call this.
+    ///
+    /// # Errors
+    /// If either header is malformed, or the deadline may already have passed.
+    pub fn validate_routing_headers(&self, app: &App) -> Result<(), Problem> {
+        self.deadline(app).and_then(|_| self.wants_redirect()).map(drop)
+    }
+}
+
+/// Whether the `Content-Type` header says that the body is in the compact binary encoding instead of JSON.
+pub fn is_octets(headers: &HeaderMap) -> bool {
+    has_content_type(headers, OCTET_STREAM)
+}
