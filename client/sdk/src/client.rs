@@ -15,10 +15,10 @@ use serde::de::DeserializeOwned;
 use tokio::time::{Instant, sleep};
 
 use crate::Error;
-use crate::attempt::{Answer, Attempt, Call, Payload, attempt};
-use crate::fast_path::{FastPath, FastPathResult, hold_result};
-use crate::nodes::{Nodes, Target};
-use crate::transport::Transport;
+use crate::transport::attempt::{Answer, Attempt, Call, Payload, attempt};
+use crate::transport::fast_path::{FastPath, FastPathResult, hold_result};
+use crate::transport::nodes::{Nodes, Target};
+use crate::transport::pool::Transport;
 
 /// The upper bound of the random delay before the first retry. It doubles with each retry.
 const FIRST_BACKOFF: Duration = Duration::from_millis(10);

@@ -50,7 +50,11 @@ impl Client {
             };
         }
         let endpoints = text("HOLDFAST_ENDPOINTS")?;
-        let seeds = endpoints.as_deref().unwrap_or(DEFAULT_ENDPOINTS).split(',').map(crate::nodes::address);
+        let seeds = endpoints
+            .as_deref()
+            .unwrap_or(DEFAULT_ENDPOINTS)
+            .split(',')
+            .map(crate::transport::nodes::address);
         let seeds = seeds.collect::<Result<Vec<_>, _>>();
         Self::new(seeds.map_err(|error| Error::Invalid(format!("HOLDFAST_ENDPOINTS: {error}")))?, options)
     }

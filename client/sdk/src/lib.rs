@@ -11,43 +11,21 @@
 //! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
 //! of a hold or receiving *part* of a transfer.
 
-mod archive;
-mod attempt;
-mod audit;
-mod availability;
-mod backup;
-mod batch;
-mod calls;
-mod carts;
 mod client;
-mod coalescer;
-mod coalescing_queue;
-mod discovery;
 mod environment;
 mod error;
-mod fast_path;
-mod feed;
-mod fulfillment;
-mod goods;
-mod lines;
-mod nodes;
-mod pages;
-mod queries;
-mod relay;
-mod scoped_hold;
-mod snapshot;
-mod supply;
+mod routes;
+mod streams;
 mod transport;
-mod view;
 
-pub use attempt::{Answer, RateLimit};
-pub use backup::Download;
 pub use client::{ApiKey, Client, Options};
 pub use error::Error;
-pub use feed::{FeedError, FeedEvent, FeedFilter};
 pub use holdfast_api as api;
 pub use holdfast_model as model;
-pub use queries::{HoldQuery, MovementQuery, OrderQuery, RowQuery, TransferQuery};
-pub use relay::Relay;
-pub use snapshot::Snapshot;
-pub use view::{SinkState, SyncService, ViewPage, ViewRow};
+pub use routes::queries::{HoldQuery, MovementQuery, OrderQuery, RowQuery, TransferQuery};
+pub use routes::relay::Relay;
+pub use routes::sync_service::{SinkState, SyncService, ViewPage, ViewRow};
+pub use streams::backup::Download;
+pub use streams::feed::{FeedError, FeedEvent, FeedFilter};
+pub use streams::snapshot::Snapshot;
+pub use transport::attempt::{Answer, RateLimit};

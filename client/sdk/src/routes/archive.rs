@@ -4,7 +4,7 @@ use holdfast_api::routes::ArchiveRoute;
 use holdfast_api::{ArchiveRange, ArchiveStatus};
 use reqwest::Method;
 
-use crate::attempt::{Call, Payload};
+use crate::transport::attempt::{Call, Payload};
 use crate::{Client, Error};
 
 /// The archive of ended holds, orders and transfers, event IDs and idempotency keys.

@@ -9,9 +9,9 @@ use reqwest::Method;
 use tokio::time::{Instant, sleep};
 
 use crate::Client;
-use crate::attempt::{Attempt, Call, attempt, send};
-use crate::nodes::{Nodes, Target};
-use crate::transport::Transport;
+use crate::transport::attempt::{Attempt, Call, attempt, send};
+use crate::transport::nodes::{Nodes, Target};
+use crate::transport::pool::Transport;
 
 /// How often the members are probed in the background.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(1);

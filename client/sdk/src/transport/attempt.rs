@@ -8,9 +8,9 @@ use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, WireCall, header};
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER};
 use reqwest::{Method, RequestBuilder, StatusCode};
 
-use crate::coalescer;
-use crate::nodes::Target;
-use crate::transport::Transport;
+use crate::transport::coalescer;
+use crate::transport::nodes::Target;
+use crate::transport::pool::Transport;
 
 /// The cap on a node's `Retry-After`, so that a response cannot put a client to sleep for hours.
 const MAX_RETRY_AFTER: Duration = Duration::from_secs(5);
@@ -238,7 +238,7 @@ fn redirect(node: &str, headers: &HeaderMap) -> Attempt {
     let target = text(headers, LOCATION.as_str())
         .and_then(|url| url.strip_prefix("https://").or_else(|| url.strip_prefix("http://")))
         .and_then(|rest| rest.split('/').next())
-        .and_then(|leader| crate::nodes::address(leader).ok());
+        .and_then(|leader| crate::transport::nodes::address(leader).ok());
     match target {
         Some(leader) => Attempt::Redirect(leader),
         None => Attempt::InvalidResponse(format!("{node}: the redirect has no valid Location header")),

@@ -8,9 +8,9 @@ use holdfast_api::{Problem, header};
 use reqwest::{Method, Response, StatusCode};
 use tokio::time::timeout;
 
-use crate::attempt::cause;
-use crate::feed::is_permanent;
-use crate::pages::parameter;
+use crate::streams::feed::is_permanent;
+use crate::streams::pages::parameter;
+use crate::transport::attempt::cause;
 use crate::{Client, Error};
 
 /// A node that sends no data for this long is considered dead.

@@ -17,9 +17,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-use crate::attempt::Call;
 use crate::client::{parse, payload};
-use crate::{Client, Error, fast_path};
+use crate::transport::attempt::Call;
+use crate::transport::fast_path;
+use crate::{Client, Error};
 
 /// The source of a write's idempotency, which decides whether the client may retry it.
 pub(crate) enum Idempotency {

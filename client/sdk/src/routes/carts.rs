@@ -4,7 +4,7 @@ use holdfast_api::{Hold, NewHoldLines, NewSourcedHold};
 use holdfast_model::HoldId;
 use reqwest::Method;
 
-use crate::calls::{Idempotency, new_hold_id};
+use crate::routes::calls::{Idempotency, new_hold_id};
 use crate::{Client, Error};
 
 /// Sourced holds and carts.

@@ -7,7 +7,7 @@ use holdfast_api::{
 use holdfast_model::{HoldId, ItemId, StoreId, TransferId};
 use reqwest::Method;
 
-use crate::calls::{Idempotency, row_path};
+use crate::routes::calls::{Idempotency, row_path};
 use crate::{Client, Error};
 
 /// Late reports and reversals. The bodies of fulfillments, returns, write-offs and shipments have their own `occurred_at`.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use holdfast_api::{Audit, AuditLine, AuditProgress, Problem};
 
-use crate::lines::{LineStream, OpenResult};
+use crate::streams::lines::{LineStream, OpenResult};
 use crate::{Client, Error};
 
 /// A node that reports no progress for this long is considered dead.

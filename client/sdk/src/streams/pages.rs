@@ -10,7 +10,7 @@ use holdfast_api::{
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
 
-use crate::calls::row_path;
+use crate::routes::calls::row_path;
 use crate::{Client, Error};
 
 const PAGE_SIZE: usize = 1000;

@@ -11,10 +11,10 @@ use holdfast_api::{BatchCommand, Hold, Problem};
 use holdfast_model::{Command, Outcome, Refusal, Reply};
 use tokio::time::Instant;
 
-use crate::attempt::Attempt;
-use crate::batch::{batch_call, decode_replies};
-use crate::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
-use crate::nodes::Target;
+use crate::routes::batch::{batch_call, decode_replies};
+use crate::transport::attempt::Attempt;
+use crate::transport::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
+use crate::transport::nodes::Target;
 use crate::{Client, Error};
 
 /// The maximum number of lines in a hold that is sent on the fast path (coalesced binary batches). A larger hold would delay the

@@ -6,8 +6,8 @@ use std::fmt::Display;
 use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage, path_segment};
 use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
-use crate::calls::row_path;
-use crate::pages::parameter;
+use crate::routes::calls::row_path;
+use crate::streams::pages::parameter;
 use crate::{Client, Error};
 
 /// Selects holds. A hold must meet every condition that is set.

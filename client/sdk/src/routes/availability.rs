@@ -5,10 +5,10 @@ use holdfast_model::{GroupId, StoreId};
 use reqwest::Method;
 use serde_json::Value;
 
-use crate::attempt::{AVAILABILITY_PATH, Call};
-use crate::calls::Idempotency;
 use crate::client::{parse, payload};
-use crate::pages::parameter;
+use crate::routes::calls::Idempotency;
+use crate::streams::pages::parameter;
+use crate::transport::attempt::{AVAILABILITY_PATH, Call};
 use crate::{Client, Error};
 
 /// A group may have 1,000 stores, so a page of groups is kept small.

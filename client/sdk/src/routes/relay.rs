@@ -6,8 +6,8 @@ use std::time::Duration;
 use reqwest::Method;
 use serde::Serialize;
 
-use crate::attempt::{Answer, Call, Payload};
 use crate::client::{FinalResponse, payload};
+use crate::transport::attempt::{Answer, Call, Payload};
 use crate::{Client, Error};
 
 /// A request to forward to the cluster. Its path is sent as given, so encode the IDs in it with [`holdfast_api::path_segment`].

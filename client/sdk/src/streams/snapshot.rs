@@ -8,9 +8,9 @@ use holdfast_api::{Hold, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
 use holdfast_model::StoreId;
 
 use crate::client::Backoff;
-use crate::feed::is_permanent;
-use crate::lines::{LineStream, OpenResult};
-use crate::pages::parameter;
+use crate::streams::feed::is_permanent;
+use crate::streams::lines::{LineStream, OpenResult};
+use crate::streams::pages::parameter;
 use crate::{Client, Error};
 
 /// A node that sends no part of a snapshot for this long is considered dead.

@@ -10,7 +10,7 @@ use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 
-use crate::coalescer::RequestCoalescer;
+use crate::transport::coalescer::RequestCoalescer;
 use crate::{Error, Options};
 
 /// A shared connection pool, with the headers that one client adds to its requests.

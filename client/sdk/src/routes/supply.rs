@@ -4,7 +4,7 @@ use holdfast_api::{EndBlock, Hold, NewBlock, NewShipment, Row, RowPolicy, Transf
 use holdfast_model::{HoldId, ItemId, StoreId};
 use reqwest::Method;
 
-use crate::calls::{Idempotency, new_hold_id, new_transfer_id, row_path};
+use crate::routes::calls::{Idempotency, new_hold_id, new_transfer_id, row_path};
 use crate::{Client, Error};
 
 /// Blocked stock, incoming stock and low-stock levels.

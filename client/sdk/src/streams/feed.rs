@@ -9,8 +9,8 @@ use holdfast_model::{ItemId, Signal, StoreId};
 use serde_json::Value;
 
 use crate::client::Backoff;
-use crate::lines::{LineStream, OpenResult};
-use crate::pages::parameter;
+use crate::streams::lines::{LineStream, OpenResult};
+use crate::streams::pages::parameter;
 use crate::{Client, Error};
 
 /// A node that sends nothing for this long is considered dead. A healthy node sends a bookmark after three idle seconds.

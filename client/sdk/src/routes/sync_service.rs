@@ -6,9 +6,9 @@ use reqwest::Method;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::attempt::Call;
 use crate::client::{parse, payload};
-use crate::pages::parameter;
+use crate::streams::pages::parameter;
+use crate::transport::attempt::Call;
 use crate::{Client, Error};
 
 /// A stock row in the sync service's view.

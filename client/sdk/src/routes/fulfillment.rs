@@ -8,7 +8,7 @@ use holdfast_model::{OrderId, RefundId};
 use reqwest::Method;
 use uuid::Uuid;
 
-use crate::calls::{Idempotency, new_hold_id, new_order_id};
+use crate::routes::calls::{Idempotency, new_hold_id, new_order_id};
 use crate::{Client, Error};
 
 /// Checkout, fulfillment and returns.

@@ -7,8 +7,8 @@ use holdfast_model::{Command, Refusal, Reply};
 use reqwest::Method;
 use uuid::Uuid;
 
-use crate::attempt::{Call, Payload};
-use crate::calls::new_key;
+use crate::routes::calls::new_key;
+use crate::transport::attempt::{Call, Payload};
 use crate::{Client, Error};
 
 impl Client {
@@ -138,7 +138,7 @@ mod tests {
     use holdfast_model::{HoldId, ItemId, Line, OrderAction, OrderId, Quantity, StoreId};
 
     use super::*;
-    use crate::calls::new_hold_id;
+    use crate::routes::calls::new_hold_id;
 
     fn line() -> Line {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
