@@ -18,26 +18,26 @@ fn run(endpoint: &str, args: &[&str]) -> Output {
 }
 
 fn code(output: &Output) -> i32 {
-    output.status.code().expect("it was not ended by a signal")
+    output.status.code().expect("the process was not killed by a signal")
 }
 
 /// Starts a mock node that gives every request the same response or, with `None`, closes the connection after reading.
-fn node(answer: Option<(u16, Value)>) -> String {
+fn node(response: Option<(u16, Value)>) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
-    let address = listener.local_addr().expect("it is bound").to_string();
+    let address = listener.local_addr().expect("the listener is bound").to_string();
     std::thread::spawn(move || {
         for stream in listener.incoming().map_while(Result::ok) {
             // The client may have disconnected; keep serving later connections.
-            let _ = answer_once(stream, answer.as_ref());
+            let _ = respond_once(stream, response.as_ref());
         }
     });
     address
 }
 
-fn answer_once(mut stream: TcpStream, answer: Option<&(u16, Value)>) -> std::io::Result<()> {
+fn respond_once(mut stream: TcpStream, response: Option<&(u16, Value)>) -> std::io::Result<()> {
     let mut request = [0; 64 << 10];
     let read = stream.read(&mut request)?;
-    let Some((status, body)) = answer else { return Ok(()) };
+    let Some((status, body)) = response else { return Ok(()) };
     assert!(read > 0);
     let body = body.to_string();
     let length = body.len();
@@ -45,7 +45,7 @@ fn answer_once(mut stream: TcpStream, answer: Option<&(u16, Value)>) -> std::io:
 }
 
 /// An address at which nothing listens.
-fn nobody() -> String {
+fn unused_address() -> String {
     TcpListener::bind("127.0.0.1:0")
         .and_then(|listener| listener.local_addr())
         .expect("a free port")
@@ -61,26 +61,26 @@ fn refusal() -> Value {
 }
 
 #[test]
-fn a_refusal_is_1_and_names_its_lines() {
+fn a_refusal_exits_with_1_and_lists_the_short_lines() {
     let node = node(Some((409, refusal())));
     let output = run(&node, &["reserve", "S1/A=5"]);
     assert_eq!(code(&output), 1);
     assert!(output.stdout.is_empty());
-    let told = String::from_utf8(output.stderr).unwrap();
-    assert_eq!(told, "holdfast: insufficient_stock: short of: S1/A\n  S1/A: 5 requested, 2 available\n");
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert_eq!(stderr, "holdfast: insufficient_stock: short of: S1/A\n  S1/A: 5 requested, 2 available\n");
 }
 
 #[test]
-fn programs_are_told_of_a_refusal_as_json() {
+fn a_refusal_is_printed_as_json_with_json_output() {
     let node = node(Some((409, refusal())));
     let output = run(&node, &["-o", "json", "reserve", "S1/A=5"]);
-    let told: Value = serde_json::from_slice(&output.stderr).unwrap();
-    assert_eq!((&told["error"], &told["exitCode"]), (&json!("refused"), &json!(1)));
-    assert_eq!(told["problem"], refusal());
+    let stderr: Value = serde_json::from_slice(&output.stderr).unwrap();
+    assert_eq!((&stderr["error"], &stderr["exitCode"]), (&json!("refused"), &json!(1)));
+    assert_eq!(stderr["problem"], refusal());
 }
 
 #[test]
-fn wrong_usage_and_a_missing_file_are_2() {
+fn a_usage_error_or_a_missing_file_exits_with_2() {
     for args in [&["reserve", "S1/A"][..], &["import", "/there/is/no/such/file"], &["nonsense"], &[]] {
         assert_eq!(code(&run("127.0.0.1:1", args)), 2, "{args:?}");
     }
@@ -90,30 +90,34 @@ fn wrong_usage_and_a_missing_file_are_2() {
 }
 
 #[test]
-fn a_cluster_that_is_not_there_is_3() {
+fn an_unreachable_cluster_exits_with_3() {
     for args in [
         &["sku", "get", "S1", "A"][..],
         &["sku", "create", "S1", "A", "1"],
         &["status"],
         &["cluster", "members"],
     ] {
-        assert_eq!(code(&run(&nobody(), args)), 3, "{args:?}");
+        assert_eq!(code(&run(&unused_address(), args)), 3, "{args:?}");
     }
 }
 
 #[test]
-fn an_outcome_that_is_not_known_is_4_and_says_how_to_repeat() {
+fn an_unknown_outcome_exits_with_4_and_explains_how_to_retry() {
     let node = node(None);
     let output = run(&node, &["reserve", "S1/A=5"]);
     assert_eq!(code(&output), 4);
-    let told = String::from_utf8(output.stderr).unwrap();
-    assert!(told.contains("retry with --id H-"), "{told}");
-    assert_eq!(code(&run(&node, &["sku", "get", "S1", "A"])), 3, "a look has no outcome");
-    assert_eq!(code(&run(&node, &["bench"])), 4, "it does not try for ever to make its rows");
+    let stderr = String::from_utf8(output.stderr).unwrap();
+    assert!(stderr.contains("retry with --id H-"), "{stderr}");
+    assert_eq!(
+        code(&run(&node, &["sku", "get", "S1", "A"])),
+        3,
+        "a failed read is unavailable, never outcome unknown"
+    );
+    assert_eq!(code(&run(&node, &["bench"])), 4, "bench stops retrying the creation of its rows");
 }
 
 #[test]
-fn a_reader_that_goes_away_is_no_failure() {
+fn a_closed_output_pipe_is_not_an_error() {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let output = holdfast("127.0.0.1:1", &["completions", "bash"])
@@ -125,11 +129,11 @@ fn a_reader_that_goes_away_is_no_failure() {
 }
 
 #[test]
-fn help_tells_the_exit_codes() {
+fn help_lists_the_exit_codes() {
     let output = run("127.0.0.1:1", &["--help"]);
     assert_eq!(code(&output), 0);
-    let told = String::from_utf8(output.stdout).unwrap();
+    let help = String::from_utf8(output.stdout).unwrap();
     for code in 0..=4 {
-        assert!(told.contains(&format!("\n  {code}  ")), "{told}");
+        assert!(help.contains(&format!("\n  {code}  ")), "{help}");
     }
 }

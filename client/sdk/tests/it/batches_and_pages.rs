@@ -1,11 +1,12 @@
 //! Tests batches in both encodings, and paginated streams.
 
-use crate::support::{Act, Node, client, impatient, row};
 use futures_util::TryStreamExt;
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{BatchCommand, OCTET_STREAM, WireBatch};
 use holdfast_sdk::model::{Command, HoldId, ItemId, Line, Outcome, Quantity, Reply, Seq, StoreId, codec};
 use serde_json::json;
+
+use crate::support::{Act, Node, client, impatient, row};
 
 fn commands() -> Vec<BatchCommand> {
     let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
@@ -26,7 +27,7 @@ fn replies(count: usize) -> Act {
 }
 
 #[tokio::test]
-async fn a_batch_is_repeated_with_the_same_ids_and_keys() {
+async fn a_batch_is_retried_with_the_same_ids_and_keys() {
     let node = Node::start([Act::Cut, replies(2)]).await;
     let answered = client(&[&node.address]).batch(commands()).await.unwrap();
     assert_eq!(answered.len(), 2);
@@ -41,14 +42,14 @@ async fn a_batch_is_repeated_with_the_same_ids_and_keys() {
 }
 
 #[tokio::test]
-async fn a_batch_with_too_few_replies_makes_no_sense() {
+async fn a_batch_with_too_few_replies_is_a_protocol_error() {
     let node = Node::start([replies(1)]).await;
     let error = client(&[&node.address]).batch(commands()).await.unwrap_err();
     assert!(matches!(error, Error::Protocol(_)), "{error}");
 }
 
 #[tokio::test]
-async fn a_batch_as_json_is_repeated_only_when_all_of_it_may_be() {
+async fn a_json_batch_is_retried_only_if_every_command_is_idempotent() {
     let answer = Act::json(&json!({"outcomes": []}));
     let bare = json!({"commands": [{"op": "adjust", "storeId": "S1", "itemId": "A", "delta": 1, "reason": "found"}]});
     let mut keyed = bare.clone();
@@ -64,7 +65,7 @@ async fn a_batch_as_json_is_repeated_only_when_all_of_it_may_be() {
 }
 
 #[tokio::test]
-async fn what_is_no_batch_is_not_sent() {
+async fn an_invalid_json_batch_is_not_sent() {
     let node = Node::start([Act::Cut]).await;
     let error =
         client(&[&node.address]).batch_json(&json!({"commands": [{"op": "steal"}]})).await.unwrap_err();
@@ -73,13 +74,13 @@ async fn what_is_no_batch_is_not_sent() {
 }
 
 #[tokio::test]
-async fn pages_are_fetched_as_they_are_needed() {
+async fn pages_are_fetched_lazily() {
     let page = |rows: usize, next: Option<u64>| Act::json(&json!({"rows": vec![row(); rows], "next": next}));
     let node = Node::start([page(2, Some(7)), page(0, Some(9)), page(1, None)]).await;
     let store = StoreId::new("S1").unwrap();
     let client = client(&[&node.address]);
     let mut rows = client.rows_of_store(&store);
-    assert_eq!(node.seen().len(), 0, "nothing is fetched before it is asked for");
+    assert_eq!(node.seen().len(), 0, "no page is fetched before the stream is polled");
     assert!(rows.try_next().await.unwrap().is_some());
     assert_eq!(node.seen().len(), 1);
     let rest: Vec<_> = rows.try_collect().await.unwrap();
@@ -89,7 +90,7 @@ async fn pages_are_fetched_as_they_are_needed() {
 }
 
 #[tokio::test]
-async fn a_page_that_cannot_be_had_ends_the_stream_with_an_error() {
+async fn a_failed_page_request_ends_the_stream_with_an_error() {
     let node = Node::start([Act::json(&json!({"rows": [row()], "next": 7})), Act::Cut]).await;
     let client = holdfast_sdk::Client::new([&node.address], impatient()).unwrap();
     let mut rows = client.rows_of_store(&StoreId::new("S1").unwrap());
@@ -98,7 +99,7 @@ async fn a_page_that_cannot_be_had_ends_the_stream_with_an_error() {
 }
 
 #[tokio::test]
-async fn an_id_with_a_plus_sign_reaches_the_node_as_it_is() {
+async fn a_plus_sign_in_an_id_is_percent_encoded_in_the_query() {
     let node = Node::start([Act::json(&json!({"movements": [], "next": null}))]).await;
     let (store, item) = (StoreId::new("S+1").unwrap(), ItemId::new("A=B").unwrap());
     let client = client(&[&node.address]);

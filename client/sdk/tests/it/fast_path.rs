@@ -3,12 +3,13 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Act, Node, client, held, hold, impatient};
 use holdfast_sdk::api::{CALLS_PATH, ConfirmHold, ErrorCode, Hold, WireBatch};
 use holdfast_sdk::model::{
     ClusterTime, Command, HoldDetail, HoldId, HoldStatus, HoldView, Outcome, Refusal, Reply, Seq, codec,
 };
 use holdfast_sdk::{Client, Error, Options};
+
+use crate::support::{Act, Node, client, held, hold, impatient};
 
 fn id() -> HoldId {
     held()["holdId"].as_str().unwrap().parse().unwrap()
@@ -41,7 +42,7 @@ fn no_calls() -> Act {
 const WHOLE: ConfirmHold = ConfirmHold { lines: None, reacquire: false };
 
 #[tokio::test]
-async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own() {
+async fn concurrent_calls_share_one_batch_and_each_gets_its_own_result() {
     let unknown = Err(Refusal::UnknownHold { hold: id() });
     let made = || Ok(Outcome::Hold(view()));
     let node = Node::start([replies([made(), unknown, made()])]).await;
@@ -54,7 +55,7 @@ async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own(
     assert_eq!(third.unwrap(), Hold::from(&view()));
 
     let seen = node.seen();
-    let [batch] = &seen[..] else { panic!("one request for all: {seen:?}") };
+    let [batch] = &seen[..] else { panic!("expected one request for all calls: {seen:?}") };
     assert_eq!(batch.path, "/batch?details=true&modelVersion=7");
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&batch.body).unwrap();
     let Command::Reserve { hold, .. } = &sent[0].command else { panic!("{sent:?}") };
@@ -62,7 +63,7 @@ async fn who_asks_at_the_same_time_shares_a_batch_and_gets_an_answer_of_its_own(
 }
 
 #[tokio::test]
-async fn what_is_refused_of_all_is_asked_for_one_by_one() {
+async fn a_refused_batch_falls_back_to_individual_requests() {
     for trouble in [
         Act::problem(ErrorCode::StorageLow),
         Act::problem(ErrorCode::Forbidden),
@@ -76,7 +77,7 @@ async fn what_is_refused_of_all_is_asked_for_one_by_one() {
 }
 
 #[tokio::test]
-async fn a_batch_without_an_answer_is_repeated_under_the_same_ids_and_stays_unknown() {
+async fn a_batch_without_a_response_is_retried_with_the_same_ids_or_reported_as_unknown() {
     let node = Node::start([Act::Cut, no_calls(), Act::json(&held())]).await;
     client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
     let seen = node.seen();
@@ -91,7 +92,7 @@ async fn a_batch_without_an_answer_is_repeated_under_the_same_ids_and_stays_unkn
 }
 
 #[tokio::test]
-async fn a_caller_s_own_key_and_a_part_of_a_hold_go_the_ordinary_way() {
+async fn caller_supplied_keys_and_partial_confirmations_bypass_the_fast_path() {
     let answer = || Act::json(&held());
     let node = Node::start([no_calls(), answer(), no_calls(), answer()]).await;
     let client = client(&[&node.address]).with_coalescing();
@@ -101,7 +102,7 @@ async fn a_caller_s_own_key_and_a_part_of_a_hold_go_the_ordinary_way() {
 }
 
 #[tokio::test]
-async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
+async fn the_client_waits_for_the_retry_after_of_an_overloaded_node() {
     let full = Act::problem(ErrorCode::Overloaded).with("retry-after", "1");
     let node = Node::start([full, no_calls(), Act::json(&held())]).await;
     let started = Instant::now();
@@ -110,7 +111,7 @@ async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
 }
 
 #[tokio::test]
-async fn a_call_has_no_more_time_than_it_was_given() {
+async fn the_call_timeout_overrides_a_longer_attempt_timeout() {
     let node = Node::start([Act::Silent]).await;
     let options = Options { attempt_timeout: Duration::from_secs(60), ..impatient() };
     let client = Client::new([&node.address], options).unwrap().with_coalescing();

@@ -1,10 +1,11 @@
 //! Tests feed failover between nodes, and the detection of truncated snapshots.
 
-use crate::support::{Act, Node, client, impatient, nobody, row};
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_sdk::api::{Cursor, ErrorCode, Problem, Row};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use serde_json::{Value, json};
+
+use crate::support::{Act, Node, client, impatient, nobody, row};
 
 const EPOCH: &str = "0197f1d2";
 
@@ -51,12 +52,12 @@ async fn end(client: &Client, after: &str) -> FeedError {
         }
     };
     assert!(error.is_final());
-    assert!(feed.next().await.is_none(), "it is over");
+    assert!(feed.next().await.is_none(), "the feed ends after a final error");
     error
 }
 
 #[tokio::test]
-async fn a_stream_that_ends_is_taken_up_at_another_node_from_its_cursor() {
+async fn an_interrupted_stream_resumes_from_its_cursor_on_another_node() {
     for last in [
         problem(ErrorCode::Stopped),
         problem(ErrorCode::SlowReader),
@@ -82,7 +83,7 @@ async fn a_stream_that_ends_is_taken_up_at_another_node_from_its_cursor() {
 }
 
 #[tokio::test]
-async fn what_was_given_is_not_given_again_and_nothing_is_left_out() {
+async fn the_feed_drops_duplicates_and_reconnects_on_a_gap() {
     let node = Node::start([
         lines([bookmark(0), record(1), record(2), record(2), record(1)]),
         lines([bookmark(2), record(4)]),
@@ -95,7 +96,7 @@ async fn what_was_given_is_not_given_again_and_nothing_is_left_out() {
 }
 
 #[tokio::test]
-async fn a_filtered_feed_goes_on_from_its_bookmark() {
+async fn a_filtered_feed_resumes_from_its_bookmark() {
     let node =
         Node::start([lines([bookmark(0), record(3), bookmark(9)]), lines([bookmark(9), record(12)])]).await;
     let filter = FeedFilter { stores: vec!["S+1".parse().unwrap()], ..FeedFilter::default() };
@@ -104,7 +105,7 @@ async fn a_filtered_feed_goes_on_from_its_bookmark() {
 }
 
 #[tokio::test]
-async fn without_a_cursor_it_starts_where_the_first_node_says_that_now_is() {
+async fn a_feed_without_a_cursor_starts_at_the_first_bookmark() {
     let node = Node::start([lines([bookmark(41)]), lines([bookmark(41), record(42)])]).await;
     let mut feed = client(&[&node.address]).subscribe(None, &FeedFilter::default());
     let first = feed.next().await.unwrap().unwrap();
@@ -121,7 +122,7 @@ async fn without_a_cursor_it_starts_where_the_first_node_says_that_now_is() {
 }
 
 #[tokio::test]
-async fn a_cursor_that_cannot_be_gone_on_from_ends_it_with_what_to_do() {
+async fn an_unusable_cursor_ends_the_feed_with_a_specific_error() {
     let refused = |code, name: &str, value: Value| {
         let problem = Problem::new(code, "told to").with(name, value);
         Act::Answer(code.status(), Vec::new(), serde_json::to_vec(&problem).unwrap())
@@ -145,7 +146,7 @@ async fn a_cursor_that_cannot_be_gone_on_from_ends_it_with_what_to_do() {
 }
 
 #[tokio::test]
-async fn while_no_node_serves_it_says_so_and_goes_on_when_one_does() {
+async fn an_outage_yields_retryable_errors_and_the_feed_resumes_afterwards() {
     let full = Act::problem(ErrorCode::Overloaded);
     let node =
         Node::start(std::iter::repeat_n(full, 3).chain([Act::Cut, lines([bookmark(0), record(1)])])).await;
@@ -175,7 +176,7 @@ fn end_line(rows: u64) -> String {
 }
 
 #[tokio::test]
-async fn a_snapshot_is_whole_or_an_error() {
+async fn a_snapshot_is_complete_or_fails() {
     let node = Node::start([
         Act::problem(ErrorCode::NoLeader),
         lines([head(), row_line(), row_line(), end_line(2)]),

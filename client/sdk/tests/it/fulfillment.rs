@@ -87,7 +87,7 @@ async fn invalid_batches_are_not_sent() {
 }
 
 #[tokio::test]
-async fn a_json_batch_under_the_clients_key_is_retried() {
+async fn a_json_batch_with_a_caller_supplied_key_is_retried() {
     let node = Node::start([Act::Cut, Act::json(&json!({"outcomes": []}))]).await;
     let batch =
         json!({"atomic": true, "commands": [{"op": "sale", "storeId": "S1", "itemId": "A", "qty": 1}]});
@@ -120,7 +120,7 @@ async fn an_order_from_a_cart_gets_an_order_id_and_no_second_hold_id() {
 }
 
 #[tokio::test]
-async fn a_query_encodes_its_values_and_omits_what_is_unset() {
+async fn a_query_encodes_its_values_and_omits_unset_parameters() {
     let node = Node::start([Act::json(&json!({"rows": [], "next": null}))]).await;
     let (client, store) = (client(&[&node.address]), "a?b".parse().unwrap());
     let mut query = RowQuery::default();

@@ -1,9 +1,10 @@
 //! Tests how the client finds the leader: redirects, the leader header, and dead or unresponsive nodes.
 
-use crate::support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
 use holdfast_sdk::Error;
 use holdfast_sdk::api::{Adjust, ErrorCode};
 use holdfast_sdk::model::{ItemId, Reason, StoreId};
+
+use crate::support::{Act, Node, client, client_of_silent, held, hold, impatient, nobody, row};
 
 fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())
@@ -24,11 +25,11 @@ async fn a_redirect_is_followed_once_and_the_leader_remembered() {
     assert_eq!(follower.seen().len(), 1);
     assert_eq!(follower.seen()[0].header("holdfast-redirect"), Some("1"));
     assert_eq!(leader.seen().len(), 2);
-    assert_eq!(leader.seen()[0].path, "/holds", "the call's own path is kept");
+    assert_eq!(leader.seen()[0].path, "/holds", "the redirected request keeps its original path");
 }
 
 #[tokio::test]
-async fn a_leader_that_is_no_endpoint_is_followed_too() {
+async fn a_redirect_to_a_leader_outside_the_endpoint_list_is_followed() {
     let leader = Node::start([Act::json(&held())]).await;
     let follower = Node::start([Act::redirect(&leader.address)]).await;
     client(&[&follower.address]).hold(hold()).await.unwrap();
@@ -36,7 +37,7 @@ async fn a_leader_that_is_no_endpoint_is_followed_too() {
 }
 
 #[tokio::test]
-async fn an_answer_tells_who_leads() {
+async fn the_leader_header_directs_the_next_write_to_the_leader() {
     let (store, item) = s1_a();
     let leader = Node::start([Act::json(&row())]).await;
     let follower = Node::start([Act::json(&row()).with("holdfast-leader", &leader.address)]).await;
@@ -47,7 +48,7 @@ async fn an_answer_tells_who_leads() {
 }
 
 #[tokio::test]
-async fn a_dead_node_is_passed_over() {
+async fn a_dead_node_is_skipped() {
     let alive = Node::start([Act::json(&held())]).await;
     let dead = nobody().await;
     client(&[&dead, &alive.address]).hold(hold()).await.unwrap();
@@ -55,7 +56,7 @@ async fn a_dead_node_is_passed_over() {
 }
 
 #[tokio::test]
-async fn a_leader_that_dies_is_replaced_by_the_next() {
+async fn a_redirect_to_a_dead_leader_fails_over_to_the_next_endpoint() {
     let next = Node::start([Act::json(&held())]).await;
     let dead = nobody().await;
     let old = Node::start([Act::redirect(&dead)]).await;
@@ -64,16 +65,16 @@ async fn a_leader_that_dies_is_replaced_by_the_next() {
 }
 
 #[tokio::test]
-async fn a_silent_node_is_given_up_for_the_next() {
+async fn an_unresponsive_node_fails_over_to_the_next_endpoint() {
     let alive = Node::start([Act::json(&held())]).await;
     let silent = Node::start([Act::Silent]).await;
     client_of_silent(&[&silent.address, &alive.address]).hold(hold()).await.unwrap();
     assert!(!silent.seen().is_empty());
-    assert_eq!(silent.seen()[0].body, alive.seen()[0].body, "the same hold id");
+    assert_eq!(silent.seen()[0].body, alive.seen()[0].body, "the retry has the same hold id");
 }
 
 #[tokio::test]
-async fn nodes_that_name_each_other_are_not_asked_without_end() {
+async fn a_redirect_loop_backs_off_and_ends_at_the_deadline() {
     let (one, two) = Node::start_two(|one, two| ([Act::redirect(two)], [Act::redirect(one)])).await;
     let client = holdfast_sdk::Client::new([&one.address, &two.address], impatient()).unwrap();
     let error = client.hold(hold()).await.unwrap_err();
@@ -85,7 +86,7 @@ async fn nodes_that_name_each_other_are_not_asked_without_end() {
 }
 
 #[tokio::test]
-async fn a_node_without_a_leader_is_asked_again_until_it_has_one() {
+async fn no_leader_is_retried_until_a_leader_is_elected() {
     let node = Node::start([
         Act::problem(ErrorCode::NoLeader),
         Act::problem(ErrorCode::NoLeader),
@@ -97,7 +98,7 @@ async fn a_node_without_a_leader_is_asked_again_until_it_has_one() {
 }
 
 #[tokio::test]
-async fn one_node_is_asked_once_and_about_itself() {
+async fn a_request_to_a_specific_node_is_not_retried() {
     let node = Node::start([Act::problem(ErrorCode::LedgerRebuilding)]).await;
     let error = client(&[&node.address]).audit_of(&node.address).await.unwrap_err();
     assert_eq!(error.problem().unwrap().code, ErrorCode::LedgerRebuilding);

@@ -2,11 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Act, Node, client, held, hold, impatient, nobody, row};
 use holdfast_sdk::api::{Adjust, ConfirmHold, ErrorCode, ReleaseHold, Sale};
 use holdfast_sdk::model::{HoldId, ItemId, Reason, StoreId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
+
+use crate::support::{Act, Node, client, held, hold, impatient, nobody, row};
 
 fn s1_a() -> (StoreId, ItemId) {
     (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap())
@@ -18,7 +19,7 @@ fn adjust() -> Adjust {
 }
 
 #[tokio::test]
-async fn a_hold_is_repeated_under_the_id_that_it_was_given() {
+async fn a_hold_is_retried_with_its_generated_id() {
     for trouble in [Act::Cut, Act::Half, Act::problem(ErrorCode::OutcomeUnknown)] {
         let node = Node::start([trouble.clone(), trouble, Act::json(&held())]).await;
         client(&[&node.address]).hold(hold()).await.unwrap();
@@ -30,7 +31,7 @@ async fn a_hold_is_repeated_under_the_id_that_it_was_given() {
 }
 
 #[tokio::test]
-async fn a_caller_s_own_hold_id_stays() {
+async fn a_caller_supplied_hold_id_is_kept() {
     let node = Node::start([Act::json(&held())]).await;
     let id: HoldId = "H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5".parse().unwrap();
     let mut body = hold();
@@ -40,7 +41,7 @@ async fn a_caller_s_own_hold_id_stays() {
 }
 
 #[tokio::test]
-async fn a_change_without_an_id_of_its_own_keeps_its_key_over_nodes_and_attempts() {
+async fn a_write_without_an_id_keeps_one_idempotency_key_across_nodes_and_attempts() {
     let (store, item) = s1_a();
     let second = Node::start([Act::Half, Act::json(&row())]).await;
     let first = Node::start([Act::Cut, Act::redirect(&second.address)]).await;
@@ -54,7 +55,7 @@ async fn a_change_without_an_id_of_its_own_keeps_its_key_over_nodes_and_attempts
 }
 
 #[tokio::test]
-async fn the_whole_of_a_hold_needs_no_key_and_a_part_has_one() {
+async fn partial_hold_operations_and_extensions_get_a_key_but_whole_ones_do_not() {
     let id: HoldId = "H-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5".parse().unwrap();
     let node = Node::start([Act::json(&held())]).await;
     let client = client(&[&node.address]);
@@ -69,7 +70,7 @@ async fn the_whole_of_a_hold_needs_no_key_and_a_part_has_one() {
 }
 
 #[tokio::test]
-async fn a_store_s_event_is_known_by_its_id_and_a_plain_sale_by_a_key() {
+async fn a_sale_gets_an_idempotency_key_only_if_it_has_no_event_id() {
     let (store, item) = s1_a();
     let node = Node::start([Act::json(&row())]).await;
     let client = client(&[&node.address]);
@@ -84,7 +85,7 @@ async fn a_store_s_event_is_known_by_its_id_and_a_plain_sale_by_a_key() {
 }
 
 #[tokio::test]
-async fn a_caller_s_own_key_goes_with_each_change() {
+async fn a_caller_supplied_key_is_validated_and_sent() {
     let (store, item) = s1_a();
     let node = Node::start([Act::json(&row())]).await;
     let client = client(&[&node.address]);
@@ -96,7 +97,7 @@ async fn a_caller_s_own_key_goes_with_each_change() {
 }
 
 #[tokio::test]
-async fn a_refusal_is_final() {
+async fn a_refusal_is_not_retried() {
     let node = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
     let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
     let Error::Refused(problem) = error else { panic!("{error}") };
@@ -105,7 +106,7 @@ async fn a_refusal_is_final() {
 }
 
 #[tokio::test]
-async fn a_call_ends_at_its_deadline_and_says_that_nothing_was_done() {
+async fn a_call_that_was_never_accepted_ends_at_its_deadline_as_unavailable() {
     let node = Node::start([Act::problem(ErrorCode::NoLeader)]).await;
     let client = Client::new([&node.address, &nobody().await], impatient()).unwrap();
     let started = Instant::now();
@@ -117,7 +118,7 @@ async fn a_call_ends_at_its_deadline_and_says_that_nothing_was_done() {
 }
 
 #[tokio::test]
-async fn what_may_have_been_done_stays_unknown_whatever_later_attempts_say() {
+async fn an_unknown_outcome_stays_unknown_when_retries_find_no_leader() {
     let node = Node::start([Act::Cut, Act::problem(ErrorCode::NoLeader)]).await;
     let client = Client::new([&node.address], impatient()).unwrap();
     let error = client.hold(hold()).await.unwrap_err();
@@ -126,7 +127,7 @@ async fn what_may_have_been_done_stays_unknown_whatever_later_attempts_say() {
 }
 
 #[tokio::test]
-async fn who_may_not_ask_again_is_not_told_that_nothing_was_done() {
+async fn an_auth_failure_on_a_retry_leaves_the_outcome_unknown() {
     for code in [ErrorCode::Unauthenticated, ErrorCode::Forbidden] {
         let node = Node::start([Act::Cut, Act::problem(code)]).await;
         let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
@@ -138,7 +139,7 @@ async fn who_may_not_ask_again_is_not_told_that_nothing_was_done() {
 }
 
 #[tokio::test]
-async fn a_look_has_no_outcome_to_be_unknown() {
+async fn a_failed_read_is_unavailable_rather_than_outcome_unknown() {
     let (store, item) = s1_a();
     let node = Node::start([Act::Cut]).await;
     let client = Client::new([&node.address], impatient()).unwrap();
@@ -147,15 +148,15 @@ async fn a_look_has_no_outcome_to_be_unknown() {
 }
 
 #[tokio::test]
-async fn a_removal_that_may_have_been_done_is_not_repeated() {
+async fn a_member_removal_with_an_unknown_outcome_is_not_retried() {
     let node = Node::start([Act::problem(ErrorCode::MembershipBusy), Act::Cut]).await;
     let error = client(&[&node.address]).remove_member(3).await.unwrap_err();
     assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
-    assert_eq!(node.seen().len(), 2, "what was not taken is sent again, what was cut off is not");
+    assert_eq!(node.seen().len(), 2, "a busy response is retried, a closed connection is not");
 }
 
 #[tokio::test]
-async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
+async fn the_client_waits_for_the_retry_after_of_an_overloaded_node() {
     let full = Act::problem(ErrorCode::Overloaded).with("retry-after", "1");
     let node = Node::start([full, Act::json(&held())]).await;
     let started = Instant::now();
@@ -164,7 +165,7 @@ async fn a_full_node_is_left_alone_for_as_long_as_it_asks() {
 }
 
 #[tokio::test]
-async fn a_gateway_s_error_may_hide_an_effect_and_is_repeated_under_the_same_id() {
+async fn a_gateway_error_is_an_unknown_outcome_and_is_retried_with_the_same_id() {
     let broken = Act::Answer(502, Vec::new(), b"<html>bad gateway</html>".to_vec());
     let node = Node::start([broken.clone(), Act::json(&held())]).await;
     client(&[&node.address]).hold(hold()).await.unwrap();
@@ -175,7 +176,7 @@ async fn a_gateway_s_error_may_hide_an_effect_and_is_repeated_under_the_same_id(
 }
 
 #[tokio::test]
-async fn an_answer_outside_the_contract_is_told_as_such() {
+async fn a_response_that_violates_the_api_is_a_protocol_error() {
     for nonsense in [
         Act::Answer(200, Vec::new(), b"<html>hello</html>".to_vec()),
         Act::Answer(404, Vec::new(), b"not here".to_vec()),

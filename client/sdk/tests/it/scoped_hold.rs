@@ -1,4 +1,4 @@
-//! Tests that `with_hold` confirms its hold if the block succeeds, and releases it otherwise.
+//! Tests that `with_hold` confirms its hold if the closure succeeds, and releases it otherwise.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ fn paths(node: &Node) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn a_block_that_succeeds_confirms_the_hold_unless_it_has_disposed_of_it() {
+async fn a_successful_closure_confirms_the_hold_unless_an_order_owns_it() {
     for (confirmation, expected) in [
         (Act::json(&held()), Ok(7)),
         (Act::problem(ErrorCode::HoldOfOrder), Ok(7)),
@@ -35,7 +35,7 @@ async fn a_block_that_succeeds_confirms_the_hold_unless_it_has_disposed_of_it() 
 }
 
 #[tokio::test]
-async fn a_hold_that_has_ended_does_not_run_the_block() {
+async fn a_hold_that_has_ended_does_not_run_the_closure() {
     let mut ended = held();
     ended["status"] = "RELEASED".into();
     let node = Node::start([Act::json(&ended)]).await;
@@ -45,7 +45,7 @@ async fn a_hold_that_has_ended_does_not_run_the_block() {
 }
 
 #[tokio::test]
-async fn a_block_that_fails_releases_the_hold_and_keeps_its_own_error() {
+async fn a_failed_closure_releases_the_hold_and_returns_its_own_error() {
     let node = Node::start([Act::json(&held()), Act::problem(ErrorCode::HoldConfirmed)]).await;
     let declined = async |_| Err::<(), _>(Error::Invalid("declined".to_owned()));
     let error = client(&[&node.address]).with_hold(cart(), declined).await.unwrap_err();
@@ -54,7 +54,7 @@ async fn a_block_that_fails_releases_the_hold_and_keeps_its_own_error() {
 }
 
 #[tokio::test]
-async fn a_refused_hold_does_not_run_the_block() {
+async fn a_refused_hold_does_not_run_the_closure() {
     let node = Node::start([Act::problem(ErrorCode::InsufficientStock)]).await;
     let result = client(&[&node.address]).with_hold(cart(), async |_| Ok::<_, Error>(())).await;
     assert_eq!(result.unwrap_err().code(), Some(ErrorCode::InsufficientStock));
@@ -62,7 +62,7 @@ async fn a_refused_hold_does_not_run_the_block() {
 }
 
 #[tokio::test]
-async fn a_block_that_is_cancelled_releases_the_hold() {
+async fn a_cancelled_closure_releases_the_hold() {
     let node = Node::start([Act::json(&held())]).await;
     let client = client(&[&node.address]);
     let (started, has_started) = oneshot::channel();

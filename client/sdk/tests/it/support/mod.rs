@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 
-/// What a node does with one request.
+/// How a mock node handles one request.
 #[derive(Debug, Clone)]
 pub enum Act {
     /// Responds with a status, headers and a body.
@@ -24,18 +24,18 @@ pub enum Act {
 }
 
 impl Act {
-    /// A JSON body with status 200.
+    /// A 200 response with a JSON body.
     pub fn json(body: &Value) -> Self {
         Self::Answer(200, Vec::new(), body.to_string().into_bytes())
     }
 
-    /// A problem.
+    /// A problem response with this error code.
     pub fn problem(code: ErrorCode) -> Self {
         let body = serde_json::to_vec(&Problem::new(code, "told to")).unwrap();
         Self::Answer(code.status(), Vec::new(), body)
     }
 
-    /// 307 to another node.
+    /// A 307 redirect to another node.
     pub fn redirect(to: &str) -> Self {
         Self::Answer(307, vec![("location", format!("http://{to}/anything"))], Vec::new())
     }
@@ -74,7 +74,7 @@ impl RecordedRequest {
     }
 }
 
-/// A mock node that performs one act per request, and repeats the last act.
+/// A mock node that handles each request with the next [`Act`] of its script, and repeats the last one when the script ends.
 pub struct Node {
     pub address: String,
     seen: Arc<Mutex<Vec<RecordedRequest>>>,
@@ -87,7 +87,7 @@ impl Node {
         Self::serve(listener, address, acts)
     }
 
-    /// Two nodes whose acts need each other's address.
+    /// Starts two nodes whose scripts refer to each other's address.
     pub async fn start_two<const N: usize, const M: usize>(
         acts: impl FnOnce(&str, &str) -> ([Act; N], [Act; M]),
     ) -> (Self, Self) {
@@ -126,7 +126,7 @@ async fn connection(
 ) {
     let mut buffer = Vec::new();
     while let Some(request) = read_request(&mut stream, &mut buffer).await {
-        // A client probes the nodes while a request is slow. That is not part of a test's script.
+        // The client sends liveness probes while a request is slow. They are not recorded and do not advance the script.
         if request.path == "/livez" {
             let _ = stream.write_all(b"HTTP/1.1 200 OK\r\ncontent-length: 0\r\n\r\n").await;
             continue;
@@ -134,7 +134,11 @@ async fn connection(
         seen.lock().unwrap().push(request);
         let act = {
             let mut acts = acts.lock().unwrap();
-            if acts.len() > 1 { acts.pop_front().unwrap() } else { acts.front().expect("an act").clone() }
+            if acts.len() > 1 {
+                acts.pop_front().unwrap()
+            } else {
+                acts.front().expect("the script is not empty").clone()
+            }
         };
         match act {
             Act::Answer(status, headers, body) => {
@@ -215,7 +219,7 @@ pub fn client_of_silent(endpoints: &[&str]) -> Client {
     Client::new(endpoints, options).unwrap()
 }
 
-/// A hold of one unit.
+/// A request to hold one unit.
 pub fn hold() -> NewHold {
     serde_json::from_value(json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]})).unwrap()
 }

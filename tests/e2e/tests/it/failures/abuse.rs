@@ -1,5 +1,5 @@
-//! Those who hold on to connections, send without end, never read or speak another protocol: nodes and services stay up, go
-//! on to serve others, and take no more memory than docs/operating/deploy.md says.
+//! Abusive clients hold connections open, send unbounded bodies, never read or speak another protocol. Nodes and services must stay
+//! up, keep serving other clients, and stay within the memory bound in docs/operating/deploy.md.
 
 use holdfast_e2e::{Caller, Cluster, Http, OrderService, Requirement, Sync, WAIT_LIMIT, eventually, skip};
 use holdfast_http::connections_within_reach;
@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// What clients can make a process take beside its state, in bytes: see docs/operating/deploy.md. The states here are small.
+/// The most memory that clients can make a process use in addition to its state (see docs/operating/deploy.md). The state is
+/// negligible in these tests.
 const MEMORY_BOUND_BYTES: u64 = 1536 << 20;
 
 const GIB: usize = 1 << 30;
@@ -16,12 +17,12 @@ const TLS_HELLO: &[u8] = b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03";
 
 const PEER_HELLO: &[u8] = b"HOLDFAST\x01\x01";
 
-/// A change is made, however slow the machine is.
+/// Creates a row, and retries so that a slow machine does not fail the test.
 async fn create(http: &Http, item: &str) {
     let body = json!({"storeId": "S1", "itemId": item, "available": 5});
-    eventually("a row is made", || async {
-        let answer = http.post_with_key("/admin/newSKU", item, body.clone()).await;
-        matches!(answer.status, 200 | 201).then_some(())
+    eventually("the row is created", || async {
+        let response = http.post_with_key("/admin/newSKU", item, body.clone()).await;
+        matches!(response.status, 200 | 201).then_some(())
     })
     .await;
 }
@@ -38,19 +39,19 @@ fn post(path: &str, length: usize) -> String {
 
 #[track_caller]
 fn assert_bounded(peak_bytes: u64) {
-    assert!(peak_bytes < MEMORY_BOUND_BYTES, "it took {} MiB", peak_bytes >> 20);
-    println!("it took {} MiB at most", peak_bytes >> 20);
+    assert!(peak_bytes < MEMORY_BOUND_BYTES, "peak memory was {} MiB", peak_bytes >> 20);
+    println!("peak memory was {} MiB", peak_bytes >> 20);
 }
 
-/// Opens `count` connections, some at a time, and says `text` on each.
-async fn crowd(address: &str, count: usize, text: &'static str) -> Vec<Caller> {
-    const AT_ONCE: usize = 10;
+/// Opens `count` connections, a few at a time, and sends `text` on each.
+async fn open_connections(address: &str, count: usize, text: &'static str) -> Vec<Caller> {
+    const CONCURRENCY: usize = 10;
     let mut opening = JoinSet::new();
-    for _ in 0..AT_ONCE {
+    for _ in 0..CONCURRENCY {
         let address = address.to_owned();
         opening.spawn(async move {
             let mut callers = Vec::new();
-            for _ in 0..count / AT_ONCE {
+            for _ in 0..count / CONCURRENCY {
                 callers.push(Caller::saying(&address, text).await);
             }
             callers
@@ -59,13 +60,16 @@ async fn crowd(address: &str, count: usize, text: &'static str) -> Vec<Caller> {
     opening.join_all().await.into_iter().flatten().collect()
 }
 
-/// Waits until a node takes a request on a new connection.
-async fn there_is_room(http: &Http) {
-    eventually("there is room", || async { (http.get("/livez").await.status == 200).then_some(()) }).await;
+/// Waits until the node serves a request on a new connection.
+async fn wait_until_accepting(http: &Http) {
+    eventually("the node accepts a connection", || async {
+        (http.get("/livez").await.status == 200).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]
-async fn ten_thousand_connections_keep_a_node_from_nothing_that_is_on_its_way() {
+async fn a_node_serves_peers_and_new_clients_under_ten_thousand_stalled_connections() {
     const CONNECTIONS: usize = 10_000;
     if connections_within_reach(CONNECTIONS + 500) < CONNECTIONS + 500 {
         return skip(Requirement::OpenFiles, &format!("{CONNECTIONS} connections cannot be opened"));
@@ -73,32 +77,32 @@ async fn ten_thousand_connections_keep_a_node_from_nothing_that_is_on_its_way() 
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
     let address = cluster.nodes[leader].http_address.clone();
-    let idle = crowd(&address, CONNECTIONS, "GET /livez HTTP/1.1\r\n").await;
-    // The others reach it as peers, whatever its clients do.
+    let idle = open_connections(&address, CONNECTIONS, "GET /livez HTTP/1.1\r\n").await;
+    // Client connections must not keep the followers from reaching the leader's peer port.
     let others: Vec<usize> = (0..3).filter(|&index| index != leader).collect();
     for index in others {
         cluster.http(index).get("/readyz").await.expect(200);
     }
-    // Whoever says nothing more makes room.
+    // The node closes stalled connections, which frees slots for new clients.
     let http = cluster.http(leader);
-    there_is_room(&http).await;
+    wait_until_accepting(&http).await;
     create(&http, "A").await;
     assert_eq!(idle.len(), CONNECTIONS);
     drop(idle);
-    there_is_room(&http).await;
+    wait_until_accepting(&http).await;
     assert_bounded(cluster.nodes[leader].peak_memory_bytes());
 }
 
 #[tokio::test]
-async fn a_node_that_may_open_few_files_takes_fewer_connections_and_says_so() {
+async fn a_low_open_file_limit_lowers_the_connection_limit_and_is_logged() {
     let mut cluster = Cluster::prepare(1, &[]);
     cluster.nodes[0].limit_files(400);
     cluster.start_node(0);
     cluster.leader().await;
     let address = cluster.nodes[0].http_address.clone();
     assert!(cluster.nodes[0].output().contains("too few files"), "{}", cluster.nodes[0].output());
-    let idle = crowd(&address, 500, "").await;
-    eventually("one that is beyond the limit is told so", || async {
+    let idle = open_connections(&address, 500, "").await;
+    eventually("a connection beyond the limit gets a 503", || async {
         let late = Caller::saying(&address, get("/livez")).await.closed().await;
         (late.starts_with("HTTP/1.1 503") && late.contains("overloaded")).then_some(())
     })
@@ -110,25 +114,25 @@ async fn a_node_that_may_open_few_files_takes_fewer_connections_and_says_so() {
     );
     drop(idle);
     let http = cluster.http(0);
-    there_is_room(&http).await;
+    wait_until_accepting(&http).await;
     create(&http, "A").await;
     http.post("/cluster/snapshot", json!({})).await.expect(200);
 }
 
-/// Sends `head`, and then `more` again and again, until the connection is closed.
+/// Sends `head`, and then sends `more` repeatedly until the server closes the connection.
 async fn trickle(address: String, head: String, more: &'static str) {
     let mut caller = Caller::saying(&address, head).await;
     let sending = async {
         while caller.say(more).await.is_ok() {
-            // How slow it is does not matter, as long as it is slower than the limits allow.
+            // The exact delay does not matter, as long as the sender is slower than the server's limits allow.
             tokio::time::sleep(std::time::Duration::from_millis(300)).await;
         }
     };
-    timeout(WAIT_LIMIT, sending).await.expect("a slow sender is not served for ever");
+    timeout(WAIT_LIMIT, sending).await.expect("the server disconnects a slow sender");
 }
 
 #[tokio::test]
-async fn slow_senders_are_closed_and_keep_nobody_from_being_served() {
+async fn slow_senders_are_disconnected_and_do_not_block_other_clients() {
     let cluster = Cluster::start(1).await;
     let address = cluster.nodes[0].http_address.clone();
     let mut slow = JoinSet::new();
@@ -157,8 +161,8 @@ async fn slow_senders_are_closed_and_keep_nobody_from_being_served() {
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }
 
-/// Sends chunks until the other end has had enough, a gibibyte at most.
-async fn send_without_end(address: &str, path: &str) {
+/// Streams a chunked body, and checks that the server closes the connection before 1 GiB is sent.
+async fn send_unbounded_body(address: &str, path: &str) {
     let head = format!(
         "POST {path} HTTP/1.1\r\nhost: h\r\ncontent-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n"
     );
@@ -168,13 +172,13 @@ async fn send_without_end(address: &str, path: &str) {
     while sent < GIB && caller.say(&chunk).await.is_ok() {
         sent += chunk.len();
     }
-    assert!(sent < GIB, "{path} takes bodies without end");
+    assert!(sent < GIB, "{path} accepts an unbounded body");
 }
 
-/// Says that a body of a gibibyte comes, and is refused before it has come.
-async fn announce_too_much(address: &str, path: &str) {
-    let answer = Caller::saying(address, post(path, GIB)).await.closed().await;
-    assert!(answer.starts_with("HTTP/1.1 413") && answer.contains("too_large"), "{path}: {answer:?}");
+/// Declares a `Content-Length` of 1 GiB, and checks that the server responds with 413 without waiting for the body.
+async fn declare_oversized_body(address: &str, path: &str) {
+    let response = Caller::saying(address, post(path, GIB)).await.closed().await;
+    assert!(response.starts_with("HTTP/1.1 413") && response.contains("too_large"), "{path}: {response:?}");
 }
 
 #[tokio::test]
@@ -190,8 +194,8 @@ async fn bodies_of_a_gibibyte_are_refused_by_the_node_and_the_services() {
         (&sync.address, "/stores/S1/events"),
         (&sync.address, "/stores/S1/subscriptions"),
     ] {
-        announce_too_much(address, path).await;
-        send_without_end(address, path).await;
+        declare_oversized_body(address, path).await;
+        send_unbounded_body(address, path).await;
     }
     order.http().get("/livez").await.expect(200);
     sync.http().get("/livez").await.expect(200);
@@ -202,7 +206,7 @@ async fn bodies_of_a_gibibyte_are_refused_by_the_node_and_the_services() {
 }
 
 #[tokio::test]
-async fn bodies_whose_few_bytes_stand_for_much_are_refused_before_they_do() {
+async fn bodies_that_would_expand_in_memory_when_parsed_are_refused() {
     let cluster = Cluster::start(1).await;
     let http = cluster.http(0);
     let batch = |command: &str| format!("{{\"commands\":[{command}]}}");
@@ -219,15 +223,15 @@ async fn bodies_whose_few_bytes_stand_for_much_are_refused_before_they_do() {
     ] {
         let mut caller =
             Caller::saying(&cluster.nodes[0].http_address, post("/batch", body.len()) + &body).await;
-        let answer = caller.hear("\r\n\r\n").await;
-        assert!(answer.starts_with(&format!("HTTP/1.1 {status}")), "{answer:?}");
+        let response = caller.hear("\r\n\r\n").await;
+        assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{response:?}");
     }
     create(&http, "A").await;
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }
 
 #[tokio::test]
-async fn commands_whose_few_bytes_name_much_are_refused_before_they_do() {
+async fn a_batch_of_small_commands_that_touch_too_many_hold_lines_is_refused() {
     const LINES: usize = 1000;
     let cluster = Cluster::start(1).await;
     let http = cluster.http(0);
@@ -245,11 +249,11 @@ async fn commands_whose_few_bytes_name_much_are_refused_before_they_do() {
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }
 
-/// A node with as many movements as a page has, each of which takes some 800 bytes: more than the system buffers.
+/// Starts a node with one full page of movements of about 800 bytes each, so that the page exceeds the kernel's socket buffers.
 async fn with_large_pages() -> Cluster {
     const MOVEMENTS: usize = 10_000;
     const BATCH: usize = 500;
-    // Those who take nothing are to stay for as long as the test takes.
+    // The long stall timeout keeps clients that do not read connected for the whole test.
     let cluster = Cluster::start_with(1, &["--stall-timeout-ms", "60000"]).await;
     let http = cluster.http(0);
     create(&http, "A").await;
@@ -263,7 +267,7 @@ async fn with_large_pages() -> Cluster {
 }
 
 #[tokio::test]
-async fn large_answers_that_nobody_reads_share_what_room_there_is() {
+async fn unread_large_responses_share_a_bounded_memory_budget() {
     let cluster = with_large_pages().await;
     let (http, address) = (cluster.http(0), cluster.nodes[0].http_address.clone());
     let page = "/movements?limit=10000&consistency=local";
@@ -280,40 +284,43 @@ async fn large_answers_that_nobody_reads_share_what_room_there_is() {
     create(&http, "B").await;
     assert_eq!(http.get("/movements?limit=10&consistency=local").await.status, 200);
     drop(readers);
-    eventually("there is room", || async { (http.get(page).await.status == 200).then_some(()) }).await;
+    eventually("the node serves large pages again", || async {
+        (http.get(page).await.status == 200).then_some(())
+    })
+    .await;
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }
 
 #[tokio::test]
-async fn whoever_asks_again_and_again_and_reads_nothing_is_closed() {
+async fn a_client_that_pipelines_requests_and_never_reads_is_disconnected() {
     let cluster = Cluster::start_with(1, &["--stall-timeout-ms", "1000"]).await;
     let (http, address) = (cluster.http(0), cluster.nodes[0].http_address.clone());
-    let mut asking = JoinSet::new();
+    let mut clients = JoinSet::new();
     for _ in 0..20 {
         let address = address.clone();
-        asking.spawn(async move {
+        clients.spawn(async move {
             let mut caller = Caller::connect(&address).await;
             let many = get("/cluster").repeat(1_000);
             while caller.say(&many).await.is_ok() {}
         });
     }
     create(&http, "A").await;
-    let all = async { while asking.join_next().await.is_some() {} };
-    timeout(WAIT_LIMIT * 2, all).await.expect("who does not read is closed");
+    let all = async { while clients.join_next().await.is_some() {} };
+    timeout(WAIT_LIMIT * 2, all).await.expect("the node disconnects clients that do not read");
     create(&http, "B").await;
     assert_bounded(cluster.nodes[0].peak_memory_bytes());
 }
 
 #[tokio::test]
-async fn whoever_speaks_another_protocol_is_turned_away() {
+async fn the_http_and_peer_ports_reject_other_protocols() {
     let mut cluster = Cluster::start(3).await;
     let index = cluster.follower().await;
     let (http, peer) = (cluster.nodes[index].http_address.clone(), cluster.nodes[index].peer_address.clone());
     for text in
         [TLS_HELLO, PEER_HELLO, b"\0\0\0\0\r\n\r\n", b"GET / HTTP/9.9\r\n\r\n", b"\r\n\r\nnonsense\r\n\r\n"]
     {
-        let answer = Caller::saying(&http, text).await.closed().await;
-        assert!(answer.is_empty() || answer.starts_with("HTTP/1.1 4"), "{text:?}: {answer:?}");
+        let response = Caller::saying(&http, text).await.closed().await;
+        assert!(response.is_empty() || response.starts_with("HTTP/1.1 4"), "{text:?}: {response:?}");
     }
     let frame = |length: u32, body: &[u8]| [PEER_HELLO, &length.to_le_bytes(), body].concat();
     for text in [
@@ -323,12 +330,12 @@ async fn whoever_speaks_another_protocol_is_turned_away() {
         frame(u32::MAX, b""),
         PEER_HELLO.to_vec(),
     ] {
-        let answer = Caller::saying(&peer, &text).await.closed().await;
-        assert_eq!(answer, "", "{text:?}");
+        let response = Caller::saying(&peer, &text).await.closed().await;
+        assert_eq!(response, "", "{text:?}");
     }
     let refused = Caller::saying(&peer, frame(3, b"abc")).await.hear("format").await;
-    assert!(refused.contains("record format"), "it says what it cannot read: {refused:?}");
-    // What is only announced takes nothing, and more connections than there are peers for are closed.
+    assert!(refused.contains("record format"), "the error names the record format: {refused:?}");
+    // A declared frame length allocates no memory until the bytes arrive, and the node closes connections beyond its peer limit.
     let mut silent = Vec::new();
     for _ in 0..150 {
         silent.push(Caller::saying(&peer, frame(256 << 20, b"x")).await);

@@ -1,4 +1,4 @@
-//! A member's files are damaged while it is down: what was acknowledged is on all nodes, and the same on all.
+//! A member's log is corrupted while it is down. Afterwards, all nodes must hold the same state, with every acknowledged write.
 
 use std::fs;
 use std::path::Path;
@@ -6,11 +6,11 @@ use std::path::Path;
 use holdfast_e2e::{Cluster, eventually};
 use serde_json::json;
 
-/// So long that a leader which is started again at once comes back before anybody else stands for election.
+/// Election timeouts long enough for a leader to restart before another member starts an election.
 const SLOW_ELECTIONS: [&str; 4] = ["--election-min-ms", "5000", "--election-max-ms", "6000"];
 
-/// Turns a bit in the last record of the log.
-fn damage_log_tail(dir: &Path) {
+/// Flips a bit in the last record of the log.
+fn corrupt_log_tail(dir: &Path) {
     let path = dir.join("log-00000000000000000001");
     let mut bytes = fs::read(&path).unwrap();
     let last = bytes.iter().rposition(|&byte| byte != 0).unwrap();
@@ -18,8 +18,8 @@ fn damage_log_tail(dir: &Path) {
     fs::write(&path, bytes).unwrap();
 }
 
-/// Turns a bit in the middle of the log.
-fn damage_log_middle(dir: &Path) {
+/// Flips a bit in the middle of the log.
+fn corrupt_log_middle(dir: &Path) {
     let path = dir.join("log-00000000000000000001");
     let mut bytes = fs::read(&path).unwrap();
     let middle = bytes.len() / 2;
@@ -27,7 +27,7 @@ fn damage_log_middle(dir: &Path) {
     fs::write(&path, bytes).unwrap();
 }
 
-async fn a_leader_comes_back_damaged(damage: fn(&Path)) {
+async fn restart_leader_with_corrupt_log(corrupt: fn(&Path)) {
     let mut cluster = Cluster::start_with(3, &SLOW_ELECTIONS).await;
     let leader = cluster.leader().await;
     for number in 0..20 {
@@ -36,11 +36,13 @@ async fn a_leader_comes_back_damaged(damage: fn(&Path)) {
     }
     cluster.equal_digests().await;
     cluster.nodes[leader].kill().await;
-    damage(&cluster.nodes[leader].dir);
+    corrupt(&cluster.nodes[leader].dir);
     cluster.start_node(leader);
     let node = &cluster.nodes[leader];
-    eventually("the damage is told", || async { node.output().contains("the log is damaged").then_some(()) })
-        .await;
+    eventually("the node logs the corruption", || async {
+        node.output().contains("the log is damaged").then_some(())
+    })
+    .await;
     for number in 0..20 {
         let body = json!({"storeId": "S2", "itemId": format!("I{number}"), "available": number});
         cluster.write(leader, "/admin/newSKU", &format!("after-{number}"), &body).await.expect_created();
@@ -53,13 +55,13 @@ async fn a_leader_comes_back_damaged(damage: fn(&Path)) {
     cluster.audit().await;
 }
 
-/// It must not write other entries where its followers have those that it lost.
+/// If the leader resumed its term, it would write different entries at indexes where its followers still hold the ones it lost.
 #[tokio::test]
-async fn a_leader_that_lost_the_end_of_its_log_does_not_lead_on_in_its_term() {
-    a_leader_comes_back_damaged(damage_log_tail).await;
+async fn a_leader_that_lost_its_log_tail_does_not_resume_its_term() {
+    restart_leader_with_corrupt_log(corrupt_log_tail).await;
 }
 
 #[tokio::test]
-async fn a_leader_that_lost_half_of_its_log_does_not_lead_on_in_its_term() {
-    a_leader_comes_back_damaged(damage_log_middle).await;
+async fn a_leader_that_lost_half_of_its_log_does_not_resume_its_term() {
+    restart_leader_with_corrupt_log(corrupt_log_middle).await;
 }

@@ -1,14 +1,14 @@
-//! A disk that is really full: the node says so, stops, and has everything that it acknowledged once there is room.
+//! A node whose disk fills up logs the error and stops. Once space is available, it restarts with every acknowledged write.
 
 use holdfast_e2e::{Cluster, SmallDisk, WAIT_LIMIT, eventually};
 use serde_json::{Value, json};
 
-/// Rows in a batch, and the bytes of an item's name: a batch is small enough for many to fit.
+/// Rows per batch, and the length of an item id. A batch is small enough that many fit on the disk.
 const BATCH: u64 = 100;
 const NAME_BYTES: usize = 64;
 
-/// Much more than fits, so that a disk which is never full is noticed.
-const MOST_BATCHES: u64 = 10_000;
+/// Far more batches than fit on the disk. The test fails at this limit if the disk never fills up.
+const MAX_BATCHES: u64 = 10_000;
 
 fn batch(number: u64) -> Value {
     let rows = (number * BATCH..(number + 1) * BATCH).map(|row| {
@@ -18,35 +18,34 @@ fn batch(number: u64) -> Value {
     json!({"commands": rows.collect::<Vec<_>>()})
 }
 
-/// Writes until that is not answered any more; returns how many rows were acknowledged.
+/// Writes batches until one fails, and returns the number of acknowledged rows.
 async fn fill(cluster: &Cluster) -> u64 {
     let http = cluster.http(0);
-    for number in 0..MOST_BATCHES {
-        let answer = http.post_with_key("/batch", &format!("batch-{number}"), batch(number)).await;
-        if answer.status != 200 {
+    for number in 0..MAX_BATCHES {
+        let response = http.post_with_key("/batch", &format!("batch-{number}"), batch(number)).await;
+        if response.status != 200 {
             return number * BATCH;
         }
-        let outcomes = answer.body["outcomes"].as_array().unwrap();
-        let is_made = |outcome: &&Value| outcome["status"] == 201 || outcome["replayed"] == true;
-        let failed = outcomes.iter().find(|outcome| !is_made(outcome));
-        assert_eq!(failed, None, "of batch {number}");
+        let outcomes = response.body["outcomes"].as_array().unwrap();
+        let is_created = |outcome: &&Value| outcome["status"] == 201 || outcome["replayed"] == true;
+        let failed = outcomes.iter().find(|outcome| !is_created(outcome));
+        assert_eq!(failed, None, "batch {number}");
     }
-    panic!("the disk is never full");
+    panic!("the disk never filled up");
 }
 
-/// What the node says when the disk is full: the same in its log and as its last word, and nothing else in between.
+/// Checks that the node reports a full disk without a panic, and with one message: at most once in its log and once on exit.
 fn assert_one_clear_message(output: &str) {
     assert!(!output.contains("panicked"), "{output}");
-    let complaints: Vec<&str> =
-        output.lines().filter(|line| line.contains("No space left on device")).collect();
-    let last = complaints.last().unwrap_or_else(|| panic!("it says nothing: {output}"));
-    let said = last.trim_start_matches("holdfast-node: ").trim_start_matches("stopped: ");
-    assert!(!said.contains("std::io"), "{said}");
-    assert!(complaints.len() <= 2 && complaints.iter().all(|line| line.ends_with(said)), "{complaints:#?}");
+    let errors: Vec<&str> = output.lines().filter(|line| line.contains("No space left on device")).collect();
+    let last = errors.last().unwrap_or_else(|| panic!("the full disk is not reported: {output}"));
+    let message = last.trim_start_matches("holdfast-node: ").trim_start_matches("stopped: ");
+    assert!(!message.contains("std::io"), "{message}");
+    assert!(errors.len() <= 2 && errors.iter().all(|line| line.ends_with(message)), "{errors:#?}");
 }
 
-/// Fills a disk of `mib` MiB with a node on it, and makes it larger again.
-async fn fill_and_make_room(mib: u32) {
+/// Runs a node until its disk of `mib` MiB is full, then grows the disk and checks that the node recovers.
+async fn fill_disk_and_recover(mib: u32) {
     let mut cluster = Cluster::prepare(1, &["--snapshot-min-log-mib", "1", "--min-free-mib", "0"]);
     let Some(disk) = SmallDisk::mount(&cluster.nodes[0].dir, mib).await else { return };
     cluster.nodes[0].run_on(&disk);
@@ -58,14 +57,14 @@ async fn fill_and_make_room(mib: u32) {
     let output = cluster.nodes[0].output();
     assert_one_clear_message(&output);
 
-    // While there is no room it does not start, or not for long, and says why.
+    // While the disk is full, a restarted node fails at startup or soon after, and reports why.
     cluster.start_node(0);
     let ends = async {
         while cluster.nodes[0].is_running() {
             fill(&cluster).await;
         }
     };
-    tokio::time::timeout(WAIT_LIMIT, ends).await.expect("it finds the disk full again");
+    tokio::time::timeout(WAIT_LIMIT, ends).await.expect("the node stops on the full disk again");
     assert_ne!(cluster.nodes[0].wait().await, 0);
     assert_one_clear_message(&cluster.nodes[0].output()[output.len()..]);
 
@@ -82,15 +81,15 @@ async fn fill_and_make_room(mib: u32) {
     let audit = http.get("/audit").await.expect(200).body;
     assert_eq!(audit["violations"], json!([]));
     assert!(audit["movements"].as_u64() >= Some(acknowledged), "{audit}");
-    // What was not acknowledged can be asked for again.
+    // The batch that was not acknowledged can be retried.
     let number = acknowledged / BATCH;
     http.post_with_key("/batch", &format!("batch-{number}"), batch(number)).await.expect(200);
 }
 
-/// The log, the ledger or a snapshot is the first to find it full, as the size has it.
+/// The disk size decides whether the log, the ledger or a snapshot is the first to run out of space.
 #[tokio::test]
-async fn a_node_on_a_full_disk_says_so_stops_and_has_lost_nothing() {
+async fn a_node_on_a_full_disk_reports_it_stops_and_loses_no_acknowledged_write() {
     for mib in [6, 10, 12, 14] {
-        fill_and_make_room(mib).await;
+        fill_disk_and_recover(mib).await;
     }
 }

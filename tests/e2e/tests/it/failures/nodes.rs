@@ -1,42 +1,42 @@
-//! Nodes are killed, restarted, wiped and replaced; nothing acknowledged is lost, and nothing happens twice.
+//! Nodes are killed, restarted, wiped and replaced. No acknowledged write may be lost or applied twice.
 
 use holdfast_e2e::{Cluster, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 async fn create(cluster: &Cluster, index: usize, item: &str, available: u64) {
     let body = json!({"storeId": "S1", "itemId": item, "available": available});
-    let answer = cluster.write(index, "/admin/newSKU", &format!("new-{item}"), &body).await;
-    assert!(was_made(&answer), "{answer:?}");
+    let response = cluster.write(index, "/admin/newSKU", &format!("new-{item}"), &body).await;
+    assert!(was_created(&response), "{response:?}");
 }
 
 fn hold_id() -> String {
     format!("H-{}", uuid::Uuid::now_v7())
 }
 
-/// It was made now, or by an attempt whose outcome was not known.
-fn was_made(answer: &HttpResponse) -> bool {
-    answer.status == 201 || (answer.status == 200 && answer.header("idempotency-replayed") == "true")
+/// Whether the resource was created, either by this request or by an earlier attempt whose outcome was unknown.
+fn was_created(response: &HttpResponse) -> bool {
+    response.status == 201 || (response.status == 200 && response.header("idempotency-replayed") == "true")
 }
 
 async fn reserve(cluster: &Cluster, index: usize, item: &str, qty: u64) -> (String, Value) {
     let hold = hold_id();
     let path = format!("/inventory/S1/items/{item}/reserve");
-    let answer = cluster.write(index, &path, &hold, &json!({"qty": qty, "holdId": hold})).await;
-    assert!(was_made(&answer), "{answer:?}");
-    (hold, answer.body)
+    let response = cluster.write(index, &path, &hold, &json!({"qty": qty, "holdId": hold})).await;
+    assert!(was_created(&response), "{response:?}");
+    (hold, response.body)
 }
 
 async fn row(cluster: &Cluster, index: usize, item: &str) -> Value {
     let http = cluster.http(index);
     eventually("a row is read", || async {
-        let answer = http.get(&format!("/inventory/S1/items/{item}")).await;
-        (answer.status == 200).then_some(answer.body)
+        let response = http.get(&format!("/inventory/S1/items/{item}")).await;
+        (response.status == 200).then_some(response.body)
     })
     .await
 }
 
 #[tokio::test]
-async fn each_single_node_is_killed_and_restarted() {
+async fn each_node_in_turn_recovers_from_a_kill() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 1000).await;
     for index in 0..3 {
@@ -51,7 +51,7 @@ async fn each_single_node_is_killed_and_restarted() {
 }
 
 #[tokio::test]
-async fn all_three_are_killed_and_restarted() {
+async fn state_survives_a_kill_of_all_nodes() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 10).await;
     let (hold, _) = reserve(&cluster, 0, "A", 4).await;
@@ -71,23 +71,23 @@ async fn all_three_are_killed_and_restarted() {
 }
 
 #[tokio::test]
-async fn a_write_during_an_election_is_answered_by_the_new_leader() {
+async fn a_write_during_an_election_is_served_by_the_new_leader() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 10).await;
     let leader = cluster.leader().await;
     let follower = cluster.follower().await;
     cluster.nodes[leader].kill().await;
-    // Sent at once, while nobody leads: the follower keeps it until somebody does.
+    // The request arrives while there is no leader, and the follower holds it until one is elected.
     let hold = hold_id();
-    let answer =
+    let response =
         cluster.http(follower).post("/inventory/S1/items/A/reserve", json!({"qty": 2, "holdId": hold})).await;
-    assert_eq!(answer.status, 201, "{answer:?}");
+    assert_eq!(response.status, 201, "{response:?}");
     assert_eq!(row(&cluster, follower, "A").await["reserved"], 2);
 }
 
-/// The node that is asked may lead by the time when somebody does.
+/// Both survivors get a count, so one count waits on the node that then becomes the leader.
 #[tokio::test]
-async fn a_stocktake_of_an_earlier_time_is_taken_during_an_election() {
+async fn a_count_as_of_an_earlier_sequence_succeeds_during_an_election() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 10).await;
     create(&cluster, 0, "B", 10).await;
@@ -95,19 +95,20 @@ async fn a_stocktake_of_an_earlier_time_is_taken_during_an_election() {
     let seq = row(&cluster, 0, "B").await["lastSeq"].as_u64().unwrap();
     let leader = cluster.leader().await;
     cluster.nodes[leader].kill().await;
-    let left: Vec<_> = (0..3).filter(|&index| index != leader).map(|index| cluster.http(index)).collect();
+    let survivors: Vec<_> =
+        (0..3).filter(|&index| index != leader).map(|index| cluster.http(index)).collect();
     let count = json!({"counted": 9, "asOfSeq": seq});
     let (one, other) = tokio::join!(
-        left[0].post("/inventory/S1/items/A/count", count.clone()),
-        left[1].post("/inventory/S1/items/B/count", count.clone()),
+        survivors[0].post("/inventory/S1/items/A/count", count.clone()),
+        survivors[1].post("/inventory/S1/items/B/count", count.clone()),
     );
-    for answer in [one, other] {
-        assert_eq!(answer.expect(200).body["available"], 9);
+    for response in [one, other] {
+        assert_eq!(response.expect(200).body["available"], 9);
     }
 }
 
 #[tokio::test]
-async fn one_key_has_one_effect_on_all_nodes_and_over_a_leader_change() {
+async fn an_idempotency_key_applies_once_across_nodes_and_a_leader_change() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 100).await;
     let path = "/inventory/S1/items/A/adjust";
@@ -119,7 +120,7 @@ async fn one_key_has_one_effect_on_all_nodes_and_over_a_leader_change() {
         clients[2].post_with_key(path, "k", body.clone()),
     );
     let replayed =
-        [&a, &b, &c].iter().filter(|answer| answer.header("idempotency-replayed") == "true").count();
+        [&a, &b, &c].iter().filter(|response| response.header("idempotency-replayed") == "true").count();
     assert_eq!(replayed, 2, "{a:?} {b:?} {c:?}");
     let leader = cluster.leader().await;
     cluster.nodes[leader].kill().await;
@@ -131,17 +132,17 @@ async fn one_key_has_one_effect_on_all_nodes_and_over_a_leader_change() {
 }
 
 #[tokio::test]
-async fn a_hold_expires_while_nobody_leads() {
+async fn a_hold_expires_while_there_is_no_leader() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 5).await;
     let hold = hold_id();
     let body = json!({"qty": 5, "holdId": hold, "ttlSeconds": 2});
     cluster.write(0, "/inventory/S1/items/A/reserve", &hold, &body).await.expect_created();
     let survivor = cluster.follower().await;
-    // It may be the one that the majority did without.
+    // The survivor may not have been in the quorum that committed the hold, so wait for it to catch up.
     cluster.equal_digests().await;
     let others: Vec<usize> = (0..3).filter(|&index| index != survivor).collect();
-    // Stopped, not killed: steady clocks go on, and only those that run measure the cluster's time.
+    // The nodes are paused rather than killed: cluster time advances only on live processes, whose monotonic clocks keep running.
     for &index in &others {
         cluster.nodes[index].signal("STOP").await;
     }
@@ -152,7 +153,7 @@ async fn a_hold_expires_while_nobody_leads() {
         (seen.body["expiresInMs"] == 0).then_some(())
     })
     .await;
-    assert_eq!(http.get("/readyz").await.status, 503, "nobody leads");
+    assert_eq!(http.get("/readyz").await.status, 503, "there is no leader");
     for &index in &others {
         cluster.nodes[index].signal("CONT").await;
     }
@@ -163,7 +164,7 @@ async fn a_hold_expires_while_nobody_leads() {
 }
 
 #[tokio::test]
-async fn follower_reads_are_never_older_than_an_earlier_answer() {
+async fn reads_on_every_node_see_all_acknowledged_writes() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 1000).await;
     let leader = cluster.leader().await;
@@ -176,7 +177,7 @@ async fn follower_reads_are_never_older_than_an_earlier_answer() {
 }
 
 #[tokio::test]
-async fn two_wiped_nodes_do_not_found_a_second_cluster() {
+async fn two_wiped_nodes_do_not_bootstrap_a_second_cluster() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 5).await;
     cluster.equal_digests().await;
@@ -188,22 +189,22 @@ async fn two_wiped_nodes_do_not_found_a_second_cluster() {
         std::fs::remove_dir_all(&cluster.nodes[index].dir).unwrap();
         cluster.start_node(index);
     }
-    // Alone they wait: the third may be alive.
+    // The wiped nodes must not bootstrap, because the third member may still hold the cluster's data.
     for index in 0..2 {
         let node = &cluster.nodes[index];
-        eventually("a wiped node has heard of the other and misses the third alone", || async {
+        eventually("the wiped node waits only for member 3", || async {
             let output = node.output();
             let waits = |line: &str| {
                 line.contains("waiting for the peers") && line.contains("member 3 does not respond")
             };
-            let other_answers = |line: &str| !line.contains("member 1") && !line.contains("member 2");
-            output.lines().any(|line| waits(line) && other_answers(line)).then_some(())
+            let peer_responds = |line: &str| !line.contains("member 1") && !line.contains("member 2");
+            output.lines().any(|line| waits(line) && peer_responds(line)).then_some(())
         })
         .await;
     }
     let http = cluster.http(0);
     assert_eq!(http.get("/readyz").await.status, 503);
-    // Once it is back they learn that their directories are not the ones that it knows, and stop.
+    // When member 3 returns, the wiped nodes learn that it knows them by other data directories, and they exit.
     cluster.start_node(2);
     for index in 0..2 {
         assert_ne!(cluster.nodes[index].wait().await, 0);
@@ -212,13 +213,13 @@ async fn two_wiped_nodes_do_not_found_a_second_cluster() {
     }
     assert!(cluster.nodes[2].is_running());
     assert_eq!(cluster.http(2).get("/readyz").await.status, 503);
-    // It keeps its log, though alone it cannot know what of its end was committed.
+    // Member 3 keeps its whole log, although without a quorum it cannot know how much of the tail was committed.
     let status = cluster.http(2).get("/cluster").await.expect(200);
     assert_eq!(status.body["lastLogIndex"], last_log_index);
 }
 
 #[tokio::test]
-async fn a_node_that_was_down_through_a_snapshot_catches_up() {
+async fn a_node_that_missed_a_log_compaction_catches_up_from_a_snapshot() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 100_000).await;
     let down = cluster.follower().await;
@@ -226,14 +227,14 @@ async fn a_node_that_was_down_through_a_snapshot_catches_up() {
     cluster.nodes[down].kill().await;
     let leader = cluster.leader().await;
     let http = cluster.http(leader);
-    // Two snapshots: the log is cut to the older one, so that entries alone no longer do.
+    // The log is compacted only up to the previous snapshot, so it takes at least two to drop entries that the dead node needs.
     for _ in 0..3 {
         for _ in 0..20 {
             reserve(&cluster, leader, "A", 1).await;
         }
         http.post("/cluster/snapshot", json!({})).await.expect(200);
     }
-    let cut = eventually("what it lacks is cut from the log", || async {
+    let purged_index = eventually("the log is compacted past the dead node's last entry", || async {
         let purged = http.get("/cluster").await.body["purgedIndex"].as_u64();
         purged.filter(|_| purged > last)
     })
@@ -241,12 +242,15 @@ async fn a_node_that_was_down_through_a_snapshot_catches_up() {
     cluster.start_node(down);
     cluster.equal_digests().await;
     let status = cluster.http(down).get("/cluster").await.expect(200).body;
-    assert!(status["snapshotIndex"].as_u64() >= Some(cut), "it was sent no snapshot: {status}");
+    assert!(
+        status["snapshotIndex"].as_u64() >= Some(purged_index),
+        "the node installed no snapshot: {status}"
+    );
     assert_eq!(row(&cluster, down, "A").await["reserved"], 60);
-    // Its ledger is whole as well, though it never saw those entries.
-    let followed = cluster.http(down);
+    // The node's ledger is also complete, although it never applied the compacted entries.
+    let restarted = cluster.http(down);
     eventually("the ledger is rebuilt", || async {
-        let page = followed.get("/movements?after=0&limit=1000").await;
+        let page = restarted.get("/movements?after=0&limit=1000").await;
         (page.status == 200 && page.body["movements"].as_array().is_some_and(|rows| rows.len() == 61))
             .then_some(())
     })
@@ -255,20 +259,20 @@ async fn a_node_that_was_down_through_a_snapshot_catches_up() {
 }
 
 #[tokio::test]
-async fn snapshots_that_are_asked_for_at_once_have_all_that_was_there() {
+async fn concurrent_snapshot_requests_each_cover_all_earlier_writes() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 100_000).await;
     let leader = cluster.leader().await;
     let http = cluster.http(leader);
-    // Whoever asks while one is being written for another waits for the next, though nobody asks after him.
-    let ask = || async {
+    // A request that arrives while a snapshot is being written must get the next snapshot, even if no later request triggers one.
+    let write_and_snapshot = || async {
         reserve(&cluster, leader, "A", 1).await;
         let applied = http.get("/cluster").await.expect(200).body["appliedIndex"].as_u64();
         let taken = http.post("/cluster/snapshot", json!({})).await.expect(200);
         assert!(taken.body["snapshotIndex"].as_u64() >= applied, "{taken:?}");
     };
     for _ in 0..10 {
-        tokio::join!(ask(), ask(), ask(), ask());
+        tokio::join!(write_and_snapshot(), write_and_snapshot(), write_and_snapshot(), write_and_snapshot());
     }
 }
 
@@ -296,7 +300,7 @@ async fn a_ledger_that_one_member_lost_is_fetched_from_the_others() {
 }
 
 #[tokio::test]
-async fn a_ledger_that_no_member_has_any_more_starts_anew_and_the_store_goes_on() {
+async fn a_ledger_that_every_member_lost_is_truncated_and_writes_continue() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 100).await;
     for _ in 0..20 {
@@ -310,7 +314,7 @@ async fn a_ledger_that_no_member_has_any_more_starts_anew_and_the_store_goes_on(
         cluster.nodes[index].kill().await;
         std::fs::remove_dir_all(cluster.nodes[index].dir.join("ledger")).unwrap();
     }
-    // While one is away it may have what the others miss, and nothing is given up.
+    // Member 3 is down and may still have the missing movements, so the others must not declare them lost.
     for index in 0..2 {
         cluster.start_node(index);
     }
@@ -318,37 +322,37 @@ async fn a_ledger_that_no_member_has_any_more_starts_anew_and_the_store_goes_on(
     reserve(&cluster, leader, "A", 1).await;
     let http = cluster.http(leader);
     let node = &cluster.nodes[leader];
-    eventually("it is said what is missing and who may have it", || async {
+    eventually("the leader logs the gap and the member that may fill it", || async {
         let output = node.output();
-        let says =
+        let reports_gap =
             |line: &str| line.contains("movements are missing from the ledger") && line.contains("member 3");
-        output.lines().any(says).then_some(())
+        output.lines().any(reports_gap).then_some(())
     })
     .await;
     http.get("/movements?after=0").await.expect_problem(503, "ledger_rebuilding");
-    // Snapshots go on meanwhile.
+    // Snapshots still work while the ledger has a gap.
     http.post("/cluster/snapshot", json!({})).await.expect(200);
 
     cluster.start_node(2);
     for index in 0..3 {
         let http = cluster.http(index);
-        let compacted = eventually("the rest is given up", || async {
-            let answer = http.get("/movements?after=0").await;
-            (answer.status == 410).then_some(answer)
+        let compacted = eventually("the node declares the missing movements lost", || async {
+            let response = http.get("/movements?after=0").await;
+            (response.status == 410).then_some(response)
         })
         .await;
         compacted.expect_problem(410, "cursor_compacted");
-        let page = eventually("what came after is there", || async {
+        let page = eventually("the movements after the gap are served", || async {
             let page = http.get("/movements?after=21").await;
             (page.status == 200).then_some(page.body)
         })
         .await;
         assert_eq!(page["movements"][0]["seq"], 22, "{page}");
         let node = &cluster.nodes[index];
-        let told = || node.output().matches("are lost: no member has them").count();
-        // The loss is answered for before it is written down.
-        eventually("the loss is told", || async { (told() > 0).then_some(()) }).await;
-        assert_eq!(told(), 1, "{}", node.output());
+        let loss_reports = || node.output().matches("are lost: no member has them").count();
+        // The node responds with 410 before it logs the loss.
+        eventually("the node logs the loss", || async { (loss_reports() > 0).then_some(()) }).await;
+        assert_eq!(loss_reports(), 1, "{}", node.output());
     }
     reserve(&cluster, 0, "A", 1).await;
     cluster.equal_digests().await;
@@ -356,7 +360,7 @@ async fn a_ledger_that_no_member_has_any_more_starts_anew_and_the_store_goes_on(
 }
 
 #[tokio::test]
-async fn a_fourth_joins_and_the_old_leader_is_removed() {
+async fn a_fourth_node_joins_and_the_old_leader_is_removed() {
     let mut cluster = Cluster::start(3).await;
     create(&cluster, 0, "A", 10).await;
     let old = cluster.leader().await;
@@ -365,7 +369,7 @@ async fn a_fourth_joins_and_the_old_leader_is_removed() {
     let contact = cluster.nodes[follower].peer_address.clone();
     cluster.nodes[fourth].start(&["--join", &contact]);
     let http = cluster.http(old);
-    eventually("the fourth has a vote", || async {
+    eventually("the fourth node is a voter", || async {
         let status = http.get("/cluster").await;
         let members = status.body["members"].as_array()?.clone();
         members.iter().any(|member| member["id"] == 4 && member["voter"] == true).then_some(())
@@ -374,8 +378,8 @@ async fn a_fourth_joins_and_the_old_leader_is_removed() {
     let path = format!("/cluster/members/{}", cluster.nodes[old].id);
     let any = cluster.http(fourth);
     eventually("the old leader is removed", || async {
-        let answer = any.send(reqwest::Method::DELETE, &path, &[], None).await;
-        matches!(answer.status, 200 | 204 | 404 | 422).then_some(())
+        let response = any.send(reqwest::Method::DELETE, &path, &[], None).await;
+        matches!(response.status, 200 | 204 | 404 | 422).then_some(())
     })
     .await;
     cluster.nodes[old].kill().await;

@@ -45,7 +45,7 @@ async fn followed_node(cluster: &Cluster) -> Option<usize> {
 }
 
 #[tokio::test]
-async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
+async fn sync_fails_over_from_a_partitioned_node_and_never_understates_its_lag() {
     let (cluster, links) = linked_cluster().await;
     create_row(&cluster, 0).await;
     let sync = Sync::start(&cluster, &[]).await;
@@ -68,7 +68,7 @@ async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
     assert_eq!(feed.last_words().await["code"], "no_leader");
     cluster.http(isolated).get("/feed").await.expect_problem(503, "no_leader");
 
-    // With no quorum anywhere, nothing confirms the view.
+    // Without a quorum, no node can confirm that the view is current.
     links.iter().for_each(|(_, link)| link.cut(true));
     eventually("sync is not ready", || async { (view.get("/readyz").await.status == 503).then_some(()) })
         .await;
@@ -77,9 +77,9 @@ async fn sync_leaves_a_partitioned_node_and_never_understates_its_lag() {
     eventually("the node serves feeds again", || Stream::try_open(address, "/feed")).await;
 }
 
-/// Every timeout is longer than the test's patience, so only noticing the new leader can end a call.
+/// Every timeout exceeds the test's wait limit, so a call can complete only by detecting the new leader.
 #[tokio::test]
-async fn requests_leave_a_paused_leader_as_soon_as_another_leads() {
+async fn requests_fail_over_from_a_paused_leader_as_soon_as_a_new_one_is_elected() {
     let mut cluster = Cluster::start_with(3, &["--request-timeout-ms", "120000"]).await;
     create_row(&cluster, 0).await;
     let options =
@@ -104,7 +104,7 @@ async fn requests_leave_a_paused_leader_as_soon_as_another_leads() {
         )
     };
     let (first, second, order, forwarded) =
-        tokio::time::timeout(WAIT_LIMIT, writes).await.expect("they fail over");
+        tokio::time::timeout(WAIT_LIMIT, writes).await.expect("the writes fail over");
     assert!(first.is_ok() && second.is_ok() && order.is_ok(), "{first:?} {second:?} {order:?}");
     forwarded.expect(201);
     cluster.nodes[leader].signal("CONT").await;
@@ -127,7 +127,7 @@ async fn leadership_is_not_transferred_to_a_dead_or_paused_member() {
     assert!(refusal.text.contains("does not respond"), "{}", refusal.text);
     assert_eq!(http.get("/cluster").await.body["term"], term);
 
-    // The dead member's log is as long as the survivor's.
+    // The dead member's log is as long as the survivor's, so only liveness can decide the target of the transfer.
     http.post("/cluster/leader", json!({})).await.expect(200);
     assert_eq!(cluster.leader().await, survivor);
 }

@@ -1,5 +1,5 @@
-//! The shelf oracle end to end: stores report through the sync service while the leader is killed, with and without
-//! online trade.
+//! Compares the cluster with the shelf oracle, a simulation of the physical stock in a chain of stores. The stores report through
+//! the sync service while the leader is killed repeatedly, with and without online orders.
 
 use std::collections::BTreeMap;
 
@@ -13,24 +13,25 @@ use holdfast_oracles::chain::{Central, Chain, Day, Habits, ITEMS, Observed, Repo
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// The chain runs in real time, because the centre's operations occur when they are committed.
+/// The simulated chain runs in real time, because a central operation takes effect at the cluster time at which it commits.
 const DAY: Day = Day { happenings: 600, max_gap_ms: 3, undated_counts: false, online: None };
 
 const ONLINE: Day =
     Day { happenings: 500, online: Some(Habits { ttl_seconds: None, damages_shelves: true }), ..DAY };
 
-/// The leader is killed during the delivery of every so many batches.
+/// The number of report batches between leader kills. Each kill is concurrent with a delivery.
 const BATCHES_PER_KILL: u32 = 30;
 
-struct Centre {
+/// The chain's head office, which sends commands directly to the cluster.
+struct HeadOffice {
     cluster: Cluster,
-    /// The node that takes the centre's requests. It is never the one that was just killed.
+    /// The node that receives the head office's requests. It is never the one that was just killed.
     node: usize,
     /// The ids that the node generated for the blocks of damaged returns.
     blocks: BTreeMap<u64, Value>,
 }
 
-impl Centre {
+impl HeadOffice {
     /// Applies commands once, and returns the outcome of the last.
     async fn commit(&self, commands: Value) -> Value {
         let (key, body) = (Uuid::now_v7().to_string(), json!({"commands": commands}));
@@ -38,7 +39,7 @@ impl Centre {
         response.body["outcomes"].as_array().unwrap().last().unwrap().clone()
     }
 
-    /// The cluster's UTC time, read from a new movement of a row that is not on any shelf.
+    /// Reads the cluster's UTC time by making a movement on a dummy row that the oracle does not track.
     async fn now_ms(&self) -> i64 {
         self.commit(json!([{"op": "receive", "storeId": "clock", "itemId": "clock", "qty": 1}])).await;
         let history =
@@ -54,14 +55,14 @@ impl Centre {
         .await;
     }
 
-    /// Commits online operations, and compares the outcomes and then the centre's books with the goods.
+    /// Commits online operations, and checks their outcomes and then the cluster's balances against the oracle.
     async fn trade(&mut self, operations: &[Operation], chain: &mut Chain) {
         let commands: Vec<Value> =
             operations.iter().map(|operation| self.online_command(operation, chain.shelves())).collect();
         let (key, body) =
             (Uuid::now_v7().to_string(), json!({"atomic": commands.len() > 1, "commands": commands}));
         let first = self.cluster.http(self.node).post_with_key("/batch", &key, body.clone()).await;
-        // After an uncertain first attempt, a replayed outcome is that attempt's.
+        // If the first attempt's outcome is unknown, a replayed outcome comes from that attempt and does not indicate a duplicate.
         let is_retry = matches!(first.status, 0 | 503);
         let response =
             if is_retry { self.cluster.write(self.node, "/batch", &key, &body).await } else { first };
@@ -203,7 +204,7 @@ impl Centre {
     }
 }
 
-/// The units that a hold or an order reserves. Other bodies have none.
+/// The units that the hold or order in a response body reserves. The result is empty for any other body.
 fn reserved(body: &Value, shelves: &[Shelf]) -> Vec<Units> {
     let units = body["lines"].as_array().into_iter().flatten().map(|line| Units {
         shelf: shelves
@@ -268,12 +269,12 @@ async fn deliver(sync: &Http, reports: &[Report], shelves: &[Shelf]) {
 }
 
 #[tokio::test]
-async fn every_shelf_is_right_after_late_reports_and_leader_kills() {
+async fn balances_match_the_simulated_shelves_after_late_reports_and_leader_kills() {
     run_day(DAY).await;
 }
 
 #[tokio::test]
-async fn no_unit_is_promised_twice_and_no_more_comes_back_than_left() {
+async fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
     let mut chain = run_day(ONLINE).await;
     let situations = &chain.storefront().0.situations;
     for situation in
@@ -284,25 +285,25 @@ async fn no_unit_is_promised_twice_and_no_more_comes_back_than_left() {
 }
 
 async fn run_day(day: Day) -> Chain {
-    let mut centre = Centre { cluster: Cluster::start(3).await, node: 0, blocks: BTreeMap::new() };
-    let sync = Sync::start(&centre.cluster, &[]).await;
+    let mut office = HeadOffice { cluster: Cluster::start(3).await, node: 0, blocks: BTreeMap::new() };
+    let sync = Sync::start(&office.cluster, &[]).await;
     let mut chain = Chain::new(1, day);
     let create = |store: &str, item: &str, units| json!({"op": "createSku", "storeId": store, "itemId": item, "available": units});
     let creates = chain.shelves().iter().map(|shelf| create(&shelf.store, &shelf.item, shelf.units));
-    centre.commit(creates.chain([create("clock", "clock", 0)]).collect()).await;
-    chain.wait_until(centre.now_ms().await + 1);
+    office.commit(creates.chain([create("clock", "clock", 0)]).collect()).await;
+    chain.wait_until(office.now_ms().await + 1);
 
     let (mut batches, mut kills) = (0, 0);
     while let Some(step) = chain.next_step() {
-        centre.catch_up_with(&chain).await;
+        office.catch_up_with(&chain).await;
         match step {
             Step::Commit(operation) => {
-                let outcome = centre.commit(commands(operation, chain.shelves())).await;
+                let outcome = office.commit(commands(operation, chain.shelves())).await;
                 if outcome["status"].as_u64() < Some(300) {
-                    chain.committed(operation, outcome["seq"].as_u64().unwrap(), centre.now_ms().await);
+                    chain.committed(operation, outcome["seq"].as_u64().unwrap(), office.now_ms().await);
                 }
             }
-            Step::Trade(operations) => centre.trade(&operations, &mut chain).await,
+            Step::Trade(operations) => office.trade(&operations, &mut chain).await,
             Step::Deliver(reports) => {
                 batches += 1;
                 let http = sync.http();
@@ -311,18 +312,18 @@ async fn run_day(day: Day) -> Chain {
                     delivery.await;
                     continue;
                 }
-                let leader = centre.cluster.leader().await;
-                tokio::join!(delivery, centre.cluster.nodes[leader].kill());
-                centre.node = centre.cluster.leader().await;
-                centre.cluster.start_node(leader);
+                let leader = office.cluster.leader().await;
+                tokio::join!(delivery, office.cluster.nodes[leader].kill());
+                office.node = office.cluster.leader().await;
+                office.cluster.start_node(leader);
                 kills += 1;
             }
         }
     }
     assert!(kills >= 2, "{batches} batches");
-    centre.check_books(&mut chain).await;
+    office.check_books(&mut chain).await;
 
-    let (node, view) = (centre.cluster.leader_http().await, sync.http());
+    let (node, view) = (office.cluster.leader_http().await, sync.http());
     for Shelf { store, item, units, sold, received, .. } in chain.shelves() {
         let row = node.get(&format!("/inventory/{store}/items/{item}")).await.expect(200).body;
         assert_eq!(
@@ -337,7 +338,7 @@ async fn run_day(day: Day) -> Chain {
         assert_eq!(synced.await["onHand"], *units);
     }
     assert_eq!(node.get("/cluster").await.body["deadLetters"], 0);
-    centre.cluster.equal_digests().await;
-    centre.cluster.audit().await;
+    office.cluster.equal_digests().await;
+    office.cluster.audit().await;
     chain
 }

@@ -26,7 +26,7 @@ fn dns_threads(pid: u32) -> usize {
 }
 
 #[tokio::test]
-async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
+async fn a_slow_or_hung_dns_resolver_blocks_neither_elections_nor_forwarding() {
     let dir = TempDir::with_prefix("holdfast-dns-").unwrap();
     let (library, silence) = (dir.path().join("slow_dns.so"), dir.path().join("silent"));
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/failures/slow_dns.c");
@@ -53,7 +53,7 @@ async fn a_slow_or_silent_resolver_stops_neither_elections_nor_forwarding() {
     cluster.start_node(first);
     let leader = write_and_read(&mut cluster, "C").await;
 
-    // The leader keeps redialling a dead follower, and finds it again by its last good address.
+    // While DNS hangs, the leader keeps redialling a dead follower and reconnects at its last resolved address.
     std::fs::write(&silence, "").unwrap();
     let follower = (leader + 1) % 3;
     cluster.nodes[follower].kill().await;

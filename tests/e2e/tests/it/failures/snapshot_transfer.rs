@@ -1,41 +1,40 @@
-//! A member that is sent a snapshot, or the one that sends it, is killed before it is whole: it is begun again, and nothing
-//! is left of what had come.
+//! The sender or the receiver of a snapshot is killed during the transfer. The transfer must restart and leave no partial files.
 
 use std::time::Duration;
 
 use holdfast_e2e::{Cluster, Http, WAIT_LIMIT, eventually};
 use serde_json::json;
 
-/// Rows of a snapshot of several parts.
+/// Enough rows for a snapshot to be sent in several chunks.
 const ROWS: u64 = 40_000;
 const BATCH: u64 = 2000;
 
-/// So often it is tried to be quicker than a transfer: one is enough.
-const TRIES: u64 = 10;
+/// The kill races with the transfer. The test makes up to this many attempts and needs to win the race once.
+const MAX_ATTEMPTS: u64 = 10;
 
-/// What dies.
+/// Which end of the transfer is killed.
 #[derive(Debug, Clone, Copy, PartialEq)]
-enum Dies {
+enum KillTarget {
     Receiver,
     Sender,
 }
 
-/// A cluster that is asked for more than once.
-struct Shop {
+/// A cluster that is reused across attempts, and the number of rows written to it.
+struct Fixture {
     cluster: Cluster,
     rows: u64,
 }
 
-impl Shop {
-    async fn open() -> Self {
-        let mut shop = Self { cluster: Cluster::start(3).await, rows: 0 };
+impl Fixture {
+    async fn start() -> Self {
+        let mut fixture = Self { cluster: Cluster::start(3).await, rows: 0 };
         for _ in 0..ROWS / BATCH {
-            shop.write(BATCH).await;
+            fixture.write(BATCH).await;
         }
-        shop
+        fixture
     }
 
-    /// Makes so many rows.
+    /// Creates `count` rows.
     async fn write(&mut self, count: u64) {
         let rows: Vec<_> = (self.rows..self.rows + count)
             .map(|row| json!({"op": "createSku", "storeId": "S1", "itemId": format!("{row:0>64}"), "available": row}))
@@ -46,10 +45,10 @@ impl Shop {
         self.rows += count;
     }
 
-    /// Kills a follower; the others go on until they cannot send it what it lacks but by a snapshot.
+    /// Kills a follower, and compacts the others' logs until it can catch up only from a snapshot. Returns the follower's index.
     async fn leave_one_behind(&mut self) -> usize {
         let down = self.cluster.follower().await;
-        let last = number(&self.cluster.http(down), "lastLogIndex").await;
+        let last = status_field(&self.cluster.http(down), "lastLogIndex").await;
         self.cluster.nodes[down].kill().await;
         let others: Vec<Http> =
             (0..3).filter(|&index| index != down).map(|index| self.cluster.http(index)).collect();
@@ -61,53 +60,54 @@ impl Shop {
             }
         }
         for other in &others {
-            eventually("what it lacks is cut from the logs", || async {
-                (number(other, "purgedIndex").await > last).then_some(())
+            eventually("the log is compacted past the dead node's last entry", || async {
+                (status_field(other, "purgedIndex").await > last).then_some(())
             })
             .await;
         }
         down
     }
 
-    /// Files of a member that are being received.
-    fn received(&self, index: usize) -> usize {
+    /// Counts the partially received snapshot files in a member's data directory.
+    fn partial_files(&self, index: usize) -> usize {
         let files = std::fs::read_dir(&self.cluster.nodes[index].dir).into_iter().flatten().flatten();
         files.filter(|file| file.file_name().to_string_lossy().contains("-received-")).count()
     }
 
-    /// A member that is behind comes back and somebody dies while it is sent a snapshot. Whether that was in time.
-    async fn cut_off(&mut self, dies: Dies) -> bool {
+    /// Restarts a lagging member and kills `target` during the snapshot transfer. Returns whether the kill interrupted the
+    /// transfer.
+    async fn interrupt_transfer(&mut self, target: KillTarget) -> bool {
         let down = self.leave_one_behind().await;
         let sender = self.cluster.leader().await;
         self.cluster.start_node(down);
-        let coming = async {
-            while self.received(down) == 0 {
+        let transfer_started = async {
+            while self.partial_files(down) == 0 {
                 tokio::time::sleep(Duration::from_millis(1)).await;
             }
         };
-        tokio::time::timeout(WAIT_LIMIT, coming).await.expect("a snapshot comes");
-        let victim = if dies == Dies::Receiver { down } else { sender };
+        tokio::time::timeout(WAIT_LIMIT, transfer_started).await.expect("the snapshot transfer starts");
+        let victim = if target == KillTarget::Receiver { down } else { sender };
         self.cluster.nodes[victim].kill().await;
-        let is_cut = self.received(down) > 0;
-        if dies == Dies::Sender {
-            // The two that are left go on before it is back.
+        let was_interrupted = self.partial_files(down) > 0;
+        if target == KillTarget::Sender {
+            // The two remaining members must make progress before the sender restarts.
             self.write(1).await;
             self.cluster.equal_digests().await;
         }
         self.cluster.start_node(victim);
         self.cluster.equal_digests().await;
         self.check(down).await;
-        is_cut
+        was_interrupted
     }
 
-    /// The member has everything, by a snapshot, and nothing else.
+    /// Checks that the member caught up from a snapshot, has the complete ledger and kept no partial files.
     async fn check(&mut self, down: usize) {
         let leader = self.cluster.leader_http().await;
         let http = self.cluster.http(down);
-        assert!(number(&http, "snapshotIndex").await >= number(&leader, "purgedIndex").await);
-        assert_eq!(self.received(down), 0, "nothing is left of what was cut off");
+        assert!(status_field(&http, "snapshotIndex").await >= status_field(&leader, "purgedIndex").await);
+        assert_eq!(self.partial_files(down), 0, "no partial snapshot file remains");
         let path = format!("/movements?after={}&limit=1", self.rows - 1);
-        eventually("its ledger is whole", || async {
+        eventually("the member's ledger is complete", || async {
             let first = http.get("/movements?after=0&limit=1").await;
             let last = http.get(&path).await;
             (first.body["movements"][0]["seq"] == 1 && last.body["movements"][0]["seq"] == self.rows)
@@ -117,29 +117,29 @@ impl Shop {
     }
 }
 
-async fn number(http: &Http, name: &str) -> u64 {
+async fn status_field(http: &Http, name: &str) -> u64 {
     http.get("/cluster").await.expect(200).body[name].as_u64().expect("a number")
 }
 
-async fn is_begun_again(dies: Dies) {
-    let mut shop = Shop::open().await;
-    let mut is_cut = false;
-    for _ in 0..TRIES {
-        is_cut = shop.cut_off(dies).await;
-        if is_cut {
+async fn assert_transfer_restarts(target: KillTarget) {
+    let mut fixture = Fixture::start().await;
+    let mut was_interrupted = false;
+    for _ in 0..MAX_ATTEMPTS {
+        was_interrupted = fixture.interrupt_transfer(target).await;
+        if was_interrupted {
             break;
         }
     }
-    assert!(is_cut, "the transfer was always over before the {dies:?} was dead");
-    shop.cluster.audit().await;
+    assert!(was_interrupted, "every transfer finished before the {target:?} was killed");
+    fixture.cluster.audit().await;
 }
 
 #[tokio::test]
-async fn a_snapshot_whose_receiver_dies_is_sent_again() {
-    is_begun_again(Dies::Receiver).await;
+async fn a_snapshot_transfer_restarts_after_the_receiver_is_killed() {
+    assert_transfer_restarts(KillTarget::Receiver).await;
 }
 
 #[tokio::test]
-async fn a_snapshot_whose_sender_dies_is_sent_by_the_next_leader() {
-    is_begun_again(Dies::Sender).await;
+async fn the_next_leader_resends_a_snapshot_after_the_sender_is_killed() {
+    assert_transfer_restarts(KillTarget::Sender).await;
 }

@@ -58,7 +58,7 @@ async fn details(node: &Http, sync: &Http, store: &str, item: &str) -> Value {
 }
 
 #[tokio::test]
-async fn availability_equals_the_nodes_from_the_feed_after_a_restart_and_after_a_rebuild() {
+async fn availability_matches_the_node_when_live_after_a_restart_and_after_a_rebuild() {
     let cluster = Cluster::start(1).await;
     let mut sync = Sync::start(&cluster, &[]).await;
     let (node, http) = (cluster.http(0), sync.http());
@@ -151,7 +151,7 @@ async fn availability_is_refused_until_a_view_is_built() {
 }
 
 #[tokio::test]
-async fn a_group_follows_the_cluster_and_outlasts_an_outage() {
+async fn a_cached_group_tracks_the_cluster_and_is_served_during_an_outage() {
     let mut cluster = Cluster::start(1).await;
     let sync = Sync::start(&cluster, &[]).await;
     let (node, http) = (cluster.http(0), sync.http());
@@ -180,7 +180,7 @@ async fn a_group_follows_the_cluster_and_outlasts_an_outage() {
 }
 
 #[tokio::test]
-async fn a_scoped_key_needs_every_store_that_it_reads() {
+async fn a_scoped_key_must_cover_every_store_in_the_query() {
     let cluster = Cluster::start_with_auth(1, &[]).await;
     let dir = tempfile::tempdir().unwrap();
     let key_file = dir.path().join("key");
@@ -210,14 +210,14 @@ async fn a_scoped_key_needs_every_store_that_it_reads() {
 
 #[tokio::test]
 async fn concurrent_transfers_never_change_the_total() {
-    /// How many different states of the view are checked.
+    /// The number of distinct view states to check.
     const STATES: usize = 100;
     let cluster = Cluster::start(1).await;
     let node = cluster.http(0);
     for store in ["S1", "S2"] {
         create(&node, store, "A", 1_000_000).await;
     }
-    // With one record per read of the feed, every transfer arrives in two halves.
+    // With one record per feed read, the two movements of every transfer arrive separately.
     let sync = Sync::start(&cluster, &["--batch", "1"]).await;
     let is_over = Arc::new(AtomicBool::new(false));
     let writers = [("S1", "S2", 3), ("S2", "S1", 5)].map(|(from, to, qty)| {
@@ -292,7 +292,7 @@ async fn a_transfer_from_before_model_version_5_is_backfilled_without_a_reset() 
 }
 
 #[tokio::test]
-async fn the_views_rows_are_filtered_like_a_nodes() {
+async fn row_filters_give_the_same_results_on_the_view_and_on_a_node() {
     let cluster = Cluster::start(1).await;
     let sync = Sync::start(&cluster, &[]).await;
     let (node, http) = (cluster.http(0), sync.http());

@@ -1,4 +1,4 @@
-//! The sync service: a view that survives everything, messages that reach every store in order, events that count once.
+//! The basics of the sync service: its view of the stock, ordered webhook delivery to stores, and dead letters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,8 +6,8 @@ use holdfast_e2e::{Behaviour, Cluster, Http, Mirror, Receiver, Sync, eventually}
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Flags that make a receiver's failures short.
-const HASTY: &[&str] = &[
+/// Short timeouts and backoffs, so that deliveries to a failing receiver use up their attempts quickly.
+const FAST_RETRIES: &[&str] = &[
     "--webhook-timeout-ms",
     "300",
     "--webhook-attempts",
@@ -27,11 +27,11 @@ async fn create(http: &Http, store: &str, item: &str, available: u64) {
 
 async fn adjust(http: &Http, store: &str, item: &str, delta: i64) -> u64 {
     let path = format!("/inventory/{store}/items/{item}/adjust");
-    let answer = http.post(&path, json!({"delta": delta, "reason": "test"})).await.expect(200);
-    answer.body["lastSeq"].as_u64().expect("a sequence")
+    let response = http.post(&path, json!({"delta": delta, "reason": "test"})).await.expect(200);
+    response.body["lastSeq"].as_u64().expect("a sequence number")
 }
 
-/// The rows of a store by item, page by page, from either service.
+/// Reads all pages of a store's rows from a node or the sync service, keyed by item.
 async fn rows(http: &Http, path: &str) -> BTreeMap<String, Value> {
     let (mut rows, mut after) = (BTreeMap::new(), String::new());
     loop {
@@ -46,25 +46,29 @@ async fn rows(http: &Http, path: &str) -> BTreeMap<String, Value> {
     }
 }
 
-/// Whether a row of the view says what the cluster's row says: all that both of them tell.
+/// Whether every field of the view's row has the same value in the cluster's row.
 fn agrees(view: &Value, cluster: &Value) -> bool {
     let fields = view.as_object().expect("a row");
     fields.iter().all(|(name, value)| cluster[name] == *value)
 }
 
-/// Waits until the view has all that has happened, and compares every row of these stores with the cluster's.
+/// Waits for the view to catch up, and compares every row of these stores with the cluster's. Returns the number of rows.
 async fn assert_equal(cluster: &mut Cluster, sync: &Sync, stores: &BTreeSet<String>) -> usize {
     let leader = cluster.leader_http().await;
     caught_up(&leader, sync).await;
     let (http, mut compared) = (sync.http(), 0);
     for store in stores {
-        let theirs = rows(&leader, &format!("/inventory/{store}/items")).await;
-        let ours = rows(&http, &format!("/state/{store}")).await;
-        assert_eq!(ours.keys().collect::<Vec<_>>(), theirs.keys().collect::<Vec<_>>(), "{store}");
-        for (item, row) in &ours {
-            assert!(agrees(row, &theirs[item]), "{store}/{item}: {row} but {}", theirs[item]);
+        let cluster_rows = rows(&leader, &format!("/inventory/{store}/items")).await;
+        let view_rows = rows(&http, &format!("/state/{store}")).await;
+        assert_eq!(view_rows.keys().collect::<Vec<_>>(), cluster_rows.keys().collect::<Vec<_>>(), "{store}");
+        for (item, row) in &view_rows {
+            assert!(
+                agrees(row, &cluster_rows[item]),
+                "{store}/{item}: the view has {row}, the cluster has {}",
+                cluster_rows[item]
+            );
         }
-        compared += ours.len();
+        compared += view_rows.len();
     }
     compared
 }
@@ -72,27 +76,27 @@ async fn assert_equal(cluster: &mut Cluster, sync: &Sync, stores: &BTreeSet<Stri
 async fn caught_up(leader: &Http, sync: &Sync) {
     let http = sync.http();
     let status = leader.get("/cluster").await.expect(200);
-    let last = status.body["appliedSeq"].as_u64().expect("a sequence");
-    eventually("the view has everything", || async {
+    let last = status.body["appliedSeq"].as_u64().expect("a sequence number");
+    eventually("the view has caught up", || async {
         let page = http.get("/state/S1").await;
         (page.status == 200 && page.body["seq"].as_u64()? >= last).then_some(())
     })
     .await;
 }
 
-/// Subscribes a receiver to a store.
+/// Subscribes a receiver to a store, and returns the subscription's id.
 async fn subscribe(sync: &Sync, store: &str, receiver: &Receiver) -> String {
     let path = format!("/stores/{store}/subscriptions");
     let secret = Receiver::secret();
-    // The first message comes as soon as there is a subscription.
+    // The receiver needs the secret first, because the first message is sent as soon as the subscription exists.
     receiver.know(&secret);
-    let made =
+    let created =
         sync.http().post(&path, json!({"url": receiver.url(), "secret": secret})).await.expect(201).body;
-    assert_eq!(made["secret"], secret);
-    made["subscriptionId"].as_str().expect("an id").to_owned()
+    assert_eq!(created["secret"], secret);
+    created["subscriptionId"].as_str().expect("an id").to_owned()
 }
 
-/// What a store has learned from the messages that its receiver took.
+/// Builds the store's copy of its stock from the messages that its receiver accepted.
 fn mirror(receiver: &Receiver) -> Mirror {
     let mut mirror = Mirror::default();
     for message in receiver.received() {
@@ -103,9 +107,9 @@ fn mirror(receiver: &Receiver) -> Mirror {
     mirror
 }
 
-/// Waits until a receiver has everything up to a sequence.
+/// Waits until the receiver has every message up to sequence number `upto`.
 async fn delivered(receiver: &Receiver, upto: u64) -> Mirror {
-    eventually("the receiver has everything", || async {
+    eventually("the receiver has caught up", || async {
         let mirror = mirror(receiver);
         mirror.at.is_some_and(|at| at >= upto).then_some(mirror)
     })
@@ -113,7 +117,7 @@ async fn delivered(receiver: &Receiver, upto: u64) -> Mirror {
 }
 
 #[tokio::test]
-async fn the_view_answers_with_the_sequence_and_the_lag() {
+async fn view_responses_include_the_sequence_number_and_the_lag() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     for item in ["A", "B", "C"] {
@@ -145,7 +149,7 @@ async fn the_view_answers_with_the_sequence_and_the_lag() {
 }
 
 #[tokio::test]
-async fn retired_rows_policies_and_transfers_are_followed() {
+async fn the_view_tracks_retired_rows_policies_and_transfers() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     let sync = Sync::start(&cluster, &[]).await;
@@ -172,7 +176,7 @@ async fn a_store_gets_its_balances_and_then_every_movement_in_order() {
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 100).await;
     create(&leader, "S2", "A", 100).await;
-    let sync = Sync::start(&cluster, HASTY).await;
+    let sync = Sync::start(&cluster, FAST_RETRIES).await;
     let receiver = Receiver::start().await;
     subscribe(&sync, "S1", &receiver).await;
     let first = delivered(&receiver, 1).await;
@@ -189,12 +193,13 @@ async fn a_store_gets_its_balances_and_then_every_movement_in_order() {
 }
 
 #[tokio::test]
-async fn a_receiver_that_fails_for_a_while_gets_everything_in_order() {
+async fn a_receiver_gets_every_movement_in_order_after_transient_failures() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 1000).await;
-    let patient: Vec<&str> = HASTY.iter().map(|&flag| if flag == "3" { "1000" } else { flag }).collect();
-    let sync = Sync::start(&cluster, &patient).await;
+    let many_attempts: Vec<&str> =
+        FAST_RETRIES.iter().map(|&flag| if flag == "3" { "1000" } else { flag }).collect();
+    let sync = Sync::start(&cluster, &many_attempts).await;
     let mut receiver = Receiver::start().await;
     let id = subscribe(&sync, "S1", &receiver).await;
     delivered(&receiver, 1).await;
@@ -223,7 +228,7 @@ async fn a_receiver_that_fails_for_a_while_gets_everything_in_order() {
     receiver.stop().await;
     expected.insert(adjust(&leader, "S1", "A", -1).await);
     let http = sync.http();
-    eventually("it is missed", || async {
+    eventually("the subscription reports the connection failure", || async {
         let listed = http.get("/stores/S1/subscriptions").await.expect(200).body["subscriptions"][0].clone();
         listed["lastError"].as_str()?.contains("no connection").then_some(())
     })
@@ -235,13 +240,13 @@ async fn a_receiver_that_fails_for_a_while_gets_everything_in_order() {
 }
 
 #[tokio::test]
-async fn a_dead_store_delays_no_other_and_gets_a_reset_when_it_comes_back() {
+async fn an_unresponsive_store_delays_no_other_and_gets_a_reset_when_it_recovers() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     for store in ["S1", "S2"] {
         create(&leader, store, "A", 1000).await;
     }
-    let sync = Sync::start(&cluster, HASTY).await;
+    let sync = Sync::start(&cluster, FAST_RETRIES).await;
     let (dead, alive) = (Receiver::start().await, Receiver::start().await);
     subscribe(&sync, "S1", &dead).await;
     subscribe(&sync, "S2", &alive).await;
@@ -253,7 +258,7 @@ async fn a_dead_store_delays_no_other_and_gets_a_reset_when_it_comes_back() {
         expected.insert(adjust(&leader, "S2", "A", -1).await);
     }
     let mirror = delivered(&alive, *expected.last().unwrap()).await;
-    assert!(expected.is_subset(&mirror.seen), "the other store has all of its own");
+    assert!(expected.is_subset(&mirror.seen), "the healthy store received all of its movements");
     let http = sync.http();
     let letter = eventually("there is a dead letter", || async {
         http.get("/dlq").await.expect(200).body["letters"].as_array()?.first().cloned()
@@ -268,7 +273,7 @@ async fn a_dead_store_delays_no_other_and_gets_a_reset_when_it_comes_back() {
         (mirror.resets.last().map(String::as_str), mirror.rows["A"]["available"].as_i64()),
         (Some("DEAD_LETTER"), Some(998))
     );
-    // It is given what it missed as it was, which it knows to be older than what it has.
+    // A replay delivers the missed message unchanged. Its sequence number shows the store that it predates the reset.
     let id = letter["letterId"].as_str().unwrap();
     let replayed = http.post(&format!("/dlq/{id}/replay"), json!({})).await.expect(200);
     assert_eq!(replayed.body["result"]["status"], "DELIVERED");
@@ -280,32 +285,35 @@ async fn a_dead_store_delays_no_other_and_gets_a_reset_when_it_comes_back() {
 }
 
 #[tokio::test]
-async fn a_letter_that_is_requeued_in_the_cluster_is_tried_again() {
+async fn a_dead_letter_requeued_on_a_node_is_retried_by_the_sync_service() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
-    let sync = Sync::start(&cluster, HASTY).await;
+    let sync = Sync::start(&cluster, FAST_RETRIES).await;
     let sale = json!([{"eventId": "e1", "occurredAt": "2999-01-01T08:00:00Z", "type": "SALE", "itemId": "A", "qty": 1}]);
     let refused = sync.http().post("/stores/S1/events", sale).await.expect(207).body;
     let path = format!("/dead-letters/{}", refused["results"][0]["deadLetterId"].as_str().expect("an id"));
     leader.post(&format!("{path}/requeue"), json!({})).await.expect(200);
-    eventually("it was in vain, and a person has to see to it once more", || async {
+    eventually("the retry fails and the letter is DEAD again", || async {
         let letter = leader.get(&path).await.expect(200).body;
         (letter["status"] == "DEAD" && sync.output().contains("letter failed again")).then_some(())
     })
     .await;
     create(&leader, "S1", "A", 10).await;
     leader.post(&format!("{path}/requeue"), json!({})).await.expect(200);
-    eventually("it is done with", || async { (leader.get(&path).await.status == 404).then_some(()) }).await;
+    eventually("the retry succeeds and the letter is removed", || async {
+        (leader.get(&path).await.status == 404).then_some(())
+    })
+    .await;
     assert_eq!(leader.get("/inventory/S1/items/A").await.expect(200).body["available"], 9);
 }
 
 #[tokio::test]
-async fn a_message_that_finds_no_room_among_the_dead_letters_is_not_lost() {
+async fn a_webhook_is_not_lost_when_the_dead_letter_queue_is_full() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 1000).await;
     leader.send(Method::PUT, "/config", &[], Some(json!({"maxDeadLetters": 1}))).await.expect(200);
-    let sync = Sync::start(&cluster, HASTY).await;
+    let sync = Sync::start(&cluster, FAST_RETRIES).await;
     let receiver = Receiver::start().await;
     subscribe(&sync, "S1", &receiver).await;
     delivered(&receiver, 1).await;
@@ -319,7 +327,7 @@ async fn a_message_that_finds_no_room_among_the_dead_letters_is_not_lost() {
     );
     receiver.behave(Behaviour::HttpResponse(503));
     let seq = adjust(&leader, "S1", "A", -1).await;
-    eventually("its attempts are over", || async {
+    eventually("delivery continues past the attempt limit", || async {
         let listed = http.get("/stores/S1/subscriptions").await.expect(200).body["subscriptions"][0].clone();
         (listed["failures"].as_u64()? > 5).then_some(())
     })
@@ -331,11 +339,11 @@ async fn a_message_that_finds_no_room_among_the_dead_letters_is_not_lost() {
 }
 
 #[tokio::test]
-async fn a_subscription_is_signed_with_both_secrets_while_they_change_and_ends_when_it_is_deleted() {
+async fn a_subscription_signs_with_both_secrets_during_rotation_and_can_be_deleted() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 1000).await;
-    let sync = Sync::start(&cluster, HASTY).await;
+    let sync = Sync::start(&cluster, FAST_RETRIES).await;
     let receiver = Receiver::start().await;
     let id = subscribe(&sync, "S1", &receiver).await;
     delivered(&receiver, 1).await;
@@ -354,7 +362,7 @@ async fn a_subscription_is_signed_with_both_secrets_while_they_change_and_ends_w
     assert!(seq > both);
     delivered(&receiver, seq).await;
     let listed = http.get(path).await.expect(200);
-    assert!(!listed.body.to_string().contains("whsec_"), "secrets are shown once: {listed:?}");
+    assert!(!listed.body.to_string().contains("whsec_"), "the list omits secrets: {listed:?}");
     let one = format!("{path}/{id}");
     http.send(Method::DELETE, &one, &[], None).await.expect(200);
     http.send(Method::DELETE, &one, &[], None).await.expect_problem(404, "unknown_subscription");

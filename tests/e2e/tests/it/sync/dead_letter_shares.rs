@@ -14,7 +14,7 @@ async fn create_stores(http: &Http, stores: &[&str], settings: Value) {
     http.send(Method::PUT, "/config", &[], Some(settings)).await.expect(200);
 }
 
-/// Sends invalid events and returns how many became dead letters. The store must be told to keep all others.
+/// Sends invalid events and returns how many became dead letters. Checks that all others get the status `RETRY`.
 async fn send_invalid(sync: &Http, store: &str, ids: std::ops::Range<usize>) -> usize {
     let events: Vec<Value> = ids.map(|id| json!({"eventId": format!("e{id}")})).collect();
     let body = sync.post(&format!("/stores/{store}/events"), json!(events)).await.expect(207).body;
@@ -29,7 +29,7 @@ async fn send_invalid(sync: &Http, store: &str, ids: std::ops::Range<usize>) -> 
 }
 
 #[tokio::test]
-async fn rejected_events_are_limited_to_their_store_s_share() {
+async fn one_store_cannot_exceed_its_share_of_the_dead_letter_queue() {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
     create_stores(&node, &["S1", "S2", "S3", "S4"], json!({"maxDeadLetters": 80})).await;
@@ -40,7 +40,8 @@ async fn rejected_events_are_limited_to_their_store_s_share() {
     assert_eq!(send_invalid(&http, "S1", 0..200).await, 40);
     assert_eq!(send_invalid(&http, "S1", 39..41).await, 1);
 
-    // Invented stores stop at the reserved quarter, and so does a second real store, apart from its own part.
+    // The last quarter of the queue is reserved for stores that exist. Unknown store ids cannot use it, and each remaining real
+    // store gets only its own share of it.
     let mut invented = 0;
     for store in 0..30 {
         invented += send_invalid(&http, &format!("X{store}"), 0..1).await;

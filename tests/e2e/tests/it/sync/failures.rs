@@ -1,5 +1,5 @@
-//! The sync service is killed, cut off, compacted away and damaged; in the end its view is the cluster's, row by row, and
-//! the stores have every movement in order.
+//! The sync service is killed, loses the cluster, falls behind a ledger trim and has its view corrupted. Afterwards, its view must
+//! match the cluster row by row, and the stores must have received every movement in order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -9,9 +9,9 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// How often the service is killed; HOLDFAST_SYNC_KILLS=50 for the long form.
+/// How many times the service is killed. Set `HOLDFAST_SYNC_KILLS=50` for a longer run.
 const KILLS: u32 = 12;
-/// Baskets that are sold meanwhile, for each kill: about as many as take until the next one.
+/// Baskets to replay per kill, chosen so that the replay lasts about as long as the kills.
 const BASKETS_PER_KILL: u32 = 40;
 
 fn kills() -> u32 {
@@ -25,11 +25,11 @@ async fn create(http: &Http, store: &str, item: &str, available: u64) {
 
 async fn adjust(http: &Http, store: &str, item: &str, delta: i64) -> u64 {
     let path = format!("/inventory/{store}/items/{item}/adjust");
-    let answer = http.post(&path, json!({"delta": delta, "reason": "test"})).await.expect(200);
-    answer.body["lastSeq"].as_u64().expect("a sequence")
+    let response = http.post(&path, json!({"delta": delta, "reason": "test"})).await.expect(200);
+    response.body["lastSeq"].as_u64().expect("a sequence number")
 }
 
-/// Everything that has happened, from the ledger.
+/// Reads the whole ledger.
 async fn movements(leader: &Http) -> Vec<Value> {
     let (mut all, mut after) = (Vec::new(), 0);
     loop {
@@ -42,7 +42,7 @@ async fn movements(leader: &Http) -> Vec<Value> {
     }
 }
 
-/// The rows of a store by item, page by page, from either service.
+/// Reads all pages of a store's rows from a node or the sync service, keyed by item.
 async fn rows(http: &Http, path: &str) -> BTreeMap<String, Value> {
     let (mut rows, mut after) = (BTreeMap::new(), String::new());
     loop {
@@ -58,41 +58,40 @@ async fn rows(http: &Http, path: &str) -> BTreeMap<String, Value> {
 }
 
 async fn last_seq(leader: &Http) -> u64 {
-    leader.get("/cluster").await.expect(200).body["appliedSeq"].as_u64().expect("a sequence")
+    leader.get("/cluster").await.expect(200).body["appliedSeq"].as_u64().expect("a sequence number")
 }
 
-/// Waits until the view has all that has happened, and compares every row of these stores with the cluster's. Returns how
-/// many there are.
+/// Waits for the view to catch up, and compares every row of these stores with the cluster's. Returns the number of rows.
 async fn assert_equal(leader: &Http, sync: &Sync, stores: &BTreeSet<String>) -> usize {
     let (http, last) = (sync.http(), last_seq(leader).await);
-    eventually("the view has everything", || async {
+    eventually("the view has caught up", || async {
         let page = http.get("/state/S1").await;
         (page.status == 200 && page.body["seq"].as_u64()? >= last).then_some(())
     })
     .await;
     let mut compared = 0;
     for store in stores {
-        let theirs = rows(leader, &format!("/inventory/{store}/items")).await;
-        let ours = rows(&http, &format!("/state/{store}")).await;
-        assert_eq!(ours.keys().collect::<Vec<_>>(), theirs.keys().collect::<Vec<_>>(), "{store}");
-        for (item, row) in &ours {
+        let cluster_rows = rows(leader, &format!("/inventory/{store}/items")).await;
+        let view_rows = rows(&http, &format!("/state/{store}")).await;
+        assert_eq!(view_rows.keys().collect::<Vec<_>>(), cluster_rows.keys().collect::<Vec<_>>(), "{store}");
+        for (item, row) in &view_rows {
             let differs =
-                row.as_object().unwrap().iter().find(|(name, value)| theirs[item][*name] != **value);
-            assert_eq!(differs, None, "{store}/{item} but {}", theirs[item]);
+                row.as_object().unwrap().iter().find(|(name, value)| cluster_rows[item][*name] != **value);
+            assert_eq!(differs, None, "{store}/{item}: the cluster has {}", cluster_rows[item]);
         }
-        compared += ours.len();
+        compared += view_rows.len();
     }
     compared
 }
 
-/// A store with a receiver, which is subscribed under an id of its own.
-struct Shop {
+/// A store's webhook receiver and its subscription request. The request has a fixed subscription id, so it is safe to retry.
+struct Subscriber {
     store: String,
     receiver: Receiver,
     body: Value,
 }
 
-impl Shop {
+impl Subscriber {
     async fn new(store: &str) -> Self {
         let receiver = Receiver::start().await;
         let secret = Receiver::secret();
@@ -108,25 +107,25 @@ impl Shop {
     async fn subscribe(&self, sync: &Sync) {
         let (http, path) = (sync.http(), format!("/stores/{}/subscriptions", self.store));
         eventually("the store is subscribed", || async {
-            let answer = http.post(&path, self.body.clone()).await;
-            matches!(answer.status, 200 | 201).then_some(())
+            let response = http.post(&path, self.body.clone()).await;
+            matches!(response.status, 200 | 201).then_some(())
         })
         .await;
     }
 
-    /// Waits until the store has had its first reset, and the service has noted that.
-    async fn is_served(&self, sync: &Sync) {
+    /// Waits until the service has recorded the delivery of the store's initial reset.
+    async fn wait_for_initial_reset(&self, sync: &Sync) {
         let (http, path) = (sync.http(), format!("/stores/{}/subscriptions", self.store));
-        eventually("the store is served", || async {
+        eventually("the initial reset is delivered", || async {
             let listed = http.get(&path).await;
             listed.body["subscriptions"][0]["deliveredSeq"].as_u64()
         })
         .await;
     }
 
-    /// What the store has learned, once it has everything up to its last movement.
+    /// Waits until the store has every message up to sequence number `upto`, and returns its copy of the stock.
     async fn mirror(&self, upto: u64) -> Mirror {
-        eventually("the store has everything", || async {
+        eventually("the store has caught up", || async {
             let mut mirror = Mirror::default();
             self.receiver.received().iter().for_each(|message| mirror.take(&message.body));
             mirror.at.is_some_and(|at| at >= upto).then_some(mirror)
@@ -135,7 +134,7 @@ impl Shop {
     }
 }
 
-/// Plays baskets until they are sold.
+/// Runs `holdfast replay` on part of the retail data set.
 fn replay(
     cluster: &Cluster,
     rejects: &std::path::Path,
@@ -150,27 +149,27 @@ fn replay(
 }
 
 #[tokio::test]
-async fn killed_again_and_again_it_ends_as_the_cluster_and_the_stores_have_every_movement() {
+async fn after_repeated_kills_the_view_matches_the_cluster_and_stores_have_every_movement() {
     let mut cluster = Cluster::start(3).await;
     cluster.leader().await;
     let mut sync = Sync::start(&cluster, &["--batch", "20", "--webhook-batch", "5"]).await;
-    // Two of the busiest stores of the week.
-    let shops = [Shop::new("31782").await, Shop::new("296").await];
-    for shop in &shops {
-        shop.subscribe(&sync).await;
-        shop.is_served(&sync).await;
+    // These are two of the busiest stores in the data set.
+    let subscribers = [Subscriber::new("31782").await, Subscriber::new("296").await];
+    for subscriber in &subscribers {
+        subscriber.subscribe(&sync).await;
+        subscriber.wait_for_initial_reset(&sync).await;
     }
-    // One of them takes its time, so that the service is often killed while a message is under way.
-    shops[0].receiver.behave(Behaviour::TakeSlowly);
+    // One receiver responds slowly, so that the service is often killed while a webhook is in flight.
+    subscribers[0].receiver.behave(Behaviour::TakeSlowly);
     let dir = tempfile::tempdir().unwrap();
     let replay = tokio::spawn(replay(&cluster, &dir.path().join("rejects.csv")));
     for _ in 0..kills() {
-        // Any moment will do: nothing is waited for.
+        // The sleep picks a random moment for the kill.
         tokio::time::sleep(Duration::from_millis(fastrand::u64(20..400))).await;
         sync.kill().await;
         sync.run();
     }
-    shops[0].receiver.behave(Behaviour::Take);
+    subscribers[0].receiver.behave(Behaviour::Take);
     let output = replay.await.unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let leader = cluster.leader_http().await;
@@ -179,17 +178,17 @@ async fn killed_again_and_again_it_ends_as_the_cluster_and_the_stores_have_every
         all.iter().map(|movement| movement["storeId"].as_str().unwrap().to_owned()).collect();
     let compared = assert_equal(&leader, &sync, &stores).await;
     assert!(compared > 500, "{compared} rows were compared");
-    for shop in &shops {
-        let theirs: BTreeSet<u64> = all
+    for subscriber in &subscribers {
+        let expected_seqs: BTreeSet<u64> = all
             .iter()
-            .filter(|movement| movement["storeId"] == shop.store.as_str())
+            .filter(|movement| movement["storeId"] == subscriber.store.as_str())
             .map(|movement| movement["seq"].as_u64().unwrap())
             .collect();
-        assert!(theirs.len() > 50, "{} had {} movements", shop.store, theirs.len());
-        let mirror = shop.mirror(*theirs.last().expect("it sold something")).await;
+        assert!(expected_seqs.len() > 50, "{} had {} movements", subscriber.store, expected_seqs.len());
+        let mirror = subscriber.mirror(*expected_seqs.last().expect("the store has movements")).await;
         assert_eq!(mirror.resets, ["START"], "one reset at the start, and none after it");
-        assert_eq!(mirror.seen, theirs, "every movement came, and no other");
-        let rows = rows(&leader, &format!("/inventory/{}/items", shop.store)).await;
+        assert_eq!(mirror.seen, expected_seqs, "the store received exactly its own movements");
+        let rows = rows(&leader, &format!("/inventory/{}/items", subscriber.store)).await;
         let balances: BTreeMap<String, Value> =
             rows.into_iter().map(|(item, row)| (item, holdfast_e2e::balances(&row))).collect();
         assert_eq!(mirror.balances(), balances);
@@ -198,20 +197,20 @@ async fn killed_again_and_again_it_ends_as_the_cluster_and_the_stores_have_every
 }
 
 #[tokio::test]
-async fn a_cursor_that_was_compacted_a_deleted_view_and_a_damaged_one_are_built_again() {
+async fn the_view_is_rebuilt_after_a_ledger_trim_a_deletion_and_corruption() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     for item in 0..30 {
         create(&leader, "S1", &format!("I{item}"), 1000).await;
     }
     let mut sync = Sync::start(&cluster, &[]).await;
-    let shop = Shop::new("S1").await;
-    shop.subscribe(&sync).await;
-    shop.mirror(30).await;
+    let subscriber = Subscriber::new("S1").await;
+    subscriber.subscribe(&sync).await;
+    subscriber.mirror(30).await;
     let stores = BTreeSet::from(["S1".to_owned()]);
 
     sync.kill().await;
-    // Blocks are dropped whole: enough movements for some of them.
+    // A trim drops only whole ledger blocks, so write enough movements to fill several.
     for n in 0..300 {
         adjust(&leader, "S1", &format!("I{}", n % 30), -1).await;
     }
@@ -221,13 +220,13 @@ async fn a_cursor_that_was_compacted_a_deleted_view_and_a_damaged_one_are_built_
     sync.run();
     assert_eq!(assert_equal(&leader, &sync, &stores).await, 30);
     assert!(sync.output().contains("no longer reaches back"), "{}", sync.output());
-    shop.mirror(adjust(&leader, "S1", "I1", -1).await).await;
+    subscriber.mirror(adjust(&leader, "S1", "I1", -1).await).await;
 
     assert_eq!(sync.stop().await, 0);
     std::fs::remove_dir_all(&sync.dir).unwrap();
     sync.run();
     assert_eq!(assert_equal(&leader, &sync, &stores).await, 30);
-    shop.mirror(adjust(&leader, "S1", "I2", -1).await).await;
+    subscriber.mirror(adjust(&leader, "S1", "I2", -1).await).await;
 
     sync.kill().await;
     let view = sync.dir.join(&sync.views()[0]);
@@ -237,16 +236,16 @@ async fn a_cursor_that_was_compacted_a_deleted_view_and_a_damaged_one_are_built_
     assert_eq!(assert_equal(&leader, &sync, &stores).await, 30);
     assert!(sync.output().contains("did not open"), "{}", sync.output());
     assert!(sync.views().iter().any(|name| name.contains("damaged")), "{:?}", sync.views());
-    let mirror = shop.mirror(adjust(&leader, "S1", "I3", -1).await).await;
-    assert!(mirror.resets.len() >= 4, "the store was told each time: {:?}", mirror.resets);
-    let theirs = rows(&leader, "/inventory/S1/items").await;
+    let mirror = subscriber.mirror(adjust(&leader, "S1", "I3", -1).await).await;
+    assert!(mirror.resets.len() >= 4, "each rebuild sends the store a reset: {:?}", mirror.resets);
+    let cluster_rows = rows(&leader, "/inventory/S1/items").await;
     let balances: BTreeMap<String, Value> =
-        theirs.into_iter().map(|(item, row)| (item, holdfast_e2e::balances(&row))).collect();
+        cluster_rows.into_iter().map(|(item, row)| (item, holdfast_e2e::balances(&row))).collect();
     assert_eq!(mirror.balances(), balances);
 }
 
 #[tokio::test]
-async fn a_cluster_of_another_history_is_taken_over_and_readers_are_told() {
+async fn a_new_cluster_epoch_rebuilds_the_view_and_resets_readers() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 10).await;
@@ -259,24 +258,24 @@ async fn a_cluster_of_another_history_is_taken_over_and_readers_are_told() {
         cluster.nodes[index].kill().await;
     }
     let http = sync.http();
-    eventually("it is not ready without a cluster", || async {
+    eventually("the service is not ready without a cluster", || async {
         (http.get("/readyz").await.status == 503).then_some(())
     })
     .await;
-    assert_eq!(http.get("/state/S1/A").await.expect(200).body["available"], 10, "it answers all the same");
+    assert_eq!(http.get("/state/S1/A").await.expect(200).body["available"], 10, "the view is still served");
     let node = &cluster.nodes[2];
     let recovered = std::process::Command::new(binary("holdfast-node"))
         .args(["recover", "--id", "3", "--peer", &node.peer_address, "--http", &node.http_address])
         .args(["--accept-data-loss", "--dir"])
         .arg(&node.dir)
         .output()
-        .expect("the node's program runs");
+        .expect("holdfast-node runs");
     assert!(recovered.status.success(), "{recovered:?}");
     cluster.start_node(2);
     let leader = cluster.leader_http().await;
     adjust(&leader, "S1", "A", -4).await;
     let old = cursor.split('.').next().unwrap();
-    eventually("the view is of the new history", || async {
+    eventually("the view has the new epoch", || async {
         let page = http.get("/state/S1").await;
         (!page.body["cursor"].as_str()?.starts_with(old)).then_some(())
     })
@@ -289,7 +288,7 @@ async fn a_cluster_of_another_history_is_taken_over_and_readers_are_told() {
     assert_eq!(sync.stop().await, 0);
 }
 
-/// Server-sent events, one by one.
+/// A reader of server-sent events.
 struct Events(Stream);
 
 impl Events {
@@ -300,7 +299,7 @@ impl Events {
         Self(stream)
     }
 
-    /// The next event with data: its name, its id and its data. None when the stream has ended.
+    /// Returns the name, id and data of the next event that has data, or `None` at the end of the stream.
     async fn next(&mut self) -> Option<(String, String, Value)> {
         let (mut name, mut id, mut data) = (String::new(), String::new(), Value::Null);
         loop {
@@ -317,7 +316,7 @@ impl Events {
 }
 
 #[tokio::test]
-async fn a_stream_begins_with_the_balances_and_goes_on_where_it_was() {
+async fn a_store_feed_starts_with_the_balances_and_resumes_from_its_cursor() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     for item in 0..600 {
@@ -345,7 +344,7 @@ async fn a_stream_begins_with_the_balances_and_goes_on_where_it_was() {
         last_id = id;
     }
     assert_eq!(seen, expected);
-    // A reader that was away goes on, over a kill of the service too.
+    // A reader that reconnects resumes from its last event id, even after the service was killed.
     drop(reader);
     expected = vec![adjust(&leader, "S1", "I1", -1).await];
     sync.kill().await;
@@ -357,7 +356,7 @@ async fn a_stream_begins_with_the_balances_and_goes_on_where_it_was() {
         let (name, _, data) = reader.next().await.unwrap();
         assert_eq!((name.as_str(), data["seq"].as_u64()), ("movement", Some(*seq)));
     }
-    // One that was away for too long starts anew.
+    // A reader that is further behind than the outbox retains gets a reset.
     for n in 0..700 {
         adjust(&leader, "S1", &format!("I{}", n % 600), -1).await;
     }
@@ -370,7 +369,7 @@ async fn a_stream_begins_with_the_balances_and_goes_on_where_it_was() {
     http.get("/stores/S1/feed?after=x").await.expect_problem(400, "malformed");
     http.get("/stores/S1/feed?since=1").await.expect_problem(400, "malformed");
     assert!(metric(&sync, "holdfast_sync_streams").await >= 2);
-    // A service that stops says so.
+    // On shutdown, the service ends the stream with a `stopped` error.
     let stopping = sync.stop();
     let mut last = None;
     let reading = async {
@@ -392,7 +391,7 @@ async fn metric(sync: &Sync, name: &str) -> u64 {
 }
 
 #[tokio::test]
-async fn streams_beyond_the_limit_are_refused_and_what_cannot_start_says_why() {
+async fn streams_beyond_the_limit_are_refused_and_startup_failures_give_a_reason() {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     create(&leader, "S1", "A", 10).await;
@@ -401,7 +400,7 @@ async fn streams_beyond_the_limit_are_refused_and_what_cannot_start_says_why() {
     let http = sync.http();
     http.get("/stores/S1/feed").await.expect_problem(503, "overloaded");
     drop(reader);
-    eventually("its place is free again", || async {
+    eventually("the stream slot is free", || async {
         (metric(&sync, "holdfast_sync_streams").await == 0).then_some(())
     })
     .await;

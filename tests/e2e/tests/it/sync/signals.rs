@@ -141,7 +141,7 @@ async fn a_filtered_stream_skips_a_backlog_and_sends_a_bookmark() {
     let mut live = open_feed(&sync, "signal=OUT_OF_STOCK").await;
     let (name, start, _) = next_event(&mut live).await;
     assert_eq!(name, "reset");
-    // This is more than the stream reads from the view at a time.
+    // These 240 movements are more than the stream reads from the view in one batch.
     for delta in [1, -1].repeat(120) {
         adjust(&node, delta).await;
     }

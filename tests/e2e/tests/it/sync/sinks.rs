@@ -1,4 +1,5 @@
-//! Sinks with real brokers: whatever is killed, every record arrives, those of one row or order in their order.
+//! Sinks publish to running brokers. Every record must arrive, in order per row and per order, although the sync service and the
+//! broker are killed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,16 +11,16 @@ use holdfast_e2e::{
 use reqwest::Method;
 use serde_json::{Value, json};
 
-/// Rows that are sold from; one id has dots, which mean something to brokers.
+/// The rows that the test sells from. One item id contains dots, which are separators in subjects and routing keys.
 const ROWS: [(&str, &str); 4] = [("S1", "A"), ("S1", "B.1..x"), ("S2", "A"), ("S2", "C")];
 
 /// The first sale takes a row down to this level.
 const LOW_STOCK_AT: u64 = 999_999;
 
-/// How often broker and service are killed.
+/// How many times the broker and the sync service are each killed.
 const KILLS: u32 = 2;
 
-/// Changes rows and places orders until it is told to stop.
+/// Places orders and adjusts rows until `is_over` is set.
 async fn sell(http: Http, is_over: Arc<AtomicBool>) {
     for (store, item) in ROWS.iter().cycle() {
         if is_over.load(Ordering::Relaxed) {
@@ -32,7 +33,7 @@ async fn sell(http: Http, is_over: Arc<AtomicBool>) {
     }
 }
 
-/// The ledger, from its start.
+/// Reads the whole ledger.
 async fn ledger(http: &Http) -> Vec<Value> {
     let (mut records, mut after) = (Vec::new(), 0);
     loop {
@@ -45,37 +46,37 @@ async fn ledger(http: &Http) -> Vec<Value> {
     }
 }
 
-/// A number of the service, whatever its labels.
-async fn number(sync: &Sync, name: &str) -> Option<u64> {
+/// Reads a metric of the sync service, ignoring its labels.
+async fn metric(sync: &Sync, name: &str) -> Option<u64> {
     let text = sync.http().get("/metrics").await.text;
     text.lines().find(|line| line.starts_with(name))?.rsplit_once(' ')?.1.parse().ok()
 }
 
-/// Waits until the sink has taken something from the service as it runs now.
-async fn takes(sync: &Sync) {
-    let taken =
-        || async { number(sync, "holdfast_sync_sink_records_total").await.filter(|&taken| taken > 0) };
-    eventually("the sink takes records", taken).await;
+/// Waits until the current process of the sync service has published at least one record.
+async fn wait_for_publishing(sync: &Sync) {
+    let published =
+        || async { metric(sync, "holdfast_sync_sink_records_total").await.filter(|&count| count > 0) };
+    eventually("the sink publishes records", published).await;
 }
 
-/// What a record is about.
-fn about(record: &Value) -> Vec<&Value> {
+/// The entity that a record belongs to: an order id, or a store id and an item id.
+fn entity(record: &Value) -> Vec<&Value> {
     match &record["orderId"] {
         order if record["itemId"].is_null() => vec![order],
         _ => vec![&record["storeId"], &record["itemId"]],
     }
 }
 
-/// The records of each row and order without doubles: whoever reads them passes over what is not newer than what it has.
-fn read(published: &[Published]) -> BTreeMap<String, Vec<&Value>> {
-    let mut read: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
+/// Groups records by key and drops duplicates as a consumer would, by skipping any record that is not newer than the key's last.
+fn deduplicate(published: &[Published]) -> BTreeMap<String, Vec<&Value>> {
+    let mut by_key: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
     for (key, record) in published {
-        let of_key = read.entry(key.clone()).or_default();
+        let of_key = by_key.entry(key.clone()).or_default();
         if of_key.last().is_none_or(|last| last["seq"].as_u64() < record["seq"].as_u64()) {
             of_key.push(record);
         }
     }
-    read
+    by_key
 }
 
 async fn every_record_arrives(mut broker: impl Broker) {
@@ -93,20 +94,20 @@ async fn every_record_arrives(mut broker: impl Broker) {
     let is_over = Arc::new(AtomicBool::new(false));
     let selling = tokio::spawn(sell(leader.clone(), is_over.clone()));
     for _ in 0..KILLS {
-        takes(&sync).await;
+        wait_for_publishing(&sync).await;
         sync.kill().await;
         sync.run();
-        takes(&sync).await;
+        wait_for_publishing(&sync).await;
         broker.crash().await;
     }
     is_over.store(true, Ordering::Relaxed);
-    selling.await.expect("everything was sold");
+    selling.await.expect("the writer succeeds");
 
     let ledger = ledger(&leader).await;
     let last = ledger.last().expect("records")["seq"].as_u64();
-    eventually("the sink has everything", || async {
+    eventually("the sink has caught up", || async {
         let (seq, lag) =
-            (number(&sync, "holdfast_sync_seq").await, number(&sync, "holdfast_sync_sink_lag").await);
+            (metric(&sync, "holdfast_sync_seq").await, metric(&sync, "holdfast_sync_sink_lag").await);
         (seq == last && lag == Some(0)).then_some(())
     })
     .await;
@@ -115,14 +116,14 @@ async fn every_record_arrives(mut broker: impl Broker) {
     assert_eq!(signalled.expect("a record has the signal").1["lowStockAt"], LOW_STOCK_AT);
     let mut expected: BTreeMap<String, Vec<&Value>> = BTreeMap::new();
     for record in &ledger {
-        expected.entry(format!("{:?}", about(record))).or_default().push(record);
+        expected.entry(format!("{:?}", entity(record))).or_default().push(record);
     }
-    let read = read(&published);
+    let by_key = deduplicate(&published);
     let found: BTreeMap<String, Vec<&Value>> =
-        read.into_values().map(|records| (format!("{:?}", about(records[0])), records)).collect();
+        by_key.into_values().map(|records| (format!("{:?}", entity(records[0])), records)).collect();
     assert_eq!(found.keys().collect::<Vec<_>>(), expected.keys().collect::<Vec<_>>());
-    for (about, records) in &expected {
-        assert_eq!(&found[about], records, "{about}");
+    for (entity, records) in &expected {
+        assert_eq!(&found[entity], records, "{entity}");
     }
     assert!(!sync.output().contains("s3cret"), "no password is logged");
 }

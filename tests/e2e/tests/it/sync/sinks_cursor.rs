@@ -83,7 +83,8 @@ impl Deployment {
         self.expect_counter("records", records).await;
     }
 
-    /// Leaves the position in the broker alone, as after an upgrade from a version without cursor files.
+    /// Deletes the service's directory, so that only the broker has the sink's position, as after an upgrade from a version without
+    /// cursor files.
     fn lose_directory(&self) {
         std::fs::remove_dir_all(&self.sync.dir).expect("the directory is removed");
     }
@@ -120,7 +121,7 @@ fn stream_config() -> Config {
 }
 
 #[tokio::test]
-async fn kafka_resumes_behind_compressed_batches_and_other_producers() {
+async fn kafka_resumes_despite_compressed_batches_and_other_producers() {
     let Some(broker) = KafkaMock::start().await else { return };
     let mut deployment = Deployment::start(&broker).await;
     for codec in ["gzip", "snappy", "lz4", "zstd"] {
@@ -138,7 +139,7 @@ async fn kafka_resumes_behind_compressed_batches_and_other_producers() {
 }
 
 #[tokio::test]
-async fn nats_stores_each_record_once_beside_another_publisher() {
+async fn nats_stores_each_record_once_despite_a_concurrent_publisher() {
     let Some(mut broker) = NatsServer::start().await else { return };
     let mut deployment = Deployment::start(&broker).await;
     let jetstream = broker.jetstream().await;
@@ -224,7 +225,7 @@ async fn rabbitmq_serves_one_bound_store_and_keeps_its_cursor_in_a_quorum_queue(
     }
     deployment.expect_resume_both_ways(async || {}).await;
 
-    // A broker that has lost its bindings costs no record.
+    // No record is lost while the broker has no bindings.
     deployment.sync.kill().await;
     broker.unbind("stock.S1.*").await;
     deployment.write("S1", 1).await;
@@ -239,7 +240,7 @@ async fn rabbitmq_serves_one_bound_store_and_keeps_its_cursor_in_a_quorum_queue(
 }
 
 #[tokio::test]
-async fn an_operator_sees_and_sets_the_cursor() {
+async fn an_operator_can_list_and_set_the_cursor() {
     let Some(mut broker) = KafkaMock::start().await else { return };
     let mut deployment = Deployment::start(&broker).await;
     deployment.write("S1", 4).await;

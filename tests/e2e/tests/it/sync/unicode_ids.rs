@@ -100,7 +100,7 @@ async fn a_scoped_key_reaches_only_its_own_store() {
 }
 
 #[tokio::test]
-async fn events_wait_for_the_model_version_without_blocking_others() {
+async fn events_that_need_a_newer_model_version_do_not_block_other_events() {
     let (fixture, cluster) = upgraded_cluster().await;
     let node = cluster.http(0);
     // The recorded subscriptions have no receiver in this test.

@@ -80,7 +80,7 @@ fn host_of(url: &str) -> String {
     reqwest::Url::parse(url).unwrap().host_str().unwrap().to_owned()
 }
 
-/// Starts a receiver that answers every request with 503 and a `Retry-After` date. Its clock is decades behind. Returns its
+/// Starts a receiver that responds to every request with 503 and a `Retry-After` date. Its clock is decades behind. Returns its
 /// port on 127.0.0.1 and the arrival time of each request.
 async fn start_throttling_receiver() -> (u16, Log<Instant>) {
     let arrivals = Log::<Instant>::default();
@@ -139,8 +139,8 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
     let path = format!("/stores/S1/subscriptions/{}", request["subscriptionId"].as_str().unwrap());
     wait_for_status(&http, "S1", |status| status["deliveredSeq"].is_u64()).await;
 
-    // Each way to enable resumes delivery with the movement that got the 410.
-    for way in ["route", "subscribe again", "replay", "delete the letter"] {
+    // Each method of enabling the subscription resumes delivery with the movement that got the 410.
+    for method in ["route", "subscribe again", "replay", "delete the letter"] {
         receiver.behave(Behaviour::HttpResponse(410));
         let before = receiver.received().len();
         let seq = add_stock(&node).await;
@@ -151,7 +151,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
         let letters = http.get("/dlq").await.expect(200).body;
         let letter = format!("/dlq/{}", letters["letters"][0]["letterId"].as_str().unwrap());
         receiver.behave(Behaviour::Take);
-        let enabled = match way {
+        let enabled = match method {
             "route" => http.post(&format!("{path}/enable"), json!({})).await,
             "subscribe again" => http.post("/stores/S1/subscriptions", request.clone()).await,
             "replay" => http.post(&format!("{letter}/replay"), json!({})).await,
@@ -160,10 +160,14 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
         enabled.expect(200);
         wait_for_status(&http, "S1", |status| status["deliveredSeq"] == seq).await;
         let received = receiver.received();
-        assert_eq!((received.len(), &received[before + 1].id), (before + 2, &received[before].id), "{way}");
+        assert_eq!(
+            (received.len(), &received[before + 1].id),
+            (before + 2, &received[before].id),
+            "{method}"
+        );
     }
 
-    // The status survives a crash that also loses the service's directory.
+    // The subscription stays disabled after a crash that also loses the service's directory.
     receiver.behave(Behaviour::HttpResponse(410));
     add_stock(&node).await;
     wait_for_status(&http, "S1", |status| status["disabled"] == true).await;
@@ -181,7 +185,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
     assert_eq!(receiver.received().len(), before);
 
     http.send(Method::DELETE, &path, &[], None).await.expect(200);
-    eventually("the marker is deleted with its subscription", || async {
+    eventually("the dead letter for the 410 is deleted with its subscription", || async {
         (http.get("/dlq").await.body["letters"] == json!([])).then_some(())
     })
     .await;
@@ -241,7 +245,7 @@ async fn both_services_use_the_proxy_with_credentials_except_for_excluded_hosts(
 }
 
 #[tokio::test]
-async fn an_allow_list_keeps_both_services_from_an_unlisted_receiver() {
+async fn an_allow_list_stops_both_services_from_calling_an_unlisted_receiver() {
     let (cluster, node) = stocked_cluster().await;
     let (port, arrivals) = start_throttling_receiver().await;
     let (by_address, by_name) =
@@ -260,7 +264,7 @@ async fn an_allow_list_keeps_both_services_from_an_unlisted_receiver() {
             http.post("/stores/S2/subscriptions", json!({"url": format!("http://{host}:{port}/hook")})).await;
         assert!(refused.expect_problem(400, "malformed").text.contains("allow-list"), "{host}");
     }
-    // A name is checked when it is resolved, and a subscription created on a node when it is delivered to.
+    // A host name is checked when it is resolved. A subscription that was created directly on a node is checked at delivery.
     http.post("/stores/S2/subscriptions", json!({"url": by_name})).await.expect(201);
     let on_node = json!({"storeId": "S3", "url": by_address, "secret": Receiver::secret()});
     node.post("/subscriptions", on_node).await.expect(201);
@@ -278,6 +282,6 @@ async fn an_allow_list_keeps_both_services_from_an_unlisted_receiver() {
     let order = OrderService::start(&cluster, &flags).await;
     make_refund_due(&order.http()).await;
     wait_for_metric(&order.http(), "holdfast_order_refund_attempts_failed_total", |count| count > 0).await;
-    assert!(heads.lock().unwrap().is_empty(), "the proxy was not asked");
+    assert!(heads.lock().unwrap().is_empty(), "the proxy received no request");
     assert!(arrivals.lock().unwrap().is_empty(), "the unlisted receiver got nothing");
 }
