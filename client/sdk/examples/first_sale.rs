@@ -3,19 +3,18 @@
 use std::error::Error;
 
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{ErrorCode, NewSku, NewSourcedHold, SourcedLineBody};
+use holdfast_sdk::api::{ErrorCode, NewSku, NewSourcedHold, Receive, SourcedLineBody};
 use holdfast_sdk::model::{ItemId, Quantity, StoreId};
-use serde_json::{from_value, json};
 
 /// Run it after `. .holdfast/env`.
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), Box<dyn Error>> {
     let client = Client::from_env()?;
     let (store, item) = (StoreId::new("EXAMPLE")?, ItemId::new("MUG")?);
-    let row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 0 };
+    let row = NewSku::new(store.clone(), item.clone(), 0);
     match client.create_sku(&row).await {
         Err(error) if error.code() != Some(ErrorCode::SkuExists) => return Err(error.into()),
-        _ => client.receive(&store, &item, &from_value(json!({"qty": 2}))?).await?,
+        _ => client.receive(&store, &item, &Receive::new(Quantity::new(2)?)).await?,
     };
 
     let line = SourcedLineBody::of_store(store, item, Quantity::new(2)?);

@@ -3,23 +3,22 @@
 use std::error::Error;
 
 use futures_util::TryStreamExt;
-use holdfast_sdk::api::{Cursor, ErrorCode, NewSku, Record};
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::api::{Cursor, ErrorCode, NewSku, Receive, Record, Sale};
+use holdfast_sdk::model::{ItemId, Quantity, StoreId};
 use holdfast_sdk::{Client, FeedEvent, FeedFilter};
-use serde_json::{from_value, json};
 
 /// Run it after `. .holdfast/env`.
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), Box<dyn Error>> {
     let client = Client::from_env()?;
     let (store, item) = (StoreId::new("EXAMPLE")?, ItemId::new("PEN")?);
-    let row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 0 };
+    let row = NewSku::new(store.clone(), item.clone(), 0);
     let row = match client.create_sku(&row).await {
         Err(error) if error.code() == Some(ErrorCode::SkuExists) => client.row(&store, &item).await?,
         created => created?,
     };
-    client.receive(&store, &item, &from_value(json!({"qty": 3}))?).await?;
-    let sold = client.sale(&store, &item, &from_value(json!({"qty": 3}))?).await?;
+    client.receive(&store, &item, &Receive::new(Quantity::new(3)?)).await?;
+    let sold = client.sale(&store, &item, &Sale::new(Quantity::new(3)?)).await?;
 
     let filter = FeedFilter { stores: vec![store], items: vec![item], ..FeedFilter::default() };
     let mut feed = client.subscribe(Some(Cursor::bare(row.last_seq)), &filter);

@@ -3,21 +3,20 @@
 use std::error::Error;
 
 use holdfast_sdk::api::{
-    ErrorCode, LineBody, NewFulfillment, NewOrder, NewReturn, NewSku, ReportPayment, SourcedLineBody,
+    ErrorCode, LineBody, NewFulfillment, NewOrder, NewReturn, NewSku, Receive, ReportPayment, SourcedLineBody,
 };
 use holdfast_sdk::model::{GroupId, ItemId, OrderId, Quantity, StoreId};
 use holdfast_sdk::{Client, OrderQuery};
-use serde_json::{from_value, json};
 
 /// Run it after `. .holdfast/env`.
 #[tokio::main(flavor = "current_thread")]
 pub async fn main() -> Result<(), Box<dyn Error>> {
     let client = Client::from_env()?;
     let (store, item) = (StoreId::new("EXAMPLE")?, ItemId::new("LAMP")?);
-    let row = NewSku { store_id: store.clone(), item_id: item.clone(), available: 0 };
+    let row = NewSku::new(store.clone(), item.clone(), 0);
     match client.create_sku(&row).await {
         Err(error) if error.code() != Some(ErrorCode::SkuExists) => return Err(error.into()),
-        _ => client.receive(&store, &item, &from_value(json!({"qty": 1}))?).await?,
+        _ => client.receive(&store, &item, &Receive::new(Quantity::new(1)?)).await?,
     };
     let group = GroupId::new("example-stores")?;
     client.set_group(&group, &[StoreId::new("EXAMPLE-OUTLET")?, store.clone()]).await?;
@@ -27,7 +26,7 @@ pub async fn main() -> Result<(), Box<dyn Error>> {
     let placed = client.check_out(NewOrder::of_lines(vec![line]).deferred()).await?;
     println!("{} at {}", placed.status, placed.lines[0].store_id);
     let id: OrderId = placed.order_id.parse()?;
-    let mut payment = ReportPayment::new("pay-1".parse()?, "SUCCEEDED".to_owned());
+    let mut payment = ReportPayment::succeeded("pay-1".parse()?);
     payment.hold_id = Some(placed.hold_id.parse()?);
     println!("{}", client.report_payment(id, &payment).await?.status);
 
@@ -44,7 +43,7 @@ pub async fn main() -> Result<(), Box<dyn Error>> {
         query.after = Some(next);
     }
 
-    let lines = vec![LineBody { store_id: store, item_id: item, qty: one }];
+    let lines = vec![LineBody::new(store, item, one)];
     let order = client.return_order(id, &NewReturn::new("return-1".parse()?, lines)).await?;
     println!("returned: {} unit", order.returns[0].lines[0].qty);
     Ok(())

@@ -1,7 +1,6 @@
-//! The client, its options, and the retry loop behind the typed methods: it follows redirects and backs off until a call
+//! The client, and the retry loop behind the typed methods: it follows redirects and backs off until a call
 //! succeeds, is refused or times out.
 
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -12,75 +11,15 @@ use reqwest::Method;
 use reqwest::header::HeaderValue;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 
-use crate::Error;
 use crate::transport::attempt::{Answer, Attempt, Call, Payload, attempt};
+use crate::transport::backoff::Backoff;
+use crate::transport::cluster::Cluster;
 use crate::transport::fast_path::{FastPath, FastPathResult, hold_result};
 use crate::transport::nodes::{Nodes, Target};
 use crate::transport::pool::Transport;
-
-/// The upper bound of the random delay before the first retry. It doubles with each retry.
-const FIRST_BACKOFF: Duration = Duration::from_millis(10);
-/// The cap on the backoff, not counting a node's `Retry-After`. It is short because an election takes less than a second.
-const MAX_BACKOFF: Duration = Duration::from_millis(400);
-/// The number of consecutive redirects followed without a delay. Nodes that disagree about the leader could otherwise keep a
-/// client in a tight loop.
-const MAX_REDIRECTS: u32 = 3;
-
-/// Timeouts, TLS and authentication settings of a client.
-#[derive(Debug, Clone)]
-pub struct Options {
-    /// The time limit for a call, including all its retries.
-    pub call_timeout: Duration,
-    /// The time limit for one attempt. It should exceed the node's own request timeout, so that a healthy node responds before
-    /// the client gives up.
-    pub attempt_timeout: Duration,
-    /// The time limit for establishing a connection.
-    pub connect_timeout: Duration,
-    /// A PEM file with the CA certificates that verify the nodes. Setting it turns on TLS.
-    pub ca: Option<PathBuf>,
-    /// The API key, for a cluster that requires authentication.
-    pub api_key: Option<ApiKey>,
-}
-
-/// A secret API key. `Debug` does not print it.
-#[derive(Clone, PartialEq, Eq)]
-pub struct ApiKey(String);
-
-impl ApiKey {
-    /// Creates a key from text, ignoring surrounding whitespace.
-    #[must_use]
-    pub fn new(text: &str) -> Self {
-        Self(text.trim().to_owned())
-    }
-}
-
-impl std::ops::Deref for ApiKey {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        &self.0
-    }
-}
-
-impl std::fmt::Debug for ApiKey {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("ApiKey(…)")
-    }
-}
-
-impl Default for Options {
-    fn default() -> Self {
-        Self {
-            call_timeout: Duration::from_secs(15),
-            attempt_timeout: Duration::from_secs(6),
-            connect_timeout: Duration::from_secs(1),
-            ca: None,
-            api_key: None,
-        }
-    }
-}
+use crate::{Error, Options};
 
 /// The maximum length of an idempotency key, which must be printable ASCII.
 const MAX_KEY_BYTES: usize = 255;
@@ -88,16 +27,10 @@ const MAX_KEY_BYTES: usize = 255;
 /// A client for one cluster. It is cheap to clone, and clones share their connections and the known leader.
 #[derive(Debug, Clone)]
 pub struct Client {
-    inner: Arc<Inner>,
-    transport: Transport,
+    cluster: Cluster,
+    options: Arc<Options>,
     key: Option<Arc<str>>,
     fast_path: Option<Arc<FastPath>>,
-}
-
-#[derive(Debug)]
-struct Inner {
-    nodes: Arc<Nodes>,
-    options: Options,
 }
 
 impl Client {
@@ -112,7 +45,8 @@ impl Client {
     ) -> Result<Self, Error> {
         let nodes = Arc::new(Nodes::new(endpoints)?);
         let transport = Transport::new(&options)?;
-        Ok(Self { inner: Arc::new(Inner { nodes, options }), transport, key: None, fast_path: None })
+        let cluster = Cluster { nodes, transport, coalescer: None };
+        Ok(Self { cluster, options: Arc::new(options), key: None, fast_path: None })
     }
 
     /// Returns a client that sends `key` as the idempotency key of every write. Use it for one write only: a second write to the
@@ -141,13 +75,19 @@ impl Client {
     /// never sends its own API key.
     #[must_use]
     pub fn on_behalf(&self, authorization: Option<&HeaderValue>) -> Self {
-        Self { transport: self.transport.on_behalf(authorization), ..self.clone() }
+        self.with_transport(self.transport().on_behalf(authorization))
     }
 
     /// Returns a client that sends `traceparent` (W3C Trace Context) with its requests.
     #[must_use]
     pub fn within(&self, traceparent: Option<HeaderValue>) -> Self {
-        Self { transport: self.transport.within(traceparent), ..self.clone() }
+        self.with_transport(self.transport().within(traceparent))
+    }
+
+    fn with_transport(&self, transport: Transport) -> Self {
+        let mut client = self.clone();
+        client.cluster.transport = transport;
+        client
     }
 
     /// Returns a client that coalesces small concurrent writes into one request, for a process that serves many callers. This
@@ -156,13 +96,9 @@ impl Client {
     /// finished.
     #[must_use]
     pub fn with_coalescing(&self) -> Self {
-        Self { transport: self.transport.with_coalescing(), fast_path: Some(Arc::default()), ..self.clone() }
-    }
-
-    /// An alias of `with_coalescing`, kept for compatibility.
-    #[must_use]
-    pub fn gathered(&self) -> Self {
-        self.with_coalescing()
+        let mut client = self.clone();
+        (client.cluster.coalescer, client.fast_path) = (Some(Arc::default()), Some(Arc::default()));
+        client
     }
 
     /// Returns a client for other nodes, or for a service, with this client's options, connection pool and credentials.
@@ -170,44 +106,48 @@ impl Client {
     /// # Errors
     /// Fails if `endpoints` is empty or an endpoint is not a valid address.
     pub fn of(&self, endpoints: impl IntoIterator<Item = impl AsRef<str>>) -> Result<Self, Error> {
-        let (nodes, options) = (Arc::new(Nodes::new(endpoints)?), self.inner.options.clone());
-        Ok(Self {
-            inner: Arc::new(Inner { nodes, options }),
-            transport: self.transport.clone(),
-            key: None,
-            fast_path: None,
-        })
+        let cluster = Cluster { nodes: Arc::new(Nodes::new(endpoints)?), ..self.cluster.clone() };
+        Ok(Self { cluster, options: self.options.clone(), key: None, fast_path: None })
+    }
+
+    /// Starts following the cluster's membership in the background, until the last clone of this client is dropped. The first
+    /// response from a node does this too, so call it only if the client may stay idle while all its endpoints are replaced.
+    ///
+    /// # Panics
+    /// Panics outside a Tokio runtime.
+    pub fn track_membership(&self) {
+        self.cluster.track_membership();
     }
 
     /// The endpoints that this client was created with.
     #[must_use]
     pub fn endpoints(&self) -> &[String] {
-        self.inner.nodes.seeds()
+        self.cluster.nodes.seeds()
     }
 
     /// Whether the client is configured with neither TLS nor an API key.
     #[must_use]
     pub fn is_open(&self) -> bool {
-        self.inner.options.ca.is_none() && self.inner.options.api_key.is_none()
+        self.options.ca.is_none() && self.options.api_key.is_none()
     }
 
     /// Returns the error if every endpoint has failed, none has ever responded, and the TLS settings are a cause. Retrying is then
     /// pointless.
     #[must_use]
     pub fn tls_error(&self) -> Option<Error> {
-        self.inner.nodes.tls_error()
+        self.cluster.nodes.tls_error()
     }
 
     pub(crate) fn nodes(&self) -> &Arc<Nodes> {
-        &self.inner.nodes
+        &self.cluster.nodes
     }
 
     pub(crate) fn transport(&self) -> &Transport {
-        &self.transport
+        &self.cluster.transport
     }
 
     pub(crate) fn options(&self) -> &Options {
-        &self.inner.options
+        &self.options
     }
 
     /// Sends a `GET` with retries, to the leader if one is known and otherwise to each node in turn.
@@ -222,7 +162,15 @@ impl Client {
         call: &Call<'_>,
     ) -> Result<T, Error> {
         let target = Target { address: node.to_owned(), forwards: false };
-        match attempt(&self.transport, &target, call, self.inner.options.call_timeout).await {
+        match attempt(
+            self.transport(),
+            self.cluster.coalescer.as_ref(),
+            &target,
+            call,
+            self.options.call_timeout,
+        )
+        .await
+        {
             Attempt::Done { answer, .. } => parse(&answer.body),
             Attempt::Refused { problem, .. } => Err(Error::Refused(problem)),
             Attempt::NotAccepted { detail, problem, .. } => Err(Error::Unavailable { detail, problem }),
@@ -242,7 +190,7 @@ impl Client {
     /// Retries until the call succeeds, is refused or times out. A request that is not idempotent is not retried once it may have
     /// been applied.
     pub(crate) async fn call(&self, call: &Call<'_>) -> Result<Bytes, Error> {
-        match self.call_within(call, self.inner.options.call_timeout).await? {
+        match self.call_within(call, self.options.call_timeout).await? {
             FinalResponse::Done(answer) => Ok(answer.body),
             FinalResponse::Refused(problem, _) => Err(Error::Refused(problem)),
         }
@@ -255,16 +203,16 @@ impl Client {
         &self,
         path: &str,
         body: &B,
-        command: impl FnOnce() -> Command,
+        command: Command,
     ) -> Result<Hold, Error> {
-        let Options { call_timeout, attempt_timeout, .. } = self.inner.options;
+        let Options { call_timeout, attempt_timeout, .. } = *self.options;
         let deadline = Instant::now() + call_timeout;
         let mut seen = AttemptHistory::default();
         if let Some(fast_path) = &self.fast_path
             && self.key.is_none()
-            && self.transport.traceparent().is_none()
+            && self.transport().traceparent().is_none()
         {
-            match fast_path.send(self, command(), attempt_timeout.min(call_timeout)).await {
+            match fast_path.send(&self.cluster, command, attempt_timeout.min(call_timeout)).await {
                 FastPathResult::Done(reply) => {
                     if let Some(done) = hold_result(reply) {
                         return done;
@@ -300,10 +248,10 @@ impl Client {
         deadline: Instant,
         mut seen: AttemptHistory,
     ) -> Result<FinalResponse, Error> {
-        let Inner { nodes, options } = &*self.inner;
-        let mut pace = Backoff::new(deadline);
+        let (nodes, options) = (self.nodes(), self.options());
+        let mut backoff = Backoff::new(deadline);
         if let Some(wait) = seen.asked_wait.take()
-            && !pace.wait(Some(wait)).await
+            && !backoff.wait(Some(wait)).await
         {
             "the node is overloaded".clone_into(&mut seen.detail);
             return Err(seen.into_error(false));
@@ -315,7 +263,7 @@ impl Client {
             target.forwards |= must_forward;
             let node = &target.address;
             let left = deadline.saturating_duration_since(Instant::now());
-            match self.attempt(&target, call, left.min(options.attempt_timeout)).await {
+            match self.cluster.attempt(&target, call, left.min(options.attempt_timeout)).await {
                 Attempt::Done { answer, .. } => return Ok(FinalResponse::Done(answer)),
                 Attempt::Refused { problem, answer } => {
                     return match seen.unknown {
@@ -330,7 +278,7 @@ impl Client {
                     seen.detail = format!("{node}: redirected to the leader {leader}");
                     must_forward |= leader == *node;
                     nodes.redirected(node, leader);
-                    if pace.follow() {
+                    if backoff.follow() {
                         continue;
                     }
                     must_forward = true;
@@ -353,7 +301,7 @@ impl Client {
             if let Some(error) = nodes.tls_error().filter(|_| seen.unknown.is_none()) {
                 return Err(error);
             }
-            if !pace.wait(seen.asked_wait.take()).await {
+            if !backoff.wait(seen.asked_wait.take()).await {
                 return Err(seen.into_error(call.is_read()));
             }
         }
@@ -386,44 +334,6 @@ impl AttemptHistory {
             Some(detail) if !is_read => Error::OutcomeUnknown(detail),
             _ => Error::Unavailable { detail: self.detail, problem: self.problem },
         }
-    }
-}
-
-/// Exponential backoff with full jitter, so that clients that failed together do not retry together.
-pub(crate) struct Backoff {
-    deadline: Instant,
-    backoff: Duration,
-    redirects: u32,
-}
-
-impl Backoff {
-    /// Creates a backoff whose deadline is `time` from now.
-    pub(crate) fn within(time: Duration) -> Self {
-        Self::new(Instant::now() + time)
-    }
-
-    fn new(deadline: Instant) -> Self {
-        Self { deadline, backoff: FIRST_BACKOFF, redirects: 0 }
-    }
-
-    /// Counts a redirect and returns whether it may be followed without a delay.
-    fn follow(&mut self) -> bool {
-        self.redirects += 1;
-        self.redirects <= MAX_REDIRECTS && Instant::now() < self.deadline
-    }
-
-    /// Sleeps before the next attempt, for `at_least` plus jitter. Returns false without sleeping if that would reach the
-    /// deadline.
-    pub(crate) async fn wait(&mut self, at_least: Option<Duration>) -> bool {
-        let jitter = self.backoff.mul_f64(fastrand::f64());
-        let wait = at_least.unwrap_or_default() + jitter;
-        if Instant::now() + wait >= self.deadline {
-            return false;
-        }
-        sleep(wait).await;
-        self.backoff = (self.backoff * 2).min(MAX_BACKOFF);
-        self.redirects = 0;
-        true
     }
 }
 

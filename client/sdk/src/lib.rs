@@ -12,16 +12,19 @@
 //! of a hold or receiving *part* of a transfer.
 
 mod client;
+mod compat;
 mod environment;
 mod error;
+mod options;
 mod routes;
 mod streams;
 mod transport;
 
-pub use client::{ApiKey, Client, Options};
+pub use client::Client;
 pub use error::Error;
 pub use holdfast_api as api;
 pub use holdfast_model as model;
+pub use options::{ApiKey, Options};
 pub use routes::queries::{HoldQuery, MovementQuery, OrderQuery, RowQuery, TransferQuery};
 pub use routes::relay::Relay;
 pub use routes::sync_service::{SinkState, SyncService, ViewPage, ViewRow};

@@ -193,7 +193,7 @@ impl Confirm {
         let mut body = HoldConfirmation::new();
         (body.lines, body.reacquire) = (unless_empty(self.lines), self.reacquire);
         (body.force, body.occurred_at) = (self.force, self.occurred.at);
-        print(out, &client.report_confirmation(self.hold, &body).await?)
+        print(out, &client.confirm_hold(self.hold, &body).await?)
     }
 }
 

@@ -199,7 +199,7 @@ impl Sku {
                 let mut body = Adjustment::new(row.rest.0, reason);
                 (body.reference, body.expected_version, body.occurred_at) =
                     (reference, expected_version, occurred.at);
-                client.report_adjustment(&row.store, &row.item, &body).await?
+                client.adjust_row(&row.store, &row.item, &body).await?
             }
             Self::Count { row, as_of_seq, about } => {
                 let About { reason, reference, event_id, occurred_at } = about;

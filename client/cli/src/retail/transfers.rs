@@ -1,7 +1,9 @@
 //! `holdfast transfer`: moves stock between stores, and announces deliveries from suppliers.
 
 use clap::{Args, Subcommand, ValueEnum};
-use holdfast_sdk::api::{Close, NewShipment, Transfer, TransferCancellation, TransferReceipt, time};
+use holdfast_sdk::api::{
+    NewShipment, Transfer, TransferCancellation, TransferClosure, TransferReceipt, time,
+};
 use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
 use uuid::Uuid;
@@ -241,13 +243,15 @@ impl TransferCommand {
             Self::Receive { transfer, qty, occurred } => {
                 let mut body = TransferReceipt::new();
                 (body.qty, body.occurred_at) = (qty, occurred.at);
-                client.report_transfer_receipt(transfer, &body).await?
+                client.receive_shipment(transfer, &body).await?
             }
-            Self::Close { transfer, reason } => client.close_transfer(transfer, &Close { reason }).await?,
+            Self::Close { transfer, reason } => {
+                client.close_shipment(transfer, &TransferClosure::new(reason)).await?
+            }
             Self::Cancel { transfer, reason, occurred } => {
                 let mut body = TransferCancellation::new();
                 (body.reason, body.occurred_at) = (reason, occurred.at);
-                client.report_transfer_cancellation(transfer, &body).await?
+                client.cancel_shipment(transfer, &body).await?
             }
         };
         out.print(&transfer, |transfer| tables::transfers(std::slice::from_ref(transfer)))

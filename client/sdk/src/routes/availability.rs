@@ -1,22 +1,19 @@
 //! Bulk availability, and the groups of stores that availability reads and sourced lines can name.
 
-use holdfast_api::{Availability, AvailabilityQuery, Group, GroupPage, GroupStores, Retire, path_segment};
-use holdfast_model::{GroupId, StoreId};
+use holdfast_api::routes::GroupRoute;
+use holdfast_api::{Availability, AvailabilityQuery, Group, GroupPage, GroupStores, Retire};
+use holdfast_model::{Command, GroupId, StoreId};
 use reqwest::Method;
 use serde_json::Value;
 
 use crate::client::{parse, payload};
-use crate::routes::calls::Idempotency;
-use crate::streams::pages::parameter;
+use crate::routes::write::at;
 use crate::transport::attempt::{AVAILABILITY_PATH, Call};
+use crate::transport::url::{parameter, path};
 use crate::{Client, Error};
 
 /// A group may have 1,000 stores, so a page of groups is kept small.
 const GROUP_PAGE_SIZE: usize = 100;
-
-fn group_path(group: &GroupId) -> String {
-    format!("/groups/{}", path_segment(group.as_str()))
-}
 
 /// Availability and groups of stores.
 ///
@@ -33,19 +30,21 @@ impl Client {
     /// Creates or replaces a group, with `stores` in order of preference.
     pub async fn set_group(&self, group: &GroupId, stores: &[StoreId]) -> Result<Group, Error> {
         let body = GroupStores::new(stores.to_vec());
-        self.change(Method::PUT, &group_path(group), Idempotency::Keyed, &body).await
+        let command = body.clone().into_command(group.clone());
+        self.execute(at(GroupRoute::Set, &[group]), &body, command).await
     }
 
     /// Returns a group.
     pub async fn group(&self, group: &GroupId) -> Result<Group, Error> {
-        self.get(&group_path(group)).await
+        self.get(&path(GroupRoute::Get, &[group])).await
     }
 
     /// Returns all groups, ordered by ID.
     pub async fn groups(&self) -> Result<Vec<Group>, Error> {
+        let list = GroupRoute::List.access().path;
         let (mut groups, mut after) = (Vec::new(), String::new());
         loop {
-            let page: GroupPage = self.get(&format!("/groups?limit={GROUP_PAGE_SIZE}{after}")).await?;
+            let page: GroupPage = self.get(&format!("{list}?limit={GROUP_PAGE_SIZE}{after}")).await?;
             groups.extend(page.groups);
             let Some(next) = page.next else { return Ok(groups) };
             after = parameter("after", next.as_str());
@@ -54,8 +53,8 @@ impl Client {
 
     /// Deletes a group. Holds and orders that were sourced from it keep their stores.
     pub async fn delete_group(&self, group: &GroupId) -> Result<(), Error> {
-        let _: Value =
-            self.change(Method::DELETE, &group_path(group), Idempotency::Keyed, &Retire {}).await?;
+        let command = Command::DeleteGroup { group: group.clone() };
+        let _: Value = self.execute(at(GroupRoute::Delete, &[group]), &Retire {}, command).await?;
         Ok(())
     }
 }

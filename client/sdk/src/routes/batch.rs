@@ -1,14 +1,16 @@
 //! Sends many commands in one `/batch` request, in the binary encoding. IDs and idempotency keys are assigned before the first
 //! attempt, so that retries are safe.
 
-use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, Problem, aborted_batch};
-use holdfast_model::codec::{self, CodecError};
+use holdfast_api::routes::BatchRoute;
+use holdfast_api::{BatchCommand, BatchRequest, BatchResult, MAX_BATCH_COMMANDS, Problem, aborted_batch};
 use holdfast_model::{Command, Refusal, Reply};
-use reqwest::Method;
+use serde::Deserialize;
+use serde_json::Value;
 use uuid::Uuid;
 
-use crate::routes::calls::new_key;
-use crate::transport::attempt::{Call, Payload};
+use crate::routes::ids::new_key;
+use crate::routes::write::{Idempotency, at};
+use crate::transport::binary_batch::{batch_call, decode_replies};
 use crate::{Client, Error};
 
 impl Client {
@@ -74,6 +76,22 @@ impl Client {
         Err(Error::Refused(Box::new(problem)))
     }
 
+    /// Executes a JSON batch in the format of [`BatchRequest`]. Each command succeeds or fails independently, unless the batch
+    /// is `atomic`. A request that may have been applied is retried only if the client has an idempotency key, or every
+    /// command is idempotent or has its own. [`Client::batch`] adds the missing IDs and keys, and is faster.
+    ///
+    /// # Errors
+    /// See [`Error`]. Returns [`Error::Invalid`] if the JSON is not a valid batch.
+    pub async fn batch_json(&self, batch: &Value) -> Result<BatchResult, Error> {
+        let body = BatchRequest::deserialize(batch)
+            .map_err(|error| Error::Invalid(format!("invalid batch: {error}")))?;
+        let is_safe =
+            |one: &BatchCommand| one.idempotency_key.is_some() || one.command.properties().idempotent;
+        let is_repeatable = self.key().is_some() || body.commands.iter().all(is_safe);
+        let idempotency = if is_repeatable { Idempotency::Inherent } else { Idempotency::Never };
+        self.change(at(BatchRoute::Commands, &[]), idempotency, batch).await
+    }
+
     async fn send_batch(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
         if let Some(index) = commands.iter().position(|one| matches!(one.command, Command::Atomic { .. })) {
             return Err(Error::Invalid(format!(
@@ -92,22 +110,6 @@ impl Client {
             Err(Error::Protocol(format!("{} replies to {} commands", replies.len(), commands.len())))
         }
     }
-}
-
-/// The request for a binary batch. Its parameters tell the node which fields and variants this client can decode.
-pub(crate) fn batch_call(commands: &[BatchCommand], is_repeatable: bool) -> Call<'static> {
-    let payload = Payload::Octets(codec::encode_fast(commands).into());
-    Call {
-        method: Method::POST,
-        path: "/batch?details=true&modelVersion=7",
-        key: None,
-        payload,
-        is_repeatable,
-    }
-}
-
-pub(crate) fn decode_replies(body: &[u8]) -> Result<Vec<Reply>, CodecError> {
-    holdfast_model::decode_replies::<MAX_BATCH_COMMANDS>(body)
 }
 
 /// The command that precedes `commands` to make them atomic. It counts towards the batch's limit.
@@ -138,7 +140,7 @@ mod tests {
     use holdfast_model::{HoldId, ItemId, Line, OrderAction, OrderId, Quantity, StoreId};
 
     use super::*;
-    use crate::routes::calls::new_hold_id;
+    use crate::routes::ids::new_hold_id;
 
     fn line() -> Line {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());

@@ -1,14 +1,17 @@
-//! The typed methods of `Client`, one file for each resource.
+//! The typed methods of `Client`, one file for each resource. `write` sends their writes.
 
 pub mod archive;
 pub mod availability;
 pub mod batch;
-pub mod calls;
-pub mod carts;
-pub mod fulfillment;
-pub mod goods;
+pub mod cluster;
+pub mod holds;
+pub mod ids;
+pub mod orders;
 pub mod queries;
+pub mod registry;
 pub mod relay;
 pub mod scoped_hold;
-pub mod supply;
+pub mod stock;
 pub mod sync_service;
+pub mod transfers;
+pub mod write;

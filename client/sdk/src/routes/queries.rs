@@ -3,11 +3,11 @@
 
 use std::fmt::Display;
 
-use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage, path_segment};
+use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, StockRoute, TransferRoute};
+use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage};
 use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
-use crate::routes::calls::row_path;
-use crate::streams::pages::parameter;
+use crate::transport::url::{parameter, path};
 use crate::{Client, Error};
 
 /// Selects holds. A hold must meet every condition that is set.
@@ -123,7 +123,7 @@ impl Url {
 impl Client {
     /// Returns a page of holds, including committed holds and blocks.
     pub async fn find_holds(&self, query: &HoldQuery) -> Result<HoldList, Error> {
-        let url = Url("/holds".to_owned())
+        let url = Url(path(HoldRoute::List, &[]))
             .with("storeId", query.store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
             .with("status", query.status.as_ref())
@@ -136,7 +136,7 @@ impl Client {
 
     /// Returns a page of orders, in the order they were placed.
     pub async fn find_orders(&self, query: &OrderQuery) -> Result<OrderPage, Error> {
-        let url = Url("/orders".to_owned())
+        let url = Url(path(OrderRoute::List, &[]))
             .with("status", query.status.as_ref())
             .with("storeId", query.store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
@@ -148,7 +148,7 @@ impl Client {
 
     /// Returns a page of transfers and expected deliveries, in creation order.
     pub async fn find_transfers(&self, query: &TransferQuery) -> Result<TransferPage, Error> {
-        let url = Url("/transfers".to_owned())
+        let url = Url(path(TransferRoute::List, &[]))
             .with("storeId", query.store_id.as_ref())
             .with("fromStoreId", query.from_store_id.as_ref())
             .with("toStoreId", query.to_store_id.as_ref())
@@ -162,7 +162,7 @@ impl Client {
 
     /// Returns a page of ledger records, oldest first. A page can be short or empty and still have a `next`.
     pub async fn find_movements(&self, query: &MovementQuery) -> Result<MovementPage, Error> {
-        let url = Url("/movements".to_owned())
+        let url = Url(path(MovementRoute::List, &[]))
             .with("storeId", query.store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
             .with("reference", query.reference.as_ref())
@@ -173,7 +173,7 @@ impl Client {
 
     /// Returns a page of a store's rows, in creation order.
     pub async fn find_rows(&self, store: &StoreId, query: &RowQuery) -> Result<RowPage, Error> {
-        let url = Url(format!("/inventory/{}/items", path_segment(store.as_str())))
+        let url = Url(path(StockRoute::ListByStore, &[store]))
             .with("prefix", query.prefix.as_ref())
             .with("lowStock", query.low_stock.then_some(true))
             .with("oversold", query.oversold.then_some(true))
@@ -189,6 +189,6 @@ impl Client {
         item: &ItemId,
         after: Option<u64>,
     ) -> Result<OrdersAtRisk, Error> {
-        self.get(&Url(row_path(store, item, "/orders-at-risk")).with("after", after).0).await
+        self.get(&Url(path(StockRoute::OrdersAtRisk, &[store, item])).with("after", after).0).await
     }
 }

@@ -1,6 +1,6 @@
 //! Holds stock for a block of code: sells it if the block succeeds, and releases it otherwise.
 
-use holdfast_api::{ConfirmHold, ErrorCode, Hold, NewSourcedHold, ReleaseHold};
+use holdfast_api::{ErrorCode, Hold, HoldConfirmation, NewSourcedHold, ReleaseHold};
 use holdfast_model::HoldId;
 use tokio::runtime::Handle;
 
@@ -17,7 +17,7 @@ impl Client {
     /// Set `ttl_seconds`: a hold that cannot be released, because the cluster is unreachable or this process ends, must expire.
     ///
     /// # Errors
-    /// Returns the error of [`Client::hold_sourced`], of `work` or of [`Client::confirm`], whichever fails. The last is
+    /// Returns the error of [`Client::hold_sourced`], of `work` or of [`Client::confirm_hold`], whichever fails. The last is
     /// `hold_expired` if `work` outlasted the hold, and `hold_released` if anyone released it, because nothing was then sold.
     /// A failed release never replaces the error of `work`. Returns
     /// [`Error::Invalid`] without running `work` if the body names a hold that has already ended.
@@ -39,7 +39,7 @@ impl Client {
         }
         guard.hold = None;
         let value = result?;
-        match self.confirm(id, &ConfirmHold { lines: None, reacquire: false }).await {
+        match self.confirm_hold(id, &HoldConfirmation::new()).await {
             Err(error) if !error.code().is_some_and(|code| ENDED_BY_WORK.contains(&code)) => {
                 Err(error.about(&format!("confirm the hold {id} again")).into())
             }
@@ -63,5 +63,5 @@ impl Drop for ReleaseOnDrop<'_> {
 
 async fn release(client: Client, hold: HoldId) {
     // The cluster refuses this if the hold was confirmed or belongs to an order. Neither should be undone.
-    let _ = client.release(hold, &ReleaseHold { lines: None, reason: None }).await;
+    let _ = client.release(hold, &ReleaseHold::new()).await;
 }

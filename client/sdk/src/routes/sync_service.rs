@@ -1,14 +1,15 @@
 //! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
-use holdfast_api::{Availability, AvailabilityQuery, Cursor, path_segment};
+use holdfast_api::routes::{SinkRoute, ViewRoute};
+use holdfast_api::{Availability, AvailabilityQuery, Cursor};
 use holdfast_model::{ItemId, StoreId};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::client::{parse, payload};
-use crate::streams::pages::parameter;
 use crate::transport::attempt::Call;
+use crate::transport::url::{parameter, path};
 use crate::{Client, Error};
 
 /// A stock row in the sync service's view.
@@ -100,7 +101,7 @@ impl SyncService {
     /// # Errors
     /// See [`Error`].
     pub async fn sinks(&self) -> Result<Vec<SinkState>, Error> {
-        let list: SinkList = self.0.get("/sinks").await?;
+        let list: SinkList = self.0.get(SinkRoute::List.access().path).await?;
         Ok(list.sinks)
     }
 
@@ -114,7 +115,7 @@ impl SyncService {
             // The text is not repeated, because it may be a sink's URL with a password.
             return Err(Error::Invalid("expected a sink's ID, as the list of sinks shows it".to_owned()));
         }
-        let path = format!("/sinks/{sink_id}/cursor");
+        let path = path(SinkRoute::SetCursor, &[&sink_id]);
         let payload = payload(&json!({"cursor": cursor}))?;
         let call = Call { method: Method::PUT, payload, ..Call::get(&path) };
         parse(&self.0.call(&call).await?)
@@ -134,7 +135,7 @@ impl SyncService {
     /// See [`Error`].
     pub async fn rows(&self, store: &StoreId, after: Option<&ItemId>) -> Result<ViewPage, Error> {
         let after = after.map(|after| parameter("after", after.as_str())).unwrap_or_default();
-        let path = format!("/state/{}?limit=1000{after}", path_segment(store.as_str()));
+        let path = format!("{}?limit=1000{after}", path(ViewRoute::Rows, &[store]));
         self.0.get(&path).await
     }
 }

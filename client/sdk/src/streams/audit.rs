@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use holdfast_api::routes::ClusterRoute;
 use holdfast_api::{Audit, AuditLine, AuditProgress, Problem};
 
 use crate::streams::lines::{LineStream, OpenResult};
@@ -23,7 +24,8 @@ impl Client {
         mut on_progress: impl FnMut(&AuditProgress),
     ) -> Result<Audit, Error> {
         let unavailable = |detail| Error::Unavailable { detail, problem: None };
-        let (path, time_limit) = ("/audit?progress=true", self.options().call_timeout);
+        let path = &format!("{}?progress=true", ClusterRoute::Audit.access().path);
+        let time_limit = self.options().call_timeout;
         let mut lines =
             match LineStream::open(self.transport(), endpoint, path, time_limit, IDLE_TIMEOUT).await {
                 OpenResult::Open(lines) => lines,

@@ -4,13 +4,14 @@
 use std::time::Duration;
 
 use bytes::Bytes;
+use holdfast_api::routes::ClusterRoute;
 use holdfast_api::{Problem, header};
 use reqwest::{Method, Response, StatusCode};
 use tokio::time::timeout;
 
 use crate::streams::feed::is_permanent;
-use crate::streams::pages::parameter;
-use crate::transport::attempt::cause;
+use crate::transport::exchange::cause;
+use crate::transport::url::parameter;
 use crate::{Client, Error};
 
 /// A node that sends no data for this long is considered dead.
@@ -46,7 +47,7 @@ impl Client {
     /// # Errors
     /// Fails if the node does not respond or rejects the request.
     pub async fn confirm_backup(&self, node: &str) -> Result<(), Error> {
-        let request = self.transport().request(Method::POST, node, "/cluster/backup/stored");
+        let request = self.transport().request(Method::POST, node, ClusterRoute::BackupStored.access().path);
         let detail = match timeout(self.options().call_timeout, request.send()).await {
             // An older node has neither the route nor the metric.
             Ok(Ok(response)) if matches!(response.status(), StatusCode::OK | StatusCode::NOT_FOUND) => {
@@ -66,7 +67,7 @@ impl Client {
         will_confirm: bool,
     ) -> Result<Download, Error> {
         let since = since.map(|since| parameter("since", since)).unwrap_or_default();
-        let path = format!("/cluster/backup{since}").replacen('&', "?", 1);
+        let path = format!("{}{since}", ClusterRoute::Backup.access().path).replacen('&', "?", 1);
         let mut last =
             Error::Unavailable { detail: "no node was given to back up from".to_owned(), problem: None };
         for node in nodes {

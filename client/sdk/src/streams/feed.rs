@@ -4,13 +4,14 @@
 use std::time::Duration;
 
 use futures_util::stream::{self, Stream};
+use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Cursor, ErrorCode, FeedLine, Problem, Record};
 use holdfast_model::{ItemId, Signal, StoreId};
 use serde_json::Value;
 
-use crate::client::Backoff;
 use crate::streams::lines::{LineStream, OpenResult};
-use crate::streams::pages::parameter;
+use crate::transport::backoff::Backoff;
+use crate::transport::url::parameter;
 use crate::{Client, Error};
 
 /// A node that sends nothing for this long is considered dead. A healthy node sends a bookmark after three idle seconds.
@@ -242,7 +243,7 @@ impl Subscription {
             last.map_or_else(|| fastrand::usize(..candidates.len()), |last| (last + 1) % candidates.len());
         let node = self.node.insert(candidates[turn].clone()).clone();
         let after = self.after.as_ref().map(|after| format!("&after={after}")).unwrap_or_default();
-        let path = format!("/feed{after}{}", self.query).replacen('&', "?", 1);
+        let path = format!("{}{after}{}", FeedRoute::Stream.access().path, self.query).replacen('&', "?", 1);
         let rounds = u32::try_from(1 + self.failures / candidates.len()).unwrap_or(u32::MAX);
         let time_limit = OPEN_TIMEOUT.saturating_mul(rounds).min(self.client.options().attempt_timeout);
         match LineStream::open(self.client.transport(), &node, &path, time_limit, IDLE_TIMEOUT).await {

@@ -9,7 +9,7 @@ use reqwest::{Method, Response};
 use serde::de::DeserializeOwned;
 use tokio::time::timeout;
 
-use crate::transport::attempt::{cause, tls_advice};
+use crate::transport::exchange::{cause, tls_advice};
 use crate::transport::pool::Transport;
 
 /// The maximum length of one JSON line, in bytes. The longest lines are order events with 10,000 lines, and snapshot rows with

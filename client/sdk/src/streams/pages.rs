@@ -3,14 +3,15 @@
 use std::collections::VecDeque;
 
 use futures_util::stream::{self, Stream};
+use holdfast_api::routes::{MovementRoute, OrderRoute, RegistryRoute, StockRoute};
 use holdfast_api::{
     DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row, RowPage, Subscription,
-    SubscriptionPage, path_segment,
+    SubscriptionPage,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
 
-use crate::routes::calls::row_path;
+use crate::transport::url::{parameter, path};
 use crate::{Client, Error};
 
 const PAGE_SIZE: usize = 1000;
@@ -66,36 +67,27 @@ impl Paged for DeadLetterPage {
     }
 }
 
-/// Formats `&name=value` with the value percent-encoded. A plus sign is encoded too, because in a query it means a space.
-pub(crate) fn parameter(name: &str, value: &str) -> String {
-    let mut text = format!("&{name}=");
-    for byte in value.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-_.:~@=,".contains(&byte) {
-            text.push(char::from(byte));
-        } else {
-            text.push_str(&format!("%{byte:02X}"));
-        }
-    }
-    text
-}
-
 impl Client {
     /// Streams a store's rows, in creation order.
     pub fn rows_of_store(&self, store: &StoreId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        let path = format!("/inventory/{}/items?limit={PAGE_SIZE}", path_segment(store.as_str()));
+        let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListByStore, &[store]));
         self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
-        let path = format!("/items/{}?limit={PAGE_SIZE}", path_segment(item.as_str()));
+        let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListByItem, &[item]));
         self.pages::<RowPage>(path, "after", None)
     }
 
     /// Streams orders in the order they were placed. `status` takes the values of [`crate::OrderQuery::status`].
     pub fn orders(&self, status: Option<&str>) -> impl Stream<Item = Result<Order, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<OrderPage>(format!("/orders?limit={PAGE_SIZE}{status}"), "after", None)
+        self.pages::<OrderPage>(
+            format!("{}?limit={PAGE_SIZE}{status}", path(OrderRoute::List, &[])),
+            "after",
+            None,
+        )
     }
 
     /// Streams webhook subscriptions, optionally of one store. `with_secrets` includes their signing secrets.
@@ -106,7 +98,8 @@ impl Client {
     ) -> impl Stream<Item = Result<Subscription, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let secrets = if with_secrets { "&secrets=1" } else { "" };
-        let path = format!("/subscriptions?limit={PAGE_SIZE}{store}{secrets}");
+        let path =
+            format!("{}?limit={PAGE_SIZE}{store}{secrets}", path(RegistryRoute::ListSubscriptions, &[]));
         self.pages::<SubscriptionPage>(path, "after", None)
     }
 
@@ -122,7 +115,7 @@ impl Client {
     ) -> Result<DeadLetterPage, Error> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let after = after.map(|after| format!("&after={after}")).unwrap_or_default();
-        self.get(&format!("/dead-letters?limit={limit}{store}{after}")).await
+        self.get(&format!("{}?limit={limit}{store}{after}", path(RegistryRoute::ListLetters, &[]))).await
     }
 
     /// Streams dead letters, oldest first, optionally filtered by status.
@@ -131,7 +124,11 @@ impl Client {
         status: Option<&str>,
     ) -> impl Stream<Item = Result<DeadLetter, Error>> + Unpin + use<> {
         let status = status.map(|status| parameter("status", status)).unwrap_or_default();
-        self.pages::<DeadLetterPage>(format!("/dead-letters?limit={SMALL_PAGE_SIZE}{status}"), "after", None)
+        self.pages::<DeadLetterPage>(
+            format!("{}?limit={SMALL_PAGE_SIZE}{status}", path(RegistryRoute::ListLetters, &[])),
+            "after",
+            None,
+        )
     }
 
     /// Streams the ledger records after the sequence number `after`, oldest first, and stops at the end of the ledger. `store`
@@ -144,7 +141,11 @@ impl Client {
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
         let store = store.map(|store| parameter("storeId", store.as_str())).unwrap_or_default();
         let item = item.map(|item| parameter("itemId", item.as_str())).unwrap_or_default();
-        self.pages::<MovementPage>(format!("/movements?limit={PAGE_SIZE}{store}{item}"), "after", Some(after))
+        self.pages::<MovementPage>(
+            format!("{}?limit={PAGE_SIZE}{store}{item}", path(MovementRoute::List, &[])),
+            "after",
+            Some(after),
+        )
     }
 
     /// Streams a row's movements, newest first.
@@ -163,7 +164,7 @@ impl Client {
         item: &ItemId,
         page_size: usize,
     ) -> impl Stream<Item = Result<Record, Error>> + Unpin + use<> {
-        let path = row_path(store, item, &format!("/movements?limit={page_size}"));
+        let path = format!("{}?limit={page_size}", path(MovementRoute::History, &[store, item]));
         self.pages::<MovementPage>(path, "before", None)
     }
 

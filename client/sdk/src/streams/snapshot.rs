@@ -4,14 +4,17 @@
 use std::time::Duration;
 
 use futures_util::stream::{self, Stream};
+use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Hold, Row, SnapshotEnd, SnapshotHead, SnapshotLine};
 use holdfast_model::StoreId;
 
-use crate::client::Backoff;
 use crate::streams::feed::is_permanent;
 use crate::streams::lines::{LineStream, OpenResult};
-use crate::streams::pages::parameter;
+use crate::transport::backoff::Backoff;
+use crate::transport::url::parameter;
 use crate::{Client, Error};
+
+const PATH: &str = FeedRoute::Snapshot.access().path;
 
 /// A node that sends no part of a snapshot for this long is considered dead.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(15);
@@ -29,7 +32,7 @@ impl Client {
     /// # Errors
     /// See [`Error`].
     pub async fn snapshot(&self, store: Option<&StoreId>) -> Result<Snapshot, Error> {
-        self.snapshot_at(&format!("/snapshot{}", of_store(store)).replacen('&', "?", 1)).await
+        self.snapshot_at(&format!("{PATH}{}", of_store(store)).replacen('&', "?", 1)).await
     }
 
     /// Streams the open holds as of a single sequence number. Each hold lists the lines that still reserve stock, in `store` if
@@ -41,7 +44,7 @@ impl Client {
         &self,
         store: Option<&StoreId>,
     ) -> Result<impl Stream<Item = Result<Hold, Error>> + Unpin + use<>, Error> {
-        let snapshot = self.snapshot_at(&format!("/snapshot?of=holds{}", of_store(store))).await?;
+        let snapshot = self.snapshot_at(&format!("{PATH}?of=holds{}", of_store(store))).await?;
         Ok(snapshot.into_lines(
             |line| if let SnapshotLine::Hold(hold) = line { Ok(*hold) } else { Err(line) },
             |end| end.holds,

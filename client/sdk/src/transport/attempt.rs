@@ -1,14 +1,16 @@
 //! Sends one request to one node and classifies the response. It never retries; the retry loop in `client` does.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{ErrorCode, OCTET_STREAM, Problem, WireCall, header};
+use reqwest::Method;
 use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderValue, LOCATION, RETRY_AFTER};
-use reqwest::{Method, RequestBuilder, StatusCode};
 
-use crate::transport::coalescer;
+use crate::transport::coalescer::{self, RequestCoalescer};
+use crate::transport::exchange::{RawResponse, TransportError, send};
 use crate::transport::nodes::Target;
 use crate::transport::pool::Transport;
 
@@ -92,31 +94,16 @@ pub enum Attempt {
     InvalidResponse(String),
 }
 
-/// An HTTP response before it is classified.
-#[derive(Debug, Clone)]
-pub struct RawResponse {
-    pub status: StatusCode,
-    pub headers: HeaderMap,
-    pub body: Bytes,
-}
-
-/// Why no response was received.
-#[derive(Debug, Clone)]
-pub enum TransportError {
-    /// The connection failed, so the request was not sent.
-    NotSent(String),
-    /// The TLS handshake failed because of the client's settings, so the request was not sent.
-    TlsMismatch(String),
-    /// The request could not be built.
-    InvalidRequest(String),
-    /// The request may have reached the node.
-    Unknown(String),
-}
-
 /// Sends a request to one node and classifies the response, which must arrive within `timeout`.
-pub async fn attempt(transport: &Transport, target: &Target, call: &Call<'_>, timeout: Duration) -> Attempt {
+pub async fn attempt(
+    transport: &Transport,
+    coalescer: Option<&Arc<RequestCoalescer>>,
+    target: &Target,
+    call: &Call<'_>,
+    timeout: Duration,
+) -> Attempt {
     let node = &target.address;
-    let sent = match send_coalesced(transport, target, call, timeout).await {
+    let sent = match send_coalesced(transport, coalescer, target, call, timeout).await {
         Some(sent) => sent,
         None => send_direct(transport, target, call, timeout).await,
     };
@@ -148,11 +135,12 @@ fn control_headers(target: &Target, call: &Call<'_>, timeout: Duration) -> Vec<(
 /// write must be sent directly: it is not eligible, coalescing is off, or the node does not support coalescing.
 async fn send_coalesced(
     transport: &Transport,
+    coalescer: Option<&Arc<RequestCoalescer>>,
     target: &Target,
     call: &Call<'_>,
     timeout: Duration,
 ) -> Option<Result<RawResponse, TransportError>> {
-    let coalescer = transport.coalescer()?;
+    let coalescer = coalescer?;
     let Payload::Json(body) = &call.payload else { return None };
     if call.is_read() || body.len() > coalescer::MAX_BODY_BYTES {
         return None;
@@ -185,20 +173,6 @@ async fn send_direct(
         Payload::Octets(body) => request.header(CONTENT_TYPE, OCTET_STREAM).body(body.clone()),
     })
     .await
-}
-
-/// Sends a request and reads the whole response.
-pub async fn send(request: RequestBuilder) -> Result<RawResponse, TransportError> {
-    let mut response = request.send().await.map_err(|error| match error {
-        error if tls_advice(&error).is_some() => TransportError::TlsMismatch(cause(&error)),
-        error if error.is_connect() => TransportError::NotSent(cause(&error)),
-        error if error.is_builder() => TransportError::InvalidRequest(cause(&error)),
-        error => TransportError::Unknown(cause(&error)),
-    })?;
-    let (status, headers) = (response.status(), std::mem::take(response.headers_mut()));
-    let broke_off =
-        |error| TransportError::Unknown(format!("the response was interrupted: {}", cause(&error)));
-    Ok(RawResponse { status, headers, body: response.bytes().await.map_err(broke_off)? })
 }
 
 fn classify_response(node: &str, reply: RawResponse, is_on_behalf: bool) -> Attempt {
@@ -268,46 +242,4 @@ fn classify_problem(node: &str, problem: Problem, answer: Answer, asked_wait: Op
 
 fn text<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
     headers.get(name).and_then(|value| value.to_str().ok())
-}
-
-/// Describes the root cause of an error. The outer reqwest error says only that sending a request failed.
-pub(crate) fn cause(error: &reqwest::Error) -> String {
-    let innermost =
-        std::iter::successors(Some(error as &dyn std::error::Error), |error| error.source()).last();
-    if error.is_timeout() {
-        "the request timed out".to_owned()
-    } else {
-        let cause = innermost.map_or_else(String::new, ToString::to_string);
-        match tls_advice(error) {
-            Some(advice) => format!("{cause}: {advice}"),
-            None => cause,
-        }
-    }
-}
-
-/// Names the fix if a TLS handshake failed for a reason that a retry will not change.
-pub(crate) fn tls_advice(error: &reqwest::Error) -> Option<&'static str> {
-    use rustls::CertificateError::{BadSignature, NotValidForName, NotValidForNameContext, UnknownIssuer};
-    let first: &(dyn std::error::Error + 'static) = error;
-    // `io::Error::source` skips the error that it wraps.
-    let mut chain =
-        std::iter::successors(Some(first), |&error| match error.downcast_ref::<std::io::Error>() {
-            Some(io) => io.get_ref().map(|inner| inner as _),
-            None => error.source(),
-        });
-    match chain.find_map(|error| error.downcast_ref::<rustls::Error>()).filter(|_| error.is_connect())? {
-        rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature) => {
-            Some("set --ca to the CA certificate that signed the server's certificate")
-        }
-        rustls::Error::InvalidCertificate(NotValidForName | NotValidForNameContext { .. }) => {
-            Some("connect by a name that is in the server's certificate, or add this one to it")
-        }
-        rustls::Error::InvalidCertificate(_) => {
-            Some("replace the server's certificate, or correct this clock")
-        }
-        rustls::Error::InvalidMessage(_) => {
-            Some("this port does not use TLS; unset --ca (HOLDFAST_CA), or start the server with --tls")
-        }
-        _ => None,
-    }
 }

@@ -11,8 +11,8 @@ use reqwest::header::{CONTENT_TYPE, HeaderMap, HeaderName};
 use reqwest::{Method, StatusCode};
 use tokio::time::Instant;
 
-use crate::transport::attempt::{RawResponse, TransportError, send};
 use crate::transport::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
+use crate::transport::exchange::{RawResponse, TransportError, send};
 use crate::transport::pool::Transport;
 
 /// The largest body of a write that may be coalesced with others, in bytes. A larger write is sent directly: it would delay the

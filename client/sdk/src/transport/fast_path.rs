@@ -11,15 +11,25 @@ use holdfast_api::{BatchCommand, Hold, Problem};
 use holdfast_model::{Command, Outcome, Refusal, Reply};
 use tokio::time::Instant;
 
-use crate::routes::batch::{batch_call, decode_replies};
+use crate::Error;
 use crate::transport::attempt::Attempt;
+use crate::transport::binary_batch::{batch_call, decode_replies};
+use crate::transport::cluster::Cluster;
 use crate::transport::coalescing_queue::{CoalescingQueue, Lane, decoded_responses, distribute};
 use crate::transport::nodes::Target;
-use crate::{Client, Error};
 
 /// The maximum number of lines in a hold that is sent on the fast path (coalesced binary batches). A larger hold would delay the
 /// batch, so it is sent as an ordinary JSON request.
-pub const MAX_LINES: usize = 100;
+const MAX_LINES: usize = 100;
+
+/// Whether `command` may be sent on the fast path.
+pub const fn takes(command: &Command) -> bool {
+    match command {
+        Command::Reserve { lines, .. } => lines.len() <= MAX_LINES,
+        Command::Confirm { lines, .. } | Command::Release { lines, .. } => lines.is_none(),
+        _ => false,
+    }
+}
 
 /// Queues commands, each with its deadline, while the previous batch is in flight.
 #[derive(Debug, Default)]
@@ -43,16 +53,17 @@ impl FastPath {
     /// Queues a command and waits for its result. The command must already have its hold ID.
     pub async fn send(
         self: &Arc<Self>,
-        client: &Client,
+        cluster: &Cluster,
         command: Command,
         timeout: Duration,
     ) -> FastPathResult {
-        let target = client.nodes().target();
-        let lane = (target.address, client.transport().credential().cloned());
+        let target = cluster.nodes.target();
+        let lane = (target.address, cluster.transport.credential().cloned());
         let (answered, is_first) = self.0.queue(&lane, (command, Instant::now() + timeout));
         if is_first {
-            let (path, client) = (self.clone(), client.within(None));
-            tokio::spawn(async move { path.drain(&client, &lane, target.forwards).await });
+            let path = self.clone();
+            let cluster = Cluster { transport: cluster.transport.within(None), ..cluster.clone() };
+            tokio::spawn(async move { path.drain(&cluster, &lane, target.forwards).await });
         }
         match tokio::time::timeout(timeout, answered).await {
             Ok(tried) => tried.unwrap_or(FastPathResult::NotDone),
@@ -61,19 +72,19 @@ impl FastPath {
     }
 
     /// Sends the commands queued for `lane` (one node and credential) in batches, until that queue is empty.
-    async fn drain(&self, client: &Client, lane: &Lane, forwards: bool) {
+    async fn drain(&self, cluster: &Cluster, lane: &Lane, forwards: bool) {
         let target = Target { address: lane.0.clone(), forwards };
         while let Some((commands, callers)) = self.0.next(lane).await {
             // The batch gets the earliest deadline, so that no command is applied after its caller has retried.
             let deadline = commands.iter().map(|(_, deadline)| *deadline).min();
             let timeout = deadline.map_or(Duration::ZERO, |at| at.saturating_duration_since(Instant::now()));
-            if timeout.is_zero() || client.nodes().is_unreachable(&lane.0) {
+            if timeout.is_zero() || cluster.nodes.is_unreachable(&lane.0) {
                 distribute(callers, [], || FastPathResult::NotDone);
                 continue;
             }
             let request = |(command, _)| BatchCommand { command, idempotency_key: None };
             let commands: Vec<_> = commands.into_iter().map(request).collect();
-            match client.attempt(&target, &batch_call(&commands, true), timeout).await {
+            match cluster.attempt(&target, &batch_call(&commands, true), timeout).await {
                 Attempt::Done { answer, .. } => {
                     let (replies, missing) = decoded_responses(decode_replies(&answer.body));
                     distribute(callers, replies.into_iter().map(FastPathResult::Done), || {
@@ -81,7 +92,7 @@ impl FastPath {
                     });
                 }
                 Attempt::Unknown(detail) | Attempt::InvalidResponse(detail) => {
-                    client.nodes().failed(&lane.0);
+                    cluster.nodes.failed(&lane.0);
                     distribute(callers, [], || FastPathResult::Unknown(detail.clone()));
                 }
                 Attempt::NotAccepted { wait: Some(wait), .. } => {

@@ -1,9 +1,13 @@
-//! Gets a request to a node: the connection pool, the choice of node, and coalescing. Nothing here retries.
+//! Gets a request to a node: the connection pool, the choice of node, and coalescing. The retry loop is in `client`.
 
 pub mod attempt;
+pub mod backoff;
+pub mod binary_batch;
+pub mod cluster;
 pub mod coalescer;
 pub mod coalescing_queue;
-pub mod discovery;
+pub mod exchange;
 pub mod fast_path;
 pub mod nodes;
 pub mod pool;
+pub mod url;

@@ -10,7 +10,6 @@ use reqwest::dns::{Addrs, Name, Resolve, Resolving};
 use reqwest::header::{AUTHORIZATION, HeaderValue};
 use reqwest::{Method, RequestBuilder};
 
-use crate::transport::coalescer::RequestCoalescer;
 use crate::{Error, Options};
 
 /// A shared connection pool, with the headers that one client adds to its requests.
@@ -25,8 +24,6 @@ pub struct Transport {
     is_on_behalf: bool,
     /// The value of the `traceparent` header.
     traceparent: Option<HeaderValue>,
-    /// The queue that combines small concurrent writes into one request, or `None` if coalescing is off.
-    coalescer: Option<Arc<RequestCoalescer>>,
 }
 
 /// The HTTP client and its connections. It is rebuilt when the trusted CA certificates change.
@@ -91,7 +88,7 @@ impl Transport {
         let credential =
             options.api_key.as_deref().map(|key| bearer(&format!("Bearer {key}"))).transpose()?;
         let pool = Arc::new(pool);
-        Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None, coalescer: None })
+        Ok(Self { pool, scheme, credential, is_on_behalf: false, traceparent: None })
     }
 
     /// Starts a request to `node`, with the credential and the trace context.
@@ -105,16 +102,6 @@ impl Transport {
             Some(traceparent) => request.header(header::TRACEPARENT, traceparent),
             None => request,
         }
-    }
-
-    /// Returns a copy that coalesces small writes.
-    pub fn with_coalescing(&self) -> Self {
-        Self { coalescer: Some(Arc::default()), ..self.clone() }
-    }
-
-    /// The coalescer, if coalescing is on.
-    pub const fn coalescer(&self) -> Option<&Arc<RequestCoalescer>> {
-        self.coalescer.as_ref()
     }
 
     /// The value of the `Authorization` header.
@@ -139,7 +126,7 @@ impl Transport {
 
     /// Returns a copy that shares only the connection pool, and sends no credential or trace context.
     pub fn anonymous(&self) -> Self {
-        Self { credential: None, traceparent: None, coalescer: None, ..self.clone() }
+        Self { credential: None, traceparent: None, ..self.clone() }
     }
 
     /// Whether requests are forwarded for another caller.

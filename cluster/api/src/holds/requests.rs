@@ -175,7 +175,28 @@ open_requests! {
     }
 }
 
+impl Release {
+    /// Creates the body that releases the whole hold.
+    #[must_use]
+    pub const fn new(hold_id: HoldId) -> Self {
+        Self { hold_id, qty: None, reason: None }
+    }
+
+    /// Converts the body into its command. Without a `qty`, that command does not name the row.
+    #[must_use]
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
+        let lines = self.qty.map(|qty| vec![Line { store, item, qty }]);
+        Command::Release { hold: self.hold_id, lines, reason: self.reason }
+    }
+}
+
 impl Reserve {
+    /// Creates the body for a hold of exactly `qty` units that never expires.
+    #[must_use]
+    pub const fn new(qty: Quantity) -> Self {
+        Self { qty, ttl_seconds: None, hold_id: None, owner: None, allow_partial: false }
+    }
+
     /// Builds the command for the given row. An absent id becomes the nil id, which is replaced with a generated one later.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
@@ -233,6 +254,13 @@ impl LineConfirmation {
 }
 
 impl ReleaseHold {
+    /// Creates the body that releases the whole hold.
+    #[must_use]
+    #[allow(clippy::new_without_default, reason = "every body is created in the same way")]
+    pub const fn new() -> Self {
+        Self { lines: None, reason: None }
+    }
+
     /// Builds the command that releases `hold`.
     #[must_use]
     pub fn into_command(self, hold: HoldId) -> Command {

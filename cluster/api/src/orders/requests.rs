@@ -255,6 +255,18 @@ impl NewOrderLines {
 }
 
 impl ReportPayment {
+    /// Creates the body for a payment that succeeded.
+    #[must_use]
+    pub fn succeeded(payment_id: PaymentId) -> Self {
+        Self::new(payment_id, "SUCCEEDED".to_owned())
+    }
+
+    /// Creates the body for a payment that failed.
+    #[must_use]
+    pub fn failed(payment_id: PaymentId) -> Self {
+        Self::new(payment_id, "FAILED".to_owned())
+    }
+
     /// Converts the body into its command.
     ///
     /// # Errors

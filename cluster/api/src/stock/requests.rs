@@ -133,6 +133,12 @@ open_requests! {
 }
 
 impl NewSku {
+    /// Creates the body for a row with `available` units.
+    #[must_use]
+    pub const fn new(store_id: StoreId, item_id: ItemId, available: u64) -> Self {
+        Self { store_id, item_id, available }
+    }
+
     /// Converts this request body into the model's command.
     #[must_use]
     pub fn into_command(self) -> Command {
@@ -151,6 +157,12 @@ impl Adjustment {
 }
 
 impl Count {
+    /// Creates the body for a count that is taken now.
+    #[must_use]
+    pub const fn new(counted: u64) -> Self {
+        Self { counted, as_of_seq: None, reason: None, reference: None, event_id: None, occurred_at: None }
+    }
+
     /// Builds the command that records this stock count on the given row. If the count was taken in the past, the leader later
     /// attaches the row's history from the ledger.
     ///
@@ -164,6 +176,12 @@ impl Count {
 }
 
 impl Sale {
+    /// Creates the body for a sale that happens now.
+    #[must_use]
+    pub const fn new(qty: Quantity) -> Self {
+        Self { qty, reason: None, reference: None, event_id: None, occurred_at: None }
+    }
+
     /// Builds the command for the given row.
     ///
     /// # Errors
@@ -179,6 +197,12 @@ impl Sale {
 }
 
 impl Receive {
+    /// Creates the body for a delivery that arrives now.
+    #[must_use]
+    pub fn new(qty: Quantity) -> Self {
+        Self { qty, kind: delivery(), reason: None, reference: None, event_id: None, occurred_at: None }
+    }
+
     /// Builds the command for the given row.
     ///
     /// # Errors

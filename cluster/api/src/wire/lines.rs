@@ -17,6 +17,14 @@ pub struct LineBody {
     pub qty: Quantity,
 }
 
+impl LineBody {
+    /// Creates a line.
+    #[must_use]
+    pub const fn new(store_id: StoreId, item_id: ItemId, qty: Quantity) -> Self {
+        Self { store_id, item_id, qty }
+    }
+}
+
 /// Converts request lines into the model's lines.
 #[must_use]
 pub fn lines_of(lines: Vec<LineBody>) -> Vec<Line> {

@@ -1,6 +1,10 @@
 //! What a route is, and the macro with which each resource declares its routes.
 
+use std::fmt::Display;
+
 use holdfast_model::Role;
+
+use super::path_segment::path_segment;
 
 /// The authentication or role that a route requires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +43,24 @@ pub struct Access {
     pub need: Need,
     /// How store restrictions apply to the route.
     pub scope: Scope,
+}
+
+impl Access {
+    /// The route's path with `ids`, percent-encoded, in place of its parameters.
+    ///
+    /// # Panics
+    /// Unless there is exactly one id for each parameter.
+    #[must_use]
+    pub fn path_with(&self, ids: &[&(dyn Display + Sync)]) -> String {
+        let mut ids = ids.iter();
+        let fill = |segment: &str| match segment.starts_with('{') {
+            true => path_segment(&ids.next().expect("each parameter has an id").to_string()).to_string(),
+            false => segment.to_owned(),
+        };
+        let path = self.path.split('/').map(fill).collect::<Vec<_>>().join("/");
+        assert!(ids.next().is_none(), "{} has fewer parameters than ids", self.path);
+        path
+    }
 }
 
 /// An enum of related routes, such as all hold routes, with one variant per route.

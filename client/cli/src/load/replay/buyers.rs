@@ -7,7 +7,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use holdfast_sdk::api::{
-    Cancel, ConfirmHold, ErrorCode, NewHold, PayOrder, PlaceOrder, ReleaseHold, order_status_name,
+    CancelOrder, ErrorCode, HoldConfirmation, NewOrder, NewSourcedHold, ReleaseHold, ReportPayment,
+    order_status_name,
 };
 use holdfast_sdk::model::{HoldId, OrderId, OrderStatus, Owner, PaymentId};
 use holdfast_sdk::{Client, Error};
@@ -132,38 +133,29 @@ impl Workload {
     }
 
     async fn hold(&self, id: Uuid, basket: &Basket) -> Result<(), Error> {
-        let body = NewHold {
-            lines: basket.lines.clone(),
-            ttl_seconds: Some(TTL_SECONDS),
-            hold_id: Some(HoldId::from_uuid(id)),
-            owner: Owner::new(&basket.id).ok(),
-            allow_partial: false,
-        };
-        with_retries(|| self.client.hold(body.clone())).await.map(|_| ())
+        let mut body = NewSourcedHold::new(basket.lines.iter().cloned().map(Into::into).collect());
+        (body.ttl_seconds, body.hold_id) = (Some(TTL_SECONDS), Some(HoldId::from_uuid(id)));
+        body.owner = Owner::new(&basket.id).ok();
+        with_retries(|| self.client.hold_sourced(body.clone())).await.map(|_| ())
     }
 
     async fn end_hold(&self, hold: HoldId, is_released: bool) -> Result<(), Error> {
         if is_released {
-            let body = ReleaseHold { lines: None, reason: None };
+            let body = ReleaseHold::new();
             with_retries(|| self.client.release(hold, &body)).await?;
         } else {
-            let body = ConfirmHold { lines: None, reacquire: false };
-            with_retries(|| self.client.confirm(hold, &body)).await?;
+            let body = HoldConfirmation::new();
+            with_retries(|| self.client.confirm_hold(hold, &body)).await?;
         }
         Ok(())
     }
 
     /// Places a basket as an order. The order and its hold share one UUID.
     async fn order(&self, orders: &Client, id: Uuid, basket: &Basket) -> Result<(), Error> {
-        let body = PlaceOrder {
-            lines: basket.lines.clone(),
-            ttl_seconds: Some(TTL_SECONDS),
-            order_id: Some(OrderId::from_uuid(id)),
-            hold_id: Some(HoldId::from_uuid(id)),
-            owner: Owner::new(&basket.id).ok(),
-            reference: None,
-        };
-        with_retries(|| orders.place_order(body.clone())).await.map(|_| ())
+        let mut body = NewOrder::of_lines(basket.lines.iter().cloned().map(Into::into).collect());
+        (body.order_id, body.hold_id) = (Some(OrderId::from_uuid(id)), Some(HoldId::from_uuid(id)));
+        (body.ttl_seconds, body.owner) = (Some(TTL_SECONDS), Owner::new(&basket.id).ok());
+        with_retries(|| orders.check_out(body.clone())).await.map(|_| ())
     }
 }
 
@@ -189,18 +181,12 @@ pub async fn run_at_half(program: Option<&str>, bar: &ProgressBar) -> CliResult 
 async fn end_order(orders: &Client, id: Uuid, is_released: bool) -> Result<(), Error> {
     let order = OrderId::from_uuid(id);
     if is_released {
-        return with_retries(|| orders.cancel_order(order, &Cancel { reason: None })).await.map(|_| ());
+        return with_retries(|| orders.cancel_order_lines(order, CancelOrder::new())).await.map(|_| ());
     }
     let payment_id =
         PaymentId::new(format!("pay-{id}")).map_err(|error| Error::Invalid(error.to_string()))?;
-    let body = PayOrder {
-        payment_id,
-        outcome: "SUCCEEDED".to_owned(),
-        amount_minor: None,
-        currency: None,
-        reacquire: false,
-    };
-    let paid = with_retries(|| orders.pay_order(order, &body)).await?;
+    let body = ReportPayment::succeeded(payment_id);
+    let paid = with_retries(|| orders.report_payment(order, &body)).await?;
     if paid.status == order_status_name(OrderStatus::Paid) {
         Ok(())
     } else {

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_sdk::api::{
-    AvailabilityQuery, Cancel, CancelOrder, Count, EndBlock, ErrorCode, LineBody, NewFulfillment, NewOrder,
+    AvailabilityQuery, CancelOrder, Count, EndBlock, ErrorCode, LineBody, NewFulfillment, NewOrder,
     NewOrderLines, NewReturn, Order, ReportPayment, ReportRefund, SourcedLineBody, order_status_name,
 };
 use holdfast_sdk::model::{
@@ -94,8 +94,7 @@ impl Shop {
     /// Cancels an order before payment.
     pub async fn abandon(&self, order: PlacedOrder) -> Result<(), Error> {
         self.shelves.release(&order.open);
-        let body = Cancel { reason: None };
-        with_retries(|| self.orders.cancel_order(order.id, &body)).await?;
+        with_retries(|| self.orders.cancel_order_lines(order.id, CancelOrder::new())).await?;
         self.record(
             order.id,
             |tally| &mut tally.orders_abandoned,

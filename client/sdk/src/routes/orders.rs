@@ -1,53 +1,63 @@
-//! An order's life from checkout to fulfillment, cancellation, refund and return.
+//! Orders, from checkout to fulfillment, cancellation, refund and return.
 
+use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
     CancelOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, ReportPayment,
     ReportRefund,
 };
-use holdfast_model::{OrderId, RefundId};
-use reqwest::Method;
-use uuid::Uuid;
+use holdfast_model::OrderId;
 
-use crate::routes::calls::{Idempotency, new_hold_id, new_order_id};
+use crate::routes::ids::{new_hold_id, new_order_id, new_refund_id};
+use crate::routes::write::at;
+use crate::transport::url::path;
 use crate::{Client, Error};
 
-/// Checkout, fulfillment and returns.
+/// Orders, from checkout to fulfillment, cancellation, refund and return.
 ///
 /// # Errors
 /// Every method returns an [`Error`] on failure.
 impl Client {
-    /// Places an order that may defer its fulfillment, source lines from groups, or take over a cart. Generates the order ID,
-    /// and the ID of a new hold, if the body lacks them.
+    /// Places an order, from lines or from a cart. Generates the order ID, and the ID of a new hold, if the body lacks them.
     pub async fn check_out(&self, mut body: NewOrder) -> Result<Order, Error> {
         body.order_id.get_or_insert_with(new_order_id);
         if body.from_hold_id.is_none() {
             body.hold_id.get_or_insert_with(new_hold_id);
         }
-        self.change(Method::POST, "/orders", Idempotency::Inherent, &body).await
+        let command = body.clone().into_command().ok();
+        self.execute(at(OrderRoute::Place, &[]), &body, command).await
+    }
+
+    /// Returns an order.
+    pub async fn get_order(&self, order: OrderId) -> Result<Order, Error> {
+        self.get(&path(OrderRoute::Get, &[&order])).await
     }
 
     /// Replaces an order's lines, which may name groups. After the payment of a deferred order, this moves its open units to
     /// other stores. Generates the ID of the replacement hold if the body has none.
     pub async fn move_order_lines(&self, order: OrderId, mut body: NewOrderLines) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
-        self.change(Method::PUT, &format!("/orders/{order}/lines"), Idempotency::Inherent, &body).await
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(OrderRoute::ReplaceLines, &[&order]), &body, command).await
     }
 
     /// Records the result of a payment. If the body names a hold that the order no longer has, the payment sells nothing and is
     /// due for a refund.
     pub async fn report_payment(&self, order: OrderId, body: &ReportPayment) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/payment"), Idempotency::Inherent, body).await
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(OrderRoute::Pay, &[&order]), body, command).await
     }
 
     /// Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already.
     pub async fn extend_order(&self, order: OrderId, ttl_seconds: u64) -> Result<Order, Error> {
-        let path = format!("/orders/{order}/extend");
-        self.change(Method::POST, &path, Idempotency::Keyed, &Extend { ttl_seconds }).await
+        let body = Extend { ttl_seconds };
+        let command = body.clone().into_order_command(order);
+        self.execute(at(OrderRoute::Extend, &[&order]), &body, command).await
     }
 
     /// Records that all open units of a paid order have left their stores, or only the lines given in `body`.
     pub async fn fulfil_order(&self, order: OrderId, body: &NewFulfillment) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/fulfillments"), Idempotency::Inherent, body).await
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Fulfil, &[&order]), body, command).await
     }
 
     /// Cancels all open units of an order, or only the lines given in `body`. After payment, this records a refund that is due.
@@ -57,26 +67,23 @@ impl Client {
         let needs_id = body.lines.is_some() && body.refund_id.is_none() && self.key().is_none();
         let generated = needs_id.then(new_refund_id);
         body.refund_id = body.refund_id.or_else(|| generated.clone());
-        let path = format!("/orders/{order}/cancel");
-        self.change(Method::POST, &path, Idempotency::Inherent, &body).await.map_err(
-            |error| match generated {
-                Some(refund) => error.about(&format!("repeat it with the refund ID {refund}")),
-                None => error,
-            },
-        )
+        let command = body.clone().into_command(order).ok();
+        let cancelled = self.execute(at(OrderRoute::Cancel, &[&order]), &body, command).await;
+        cancelled.map_err(|error| match generated {
+            Some(refund) => error.about(&format!("repeat it with the refund ID {refund}")),
+            None => error,
+        })
     }
 
     /// Records that a refund has been paid, either of a whole payment or for cancelled units.
     pub async fn report_refund(&self, order: OrderId, body: &ReportRefund) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/refund"), Idempotency::Inherent, body).await
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(OrderRoute::Refund, &[&order]), body, command).await
     }
 
     /// Takes back units that have left with an order.
     pub async fn return_order(&self, order: OrderId, body: &NewReturn) -> Result<Order, Error> {
-        self.change(Method::POST, &format!("/orders/{order}/returns"), Idempotency::Inherent, body).await
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Return, &[&order]), body, command).await
     }
-}
-
-fn new_refund_id() -> RefundId {
-    RefundId::new(format!("R-{}", Uuid::now_v7())).expect("a UUID is short and printable")
 }

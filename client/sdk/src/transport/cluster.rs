@@ -1,15 +1,17 @@
-//! Keeps a client's knowledge of its cluster current by probing `GET /livez` on the endpoints and members. It discovers new
-//! members in the background, and notices when a slow request is waiting for a leader that has been replaced.
+//! Makes attempts against a cluster, and keeps the knowledge of it current by probing `GET /livez` on the endpoints and members. The
+//! probes discover new members, and notice when a slow request is waiting for a leader that has been replaced.
 
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use holdfast_api::header;
+use holdfast_api::routes::HealthRoute;
 use reqwest::Method;
 use tokio::time::{Instant, sleep};
 
-use crate::Client;
-use crate::transport::attempt::{Attempt, Call, attempt, send};
+use crate::transport::attempt::{Attempt, Call, attempt};
+use crate::transport::coalescer::RequestCoalescer;
+use crate::transport::exchange::send;
 use crate::transport::nodes::{Nodes, Target};
 use crate::transport::pool::Transport;
 
@@ -22,41 +24,46 @@ const STALL_THRESHOLD: Duration = Duration::from_millis(250);
 /// How often a stalled request checks. It is also the shortest interval between two probes of one node.
 const STALL_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
-impl Client {
-    /// Starts following the cluster's membership in the background, until the last clone of this client is dropped. The first
-    /// response from a node does this too, so call it only if the client may stay idle while all its endpoints are replaced.
-    ///
-    /// # Panics
-    /// Panics outside a Tokio runtime.
+/// The nodes of one cluster, and the means to reach them. Clones share the connections and the known leader.
+#[derive(Debug, Clone)]
+pub struct Cluster {
+    pub nodes: Arc<Nodes>,
+    pub transport: Transport,
+    /// The queue that combines small concurrent writes into one request, or `None` if coalescing is off.
+    pub coalescer: Option<Arc<RequestCoalescer>>,
+}
+
+impl Cluster {
+    /// Starts following the membership in the background, unless that is running already.
     pub fn track_membership(&self) {
-        if self.nodes().start_tracking() {
-            tokio::spawn(track(Tracker(Arc::downgrade(self.nodes())), self.transport().anonymous()));
+        if self.nodes.start_tracking() {
+            tokio::spawn(track(Tracker(Arc::downgrade(&self.nodes)), self.transport.anonymous()));
         }
     }
 
     /// Makes one attempt, and records whether the node responded. An idempotent request is abandoned as soon as another node is
     /// known to lead, because a paused or partitioned leader would keep it waiting for the whole `timeout`.
-    pub(crate) async fn attempt(&self, target: &Target, call: &Call<'_>, timeout: Duration) -> Attempt {
+    pub async fn attempt(&self, target: &Target, call: &Call<'_>, timeout: Duration) -> Attempt {
         let node = &target.address;
         let result = tokio::select! {
             biased;
-            result = attempt(self.transport(), target, call, timeout) => result,
+            result = attempt(&self.transport, self.coalescer.as_ref(), target, call, timeout) => result,
             () = self.superseded(node), if call.is_repeatable => {
                 Attempt::Unknown(format!("{node}: no response, and another node is now the leader"))
             }
         };
         match &result {
             Attempt::Done { answer, leader } => {
-                self.nodes().served(node, leader.as_deref());
+                self.nodes.served(node, leader.as_deref());
                 // Only a Holdfast node sends this header.
                 if answer.applied_seq.is_some() {
                     self.track_membership();
                 }
             }
             Attempt::NotAccepted { problem: None, .. } | Attempt::Unknown(_) => {
-                self.nodes().unreachable(node);
+                self.nodes.unreachable(node);
             }
-            Attempt::TlsMismatch(detail) => self.nodes().tls_mismatch(node, detail.clone()),
+            Attempt::TlsMismatch(detail) => self.nodes.tls_mismatch(node, detail.clone()),
             Attempt::Refused { answer, .. } if answer.applied_seq.is_some() => self.track_membership(),
             Attempt::Refused { .. }
             | Attempt::NotAccepted { .. }
@@ -68,13 +75,13 @@ impl Client {
 
     /// Resolves once a request that is waiting for `node` would be better sent elsewhere.
     async fn superseded(&self, node: &str) {
-        let term = self.nodes().term();
+        let term = self.nodes.term();
         sleep(STALL_THRESHOLD).await;
-        let (since, transport) = (Instant::now(), self.transport().anonymous());
+        let (since, transport) = (Instant::now(), self.transport.anonymous());
         loop {
-            probe_all(self.nodes(), &transport);
+            probe_all(&self.nodes, &transport);
             sleep(STALL_CHECK_INTERVAL).await;
-            if self.nodes().fail_over(node, term, since) {
+            if self.nodes.fail_over(node, term, since) {
                 return;
             }
         }
@@ -103,7 +110,8 @@ async fn track(tracker: Tracker, transport: Transport) {
 /// Starts a probe of every node for which one is due. A slow node does not delay the others.
 fn probe_all(nodes: &Arc<Nodes>, transport: &Transport) {
     for address in nodes.begin_probes(STALL_CHECK_INTERVAL, PROBE_TIMEOUT) {
-        let request = transport.request(Method::GET, &address, "/livez").timeout(PROBE_TIMEOUT);
+        let request =
+            transport.request(Method::GET, &address, HealthRoute::Live.access().path).timeout(PROBE_TIMEOUT);
         let nodes = nodes.clone();
         tokio::spawn(async move {
             match send(request).await {

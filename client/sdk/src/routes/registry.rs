@@ -1,0 +1,71 @@
+//! Webhook subscriptions and dead letters.
+
+use holdfast_api::routes::RegistryRoute;
+use holdfast_api::{DeadLetter, NewDeadLetter, NewFilteredSubscription, Retire, Subscription};
+use holdfast_model::{Command, DeadLetterId, LetterAction, SubscriptionAction, SubscriptionId};
+use serde_json::Value;
+
+use crate::routes::ids::{new_dead_letter_id, new_subscription_id};
+use crate::routes::write::at;
+use crate::transport::url::path;
+use crate::{Client, Error};
+
+/// Webhook subscriptions and dead letters.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Creates a webhook subscription, or rotates the secret of an existing one, and returns its ID. It may be limited to movements with
+    /// certain signals. Generates the ID if the body has none.
+    pub async fn add_filtered_subscription(
+        &self,
+        mut body: NewFilteredSubscription,
+    ) -> Result<SubscriptionId, Error> {
+        let id = *body.subscription_id.get_or_insert_with(new_subscription_id);
+        let command = body.clone().into_command().ok();
+        let _: Value = self.execute(at(RegistryRoute::Subscribe, &[]), &body, command).await?;
+        Ok(id)
+    }
+
+    /// Returns a subscription. `with_secrets` includes its signing secrets, for the service that signs the webhooks.
+    pub async fn get_subscription(
+        &self,
+        subscription: SubscriptionId,
+        with_secrets: bool,
+    ) -> Result<Subscription, Error> {
+        let secrets = if with_secrets { "?secrets=1" } else { "" };
+        self.get(&format!("{}{secrets}", path(RegistryRoute::GetSubscription, &[&subscription]))).await
+    }
+
+    /// Removes a subscription and its secrets.
+    pub async fn remove_subscription(&self, subscription: SubscriptionId) -> Result<Value, Error> {
+        let command = Command::Subscription { subscription, action: SubscriptionAction::Unsubscribe };
+        self.execute(at(RegistryRoute::Unsubscribe, &[&subscription]), &Retire {}, command).await
+    }
+
+    /// Stores a dead letter (an undeliverable webhook message or a store event that could not be applied) and returns its ID.
+    /// Generates the ID if the body has none.
+    pub async fn keep_dead_letter(&self, mut body: NewDeadLetter) -> Result<DeadLetterId, Error> {
+        let id = *body.dead_letter_id.get_or_insert_with(new_dead_letter_id);
+        let command = body.clone().into_command().ok();
+        let _: Value = self.execute(at(RegistryRoute::KeepLetter, &[]), &body, command).await?;
+        Ok(id)
+    }
+
+    /// Returns a dead letter.
+    pub async fn get_dead_letter(&self, letter: DeadLetterId) -> Result<DeadLetter, Error> {
+        self.get(&path(RegistryRoute::GetLetter, &[&letter])).await
+    }
+
+    /// Marks a dead letter for replay by the sync service.
+    pub async fn requeue_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
+        let command = Command::DeadLetter { letter, action: LetterAction::Requeue };
+        self.execute(at(RegistryRoute::RequeueLetter, &[&letter]), &Retire {}, command).await
+    }
+
+    /// Removes a dead letter.
+    pub async fn remove_dead_letter(&self, letter: DeadLetterId) -> Result<Value, Error> {
+        let command = Command::DeadLetter { letter, action: LetterAction::Remove };
+        self.execute(at(RegistryRoute::RemoveLetter, &[&letter]), &Retire {}, command).await
+    }
+}

@@ -1,0 +1,93 @@
+//! Creating, reading and changing stock rows.
+
+use holdfast_api::routes::{ReversalRoute, StockRoute};
+use holdfast_api::{Adjustment, Count, NewReversal, NewSku, Receive, Retire, Row, RowPolicy, Sale};
+use holdfast_model::{Command, ItemId, StoreId};
+use serde_json::Value;
+
+use crate::routes::write::at;
+use crate::transport::url::path;
+use crate::{Client, Error};
+
+/// Creating, reading and changing stock rows.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Creates a stock row.
+    pub async fn create_sku(&self, body: &NewSku) -> Result<Row, Error> {
+        let command = body.clone().into_command();
+        self.execute(at(StockRoute::Create, &[]), body, command).await
+    }
+
+    /// Returns a stock row.
+    pub async fn row(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
+        self.get(&path(StockRoute::Get, &[store, item])).await
+    }
+
+    /// Returns a stock row's quantities, version and sequence number as they were right after the ledger record with sequence
+    /// number `seq`.
+    pub async fn row_at(&self, store: &StoreId, item: &ItemId, seq: u64) -> Result<Value, Error> {
+        self.get(&format!("{}?atSeq={seq}", path(StockRoute::Get, &[store, item]))).await
+    }
+
+    /// Adjusts a row's available quantity.
+    pub async fn adjust_row(&self, store: &StoreId, item: &ItemId, body: &Adjustment) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone());
+        self.execute(at(StockRoute::Adjust, &[store, item]), body, command).await
+    }
+
+    /// Records a physical stock count.
+    pub async fn count(&self, store: &StoreId, item: &ItemId, body: &Count) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Count, &[store, item]), body, command).await
+    }
+
+    /// Records a sale that has already happened.
+    pub async fn sale(&self, store: &StoreId, item: &ItemId, body: &Sale) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Sale, &[store, item]), body, command).await
+    }
+
+    /// Records goods that have arrived.
+    pub async fn receive(&self, store: &StoreId, item: &ItemId, body: &Receive) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
+    }
+
+    /// Sets a row's safety stock, backorder limit and low-stock level. Whatever `body` omits stays unchanged.
+    pub async fn set_row_policy(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        body: &RowPolicy,
+    ) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone());
+        self.execute(at(StockRoute::SetPolicy, &[store, item]), body, command).await
+    }
+
+    /// Retires a stock row, so that it accepts no new holds (reservations).
+    pub async fn retire(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
+        let command = Command::RetireSku { store: store.clone(), item: item.clone(), remove: false };
+        self.execute(at(StockRoute::Retire, &[store, item]), &Retire {}, command).await
+    }
+
+    /// Reactivates a retired row, so that it accepts holds again.
+    pub async fn reactivate(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
+        let command = Command::ReactivateSku { store: store.clone(), item: item.clone() };
+        self.execute(at(StockRoute::Reactivate, &[store, item]), &Retire {}, command).await
+    }
+
+    /// Removes an empty stock row, which is the record of one item in one store.
+    pub async fn remove_sku(&self, store: &StoreId, item: &ItemId) -> Result<Row, Error> {
+        let command = Command::RetireSku { store: store.clone(), item: item.clone(), remove: true };
+        self.execute(at(StockRoute::Remove, &[store, item]), &Retire {}, command).await
+    }
+
+    /// Says that the ledger record `seq` never happened, and returns its row. The record is a movement, or the order event of a
+    /// fulfillment or return, which stands for all of its movements.
+    pub async fn reverse_movement(&self, seq: u64, body: &NewReversal) -> Result<Row, Error> {
+        let command = body.clone().into_command(seq);
+        self.execute(at(ReversalRoute::Reverse, &[&seq]), body, command).await
+    }
+}

@@ -1,0 +1,58 @@
+//! Transfers between stores, and suppliers' deliveries.
+
+use holdfast_api::routes::TransferRoute;
+use holdfast_api::{NewShipment, Transfer, TransferCancellation, TransferClosure, TransferReceipt};
+use holdfast_model::TransferId;
+
+use crate::routes::ids::new_transfer_id;
+use crate::routes::write::at;
+use crate::transport::url::path;
+use crate::{Client, Error};
+
+/// Transfers between stores, and suppliers' deliveries.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Starts a transfer to another store, or announces a supplier's delivery. Generates a transfer ID if the body has none.
+    pub async fn ship(&self, mut body: NewShipment) -> Result<Transfer, Error> {
+        body.transfer_id.get_or_insert_with(new_transfer_id);
+        let command = body.clone().into_command().ok();
+        self.execute(at(TransferRoute::Create, &[]), &body, command).await
+    }
+
+    /// Fetches the stock transfer between stores that has this ID.
+    pub async fn get_transfer(&self, transfer: TransferId) -> Result<Transfer, Error> {
+        self.get(&path(TransferRoute::Get, &[&transfer])).await
+    }
+
+    /// Records the arrival of all or part of the units in transit.
+    pub async fn receive_shipment(
+        &self,
+        transfer: TransferId,
+        body: &TransferReceipt,
+    ) -> Result<Transfer, Error> {
+        let command = body.clone().into_command(transfer);
+        self.execute(at(TransferRoute::Receive, &[&transfer]), body, command).await
+    }
+
+    /// Closes a transfer or delivery whose remaining units will not arrive.
+    pub async fn close_shipment(
+        &self,
+        transfer: TransferId,
+        body: &TransferClosure,
+    ) -> Result<Transfer, Error> {
+        let command = body.clone().into_command(transfer);
+        self.execute(at(TransferRoute::Close, &[&transfer]), body, command).await
+    }
+
+    /// Cancels a transfer or delivery. The units in transit return to the source store, if there is one.
+    pub async fn cancel_shipment(
+        &self,
+        transfer: TransferId,
+        body: &TransferCancellation,
+    ) -> Result<Transfer, Error> {
+        let command = body.clone().into_command(transfer);
+        self.execute(at(TransferRoute::Cancel, &[&transfer]), body, command).await
+    }
+}

@@ -1,0 +1,88 @@
+//! Sends a write. Its method and path come from the route table, and whether it needs an idempotency key from its command's properties.
+
+use std::fmt::Display;
+
+use holdfast_api::Hold;
+use holdfast_api::routes::Route;
+use holdfast_model::Command;
+use reqwest::Method;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use crate::client::{parse, payload};
+use crate::routes::ids::new_key;
+use crate::transport::attempt::Call;
+use crate::transport::fast_path;
+use crate::{Client, Error};
+
+/// The method and path of a write.
+pub struct Address {
+    method: Method,
+    path: String,
+}
+
+/// The address of `route`, with `ids` in place of its parameters.
+pub fn at(route: impl Route, ids: &[&(dyn Display + Sync)]) -> Address {
+    let definition = route.definition();
+    let method = definition.method.parse().expect("the route table has valid methods");
+    Address { method, path: definition.path_with(ids) }
+}
+
+/// The source of a write's idempotency, which decides whether the client may retry it.
+pub enum Idempotency {
+    /// The write is idempotent by itself: it identifies a hold, a transfer, an order or a store event, or it sets an absolute
+    /// value.
+    Inherent,
+    /// The write needs an idempotency key, which is generated unless the caller supplied one.
+    Keyed,
+    /// The write is not idempotent, so it is not retried once it may have been applied.
+    Never,
+}
+
+impl Client {
+    /// Sends `body`, which the node turns into `command`. `None` stands for a body that has no command, which the node will refuse.
+    pub(crate) async fn execute<B: Serialize, T: DeserializeOwned>(
+        &self,
+        address: Address,
+        body: &B,
+        command: impl Into<Option<Command>>,
+    ) -> Result<T, Error> {
+        let is_idempotent = command.into().is_some_and(|command| command.properties().idempotent);
+        self.change(address, if is_idempotent { Idempotency::Inherent } else { Idempotency::Keyed }, body)
+            .await
+    }
+
+    /// Like [`Self::execute`], but a command that creates a small hold, or ends a whole one, may take the fast path.
+    pub(crate) async fn execute_on_hold<B: Serialize>(
+        &self,
+        address: Address,
+        body: &B,
+        command: impl Into<Option<Command>>,
+    ) -> Result<Hold, Error> {
+        match command.into() {
+            Some(command) if fast_path::takes(&command) => {
+                self.change_hold(&address.path, body, command).await
+            }
+            command => self.execute(address, body, command).await,
+        }
+    }
+
+    /// Sends a write with a stated source of idempotency, for the routes that are not one command of the state machine.
+    pub(crate) async fn change<B: Serialize, T: DeserializeOwned>(
+        &self,
+        Address { method, path }: Address,
+        idempotency: Idempotency,
+        body: &B,
+    ) -> Result<T, Error> {
+        let generated = (matches!(idempotency, Idempotency::Keyed) && self.key().is_none()).then(new_key);
+        let key = self.key().or(generated.as_deref());
+        let is_repeatable = !matches!(idempotency, Idempotency::Never);
+        let call = Call { method, path: &path, key, payload: payload(body)?, is_repeatable };
+        let done = self.call(&call).await.and_then(|response| parse(&response));
+        done.map_err(|error| match &generated {
+            // The key was generated here, so the caller needs to be told it in order to retry.
+            Some(key) => error.about(&format!("repeat it with the idempotency key {key}")),
+            None => error,
+        })
+    }
+}

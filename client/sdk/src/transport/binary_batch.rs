@@ -1,0 +1,26 @@
+//! The request and the response of a batch in the binary encoding.
+
+use std::sync::LazyLock;
+
+use holdfast_api::routes::BatchRoute;
+use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS};
+use holdfast_model::codec::{self, CodecError};
+use holdfast_model::{MODEL_VERSION, Reply};
+use reqwest::Method;
+
+use crate::transport::attempt::{Call, Payload};
+
+/// The parameters tell the node which fields and variants this client can decode.
+static PATH: LazyLock<String> = LazyLock::new(|| {
+    format!("{}?details=true&modelVersion={MODEL_VERSION}", BatchRoute::Commands.access().path)
+});
+
+/// The request for a binary batch.
+pub fn batch_call(commands: &[BatchCommand], is_repeatable: bool) -> Call<'static> {
+    let payload = Payload::Octets(codec::encode_fast(commands).into());
+    Call { method: Method::POST, path: &PATH, key: None, payload, is_repeatable }
+}
+
+pub fn decode_replies(body: &[u8]) -> Result<Vec<Reply>, CodecError> {
+    holdfast_model::decode_replies::<MAX_BATCH_COMMANDS>(body)
+}
