@@ -46,7 +46,7 @@ mod tests {
 
     #[test]
     fn the_document_and_the_router_have_the_same_routes() {
-        let served = routes::forwarded().merge(routes::own()).mounted();
+        let served = routes::forwarded::routes().merge(routes::own()).mounted();
         assert!(served.contains(&("PUT".to_owned(), "/orders/{orderId}/lines".to_owned())));
         assert_eq!(document().routes(), served);
     }

@@ -1,0 +1,123 @@
+//! Makes a handler of a route: it validates the request, and relays it to the same route of the cluster. The method and path come
+//! from the route table, and the need for an idempotency key from the properties of the request's command.
+
+use axum::extract::{Path, Request, State};
+use axum::http::{HeaderMap, Uri};
+use holdfast_api::routes::{Access, Route};
+use holdfast_api::{AvailabilityQuery, Problem};
+use holdfast_http::query::id;
+use holdfast_http::response::HandlerResult;
+use holdfast_http::{Endpoint, endpoint};
+use holdfast_sdk::model::{Command, HoldId, ItemId, OrderId, StoreId, Target};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::defaults::Defaults;
+use crate::app::App;
+use crate::relay::{BufferedRequest, forward_read};
+
+/// The values of a path's parameters, in order.
+type Parameters = Path<Vec<String>>;
+
+/// The ids in a route's path.
+pub trait PathIds: Sized + Send + 'static {
+    /// Validates the values of the path's parameters, and returns them with the path that has them in their canonical form.
+    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem>;
+
+    /// The order that the path names, if any.
+    fn order(&self) -> Option<OrderId> {
+        None
+    }
+}
+
+impl PathIds for () {
+    fn parse(route: &Access, _: &[String]) -> Result<(Self, String), Problem> {
+        Ok(((), route.path_with(&[])))
+    }
+}
+
+impl PathIds for HoldId {
+    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
+        id(&values[0]).map(|hold: Self| (hold, route.path_with(&[&hold])))
+    }
+}
+
+impl PathIds for OrderId {
+    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
+        id(&values[0]).map(|order: Self| (order, route.path_with(&[&order])))
+    }
+
+    fn order(&self) -> Option<OrderId> {
+        Some(*self)
+    }
+}
+
+impl PathIds for (StoreId, ItemId) {
+    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
+        let (store, item): Self = (id(&values[0])?, id(&values[1])?);
+        let path = route.path_with(&[&store, &item]);
+        Ok(((store, item), path))
+    }
+}
+
+/// Relays a `GET`.
+pub fn read<I: PathIds>(route: impl Route) -> Endpoint<App> {
+    let route = route.definition();
+    endpoint(
+        move |State(app): State<App>, Path(values): Parameters, headers: HeaderMap, uri: Uri| async move {
+            let (_, path) = I::parse(&route, &values)?;
+            HandlerResult::Ok(forward_read(&app, &headers, path, uri.query()).await?)
+        },
+    )
+}
+
+/// Relays a read whose query is the body of a `POST`.
+pub fn query(route: impl Route) -> Endpoint<App> {
+    let path = route.definition().path;
+    endpoint(move |State(app): State<App>, uri: Uri, request: Request| async move {
+        let request = BufferedRequest::read(&app, request).await?;
+        let body: AvailabilityQuery = request.json()?;
+        HandlerResult::Ok(request.forward_query(&app, path, uri.query(), &body).await?)
+    })
+}
+
+/// Relays a write after filling in `defaults`. `command_of` gives `None` for a body that the cluster will refuse.
+pub fn write<B, I>(
+    route: impl Route,
+    defaults: Defaults<B>,
+    command_of: fn(B, I) -> Option<Command>,
+) -> Endpoint<App>
+where
+    B: Clone + Serialize + DeserializeOwned + Send + Sync + 'static,
+    I: PathIds,
+{
+    let route = route.definition();
+    endpoint(move |State(app): State<App>, Path(values): Parameters, request: Request| async move {
+        let method = request.method().clone();
+        let mut request = BufferedRequest::read(&app, request).await?;
+        let (ids, path) = I::parse(&route, &values)?;
+        let mut body: B = request.json()?;
+        defaults(&mut body, &app.config, request.has_key());
+        let mut order = ids.order();
+        if let Some(command) = command_of(body.clone(), ids) {
+            order = order.or_else(|| placed_order(&command));
+            if needs_generated_key(&command) {
+                request.ensure_key();
+            }
+        }
+        HandlerResult::Ok(request.forward_write(&app, method, path, &body, order).await?)
+    })
+}
+
+/// The order that a command places, unless the cluster has yet to give it an id.
+fn placed_order(command: &Command) -> Option<OrderId> {
+    let Target::Order(order) = command.properties().target else { return None };
+    Some(order).filter(|order| !order.uuid().is_nil())
+}
+
+/// Whether the service must add a key so that its own retries are safe. A command on some lines must bring its caller's key or id
+/// instead: under a generated key, the caller's retry would confirm, cancel or refund further units.
+fn needs_generated_key(command: &Command) -> bool {
+    let properties = command.properties();
+    !properties.idempotent && properties.lines.is_none()
+}

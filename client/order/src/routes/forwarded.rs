@@ -1,0 +1,71 @@
+//! The routes that the service forwards to the cluster. Each write names its body's command, and the service's defaults if it has any.
+
+use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RowHoldRoute};
+use holdfast_api::{
+    CancelOrder, Extend, HoldConfirmation, LineConfirmation, NewFulfillment, NewHoldLines, NewOrder,
+    NewOrderLines, NewReturn, NewSourcedHold, Release, ReleaseHold, ReportPayment, ReportRefund, Reserve,
+};
+use holdfast_http::Routes;
+use holdfast_sdk::model::{HoldId, OrderId};
+
+use super::defaults::{self, none};
+use super::endpoints::{query, read, write};
+use crate::app::App;
+
+/// Returns this module's routes.
+pub fn routes() -> Routes<App> {
+    orders().merge(row_holds()).merge(holds()).merge(Routes::of(|route: AvailabilityRoute| query(route)))
+}
+
+fn orders() -> Routes<App> {
+    Routes::of(|route| match route {
+        OrderRoute::List => read::<()>(route),
+        OrderRoute::Get => read::<OrderId>(route),
+        OrderRoute::Place => write(route, defaults::order, |body: NewOrder, ()| body.into_command().ok()),
+        OrderRoute::ReplaceLines => {
+            write(route, defaults::order_lines, |body: NewOrderLines, order| body.into_command(order).ok())
+        }
+        OrderRoute::Pay => {
+            write(route, defaults::payment, |body: ReportPayment, order| body.into_command(order).ok())
+        }
+        OrderRoute::Cancel => write(route, none, |body: CancelOrder, order| body.into_command(order).ok()),
+        OrderRoute::Refund => write(route, none, |body: ReportRefund, order| body.into_command(order).ok()),
+        OrderRoute::Extend => write(route, none, |body: Extend, order| Some(body.into_order_command(order))),
+        OrderRoute::Fulfil => {
+            write(route, none, |body: NewFulfillment, order| Some(body.into_command(order)))
+        }
+        OrderRoute::Return => write(route, none, |body: NewReturn, order| Some(body.into_command(order))),
+    })
+}
+
+fn holds() -> Routes<App> {
+    Routes::of(|route| match route {
+        HoldRoute::List => read::<()>(route),
+        HoldRoute::Get => read::<HoldId>(route),
+        HoldRoute::Create => {
+            write(route, defaults::hold, |body: NewSourcedHold, ()| body.into_command().ok())
+        }
+        HoldRoute::Confirm => {
+            write(route, none, |body: HoldConfirmation, hold| Some(body.into_command(hold)))
+        }
+        HoldRoute::Release => write(route, none, |body: ReleaseHold, hold| Some(body.into_command(hold))),
+        HoldRoute::Extend => write(route, none, |body: Extend, hold| Some(body.into_command(hold))),
+        HoldRoute::ReplaceLines => {
+            write(route, none, |body: NewHoldLines, hold| body.into_command(hold).ok())
+        }
+    })
+}
+
+fn row_holds() -> Routes<App> {
+    Routes::of(|route| match route {
+        RowHoldRoute::Reserve => write(route, defaults::row_hold, |body: Reserve, (store, item)| {
+            Some(body.into_command(store, item))
+        }),
+        RowHoldRoute::Confirm => {
+            write(route, none, |body: LineConfirmation, (store, item)| Some(body.into_command(store, item)))
+        }
+        RowHoldRoute::Release => {
+            write(route, none, |body: Release, (store, item)| Some(body.into_command(store, item)))
+        }
+    })
+}
