@@ -11,7 +11,7 @@ use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, Line, OrderQuery, OrderSelection, Quantity,
+    Command, HoldId, HoldLineView, HoldView, Inventory, ItemId, OrderQuery, OrderSelection, Quantity,
     Refusal, RowFilter, RowKey, Seq, StoreId,
 };
 
@@ -169,11 +169,7 @@ async fn confirm(State(app): State<App>, path: RowPath, request: Request) -> Han
 
 async fn release(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
     let part = |body: &Release| (body.hold_id, body.qty);
-    let command = |body: Release, store, item| {
-        let lines = body.qty.map(|qty| vec![Line { store, item, qty }]);
-        Command::Release { hold: body.hold_id, lines, reason: body.reason }
-    };
-    on_part(&app, &path, request, "release", part, command).await
+    on_part(&app, &path, request, "release", part, Release::into_command).await
 }
 
 /// Builds and executes a command that confirms or releases a hold's units on the stock row that the URL path names. Without a

@@ -1,8 +1,10 @@
 //! The write path, which the handlers of all write requests share.
 //!
-//! `request` buffers a request and `idempotency` attaches its key. `execute` then gets its commands to the leader and proposes them.
+//! `request` buffers a request and `idempotency` attaches its key. `execute` then runs the steps of `admission`, and `leader`
+//! gets the request to the leader, where `proposal` puts its commands into the log.
 
 mod admin;
+mod admission;
 mod attempt;
 mod count_lookup;
 mod dead_letter_share;
@@ -10,6 +12,7 @@ mod execute;
 mod guards;
 pub mod idempotency;
 mod leader;
+mod proposal;
 mod request;
 mod unicode_ids;
 mod withheld;

@@ -1,0 +1,106 @@
+//! The steps that decide whether commands may be proposed. [`before_routing`] lists those of the node that receives the request, and
+//! [`before_proposing`] those that the leader repeats for each attempt. A new rule is one more step in one of them.
+
+use std::time::Duration;
+
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_model::{Effect, Inventory, Refusal, Request};
+use holdfast_replica::{AdminError, Submitted};
+use parking_lot::Mutex;
+
+use super::attempt::Attempt;
+use super::guards::Guards;
+use super::idempotency::Submission;
+use super::request::BufferedRequest;
+use super::{admin, unicode_ids};
+use crate::auth::{Principal, check_commands};
+use crate::http::App;
+
+/// The oldest model version (version of the state machine's rules), which every release supports.
+const FIRST_MODEL_VERSION: u32 = 1;
+
+/// The commands that a step refuses, by their position in the submission. The others go ahead.
+type Refusals = Vec<(usize, Refusal)>;
+
+/// Runs the steps that need no leader.
+///
+/// # Errors
+/// If a step refuses the whole request.
+pub async fn before_routing(
+    app: &App,
+    buffered: &BufferedRequest,
+    submission: &Submission,
+) -> Result<Refusals, Problem> {
+    let mut refusals = authorize(app, buffered, submission).await?;
+    refusals.extend(check_unicode_ids(app, buffered, submission).await?);
+    Ok(refusals)
+}
+
+/// Runs the leader's steps, which have `left` to finish.
+///
+/// # Errors
+/// Returns the outcome of the attempt if a step ends it.
+pub async fn before_proposing(
+    app: &App,
+    requests: &Mutex<Vec<Request>>,
+    guards: &Guards<'_>,
+    left: Duration,
+) -> Result<(), Attempt<Submitted>> {
+    check_disk_space(app, &requests.lock()).map_err(Attempt::Refused)?;
+    let needed = model_version_of(&requests.lock());
+    ensure_model_version(app, needed, left).await.map_err(Attempt::of_admin_error)?;
+    guards.attach(app, &mut requests.lock());
+    Ok(())
+}
+
+async fn authorize(
+    app: &App,
+    buffered: &BufferedRequest,
+    submission: &Submission,
+) -> Result<Refusals, Problem> {
+    let Some(caller) = Principal::of(&buffered.parts) else { return Ok(Vec::new()) };
+    check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await
+}
+
+async fn check_unicode_ids(
+    app: &App,
+    buffered: &BufferedRequest,
+    submission: &Submission,
+) -> Result<Refusals, Problem> {
+    if !unicode_ids::may_be_refused(app, submission) {
+        return Ok(Vec::new());
+    }
+    let deadline = buffered.deadline(app)?;
+    Box::pin(unicode_ids::refusals(app, submission, deadline)).await
+}
+
+/// Refuses commands that add to the state while the leader is low on disk space.
+fn check_disk_space(app: &App, requests: &[Request]) -> Result<(), Problem> {
+    let may_add = || requests.iter().any(|request| request.command.properties().effect != Effect::Updates);
+    let adds =
+        |inventory: &Inventory| requests.iter().any(|request| admin::adds_state(inventory, &request.command));
+    if app.storage().is_low() && app.replica().leads() && may_add() && app.replica().read(adds) {
+        let detail = "the leader is low on disk space: holds can be confirmed and released, but nothing new is accepted";
+        return Err(Problem::new(ErrorCode::StorageLow, detail));
+    }
+    Ok(())
+}
+
+fn model_version_of(requests: &[Request]) -> u32 {
+    requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default()
+}
+
+/// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version
+/// cannot be proposed before then, because a member on an older release could not decode them.
+///
+/// # Errors
+/// If a member does not support that version or does not respond.
+async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
+    let replica = app.replica();
+    if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
+        return Ok(());
+    }
+    let raised = Box::pin(replica.raise_model_version(Some(needed), left)).await;
+    // A new cluster's first entry, or another request, may have raised the version beyond `needed` meanwhile.
+    if needed <= replica.read(Inventory::model_version) { Ok(()) } else { raised }
+}
