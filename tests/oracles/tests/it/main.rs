@@ -3,3 +3,7 @@
 #[cfg(feature = "planted-bugs")]
 mod planted;
 mod shelves;
+
+/// The oracles allocate heavily, and this allocator is faster than the C library's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
