@@ -1,6 +1,7 @@
 """Runs the scenario for each language and prints one result row for each."""
 
 import argparse
+import os
 import signal
 import subprocess
 import sys
@@ -75,6 +76,10 @@ def run_language(language: str, binaries: Path, rust_driver: Path | None) -> str
         result = "FAILED" if problems else "ok"
     except MissingTools:
         result, problems = "skipped", ["its tools are missing"]
+        # scripts/test counts the skips in this log.
+        if log := os.environ.get("HOLDFAST_SKIP_LOG"):
+            with open(log, "a", encoding="utf-8") as skips:
+                skips.write(f"SDK conformance in {language}\ttools\trun scripts/conformance {language} to see which\n")
     except Failure as failure:
         result, problems = "FAILED", [str(failure)]
     print_row(language, result, cells)

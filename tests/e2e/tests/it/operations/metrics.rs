@@ -121,8 +121,8 @@ async fn every_process_exports_valid_prometheus_metrics() {
         for text in [&text, &scrape(&follower).await, &order_metrics, &sync_metrics] {
             check_metrics(&tool, text);
         }
-        assert_referenced_metrics_exist(&text, &order_metrics, &sync_metrics);
     }
+    assert_referenced_metrics_exist(&text, &order_metrics, &sync_metrics);
 }
 
 /// Asserts that every metric used by an alert rule or a Grafana panel is exported by some process.

@@ -9,4 +9,5 @@ pub mod metrics;
 pub mod packaging;
 pub mod setting_files;
 pub mod systemd;
+pub mod test_report;
 pub mod traces;

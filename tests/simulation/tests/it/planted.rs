@@ -1,5 +1,4 @@
 //! Validates the simulator: each planted bug must be caught by one of the checks meant for it, within a bounded number of seeds.
-#![cfg(feature = "planted-bugs")]
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 

@@ -1,0 +1,5 @@
+//! Runs the simulation over many seeds, with and without planted bugs.
+
+#[cfg(feature = "planted-bugs")]
+mod planted;
+mod seeds;
