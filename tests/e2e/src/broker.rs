@@ -16,8 +16,8 @@ use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader, Lines};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::process::{Child, ChildStderr, Command};
 
-use crate::distance::SmallBufferProxy;
 use crate::node::own_address;
+use crate::small_buffer_proxy::SmallBufferProxy;
 use crate::{Certificates, Sync, eventually};
 use crate::{Requirement, nats_operator, skip};
 

@@ -129,7 +129,7 @@ impl Browser {
     ///
     /// # Panics
     /// If the file cannot be written.
-    pub async fn picture(&self, name: &str) -> PathBuf {
+    pub async fn screenshot(&self, name: &str) -> PathBuf {
         // The page header is sticky, and would cover the middle of the screenshot on a scrolled page.
         self.run("scrollTo(0, 0);").await;
         let options = json!({"format": "png", "captureBeyondViewport": true});

@@ -30,10 +30,10 @@ impl Caller {
     }
 
     /// Connects and sends `text`.
-    pub async fn saying(address: &str, text: impl AsRef<[u8]>) -> Self {
+    pub async fn sending(address: &str, text: impl AsRef<[u8]>) -> Self {
         let mut caller = Self::connect(address).await;
         // The write fails if the server closes the connection at once. The test can still read the server's response.
-        let _ = caller.say(text).await;
+        let _ = caller.send(text).await;
         caller
     }
 
@@ -41,7 +41,7 @@ impl Caller {
     ///
     /// # Errors
     /// If the server has closed the connection, or the write blocks for [`WAIT_LIMIT`].
-    pub async fn say(&mut self, text: impl AsRef<[u8]>) -> io::Result<()> {
+    pub async fn send(&mut self, text: impl AsRef<[u8]>) -> io::Result<()> {
         timeout(WAIT_LIMIT, self.0.write_all(text.as_ref())).await?
     }
 
@@ -52,7 +52,7 @@ impl Caller {
     }
 
     /// Reads until the data contains `end`, the connection closes or [`WAIT_LIMIT`] passes. An empty `end` never matches.
-    pub async fn hear(&mut self, end: &str) -> String {
+    pub async fn receive(&mut self, end: &str) -> String {
         let (mut received, mut chunk) = (Vec::new(), [0; 4096]);
         let reading = async {
             while let Ok(read @ 1..) = self.0.read(&mut chunk).await {

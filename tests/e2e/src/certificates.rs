@@ -52,7 +52,7 @@ impl Certificates {
     ///
     /// # Panics
     /// When a file cannot be written.
-    pub fn take_server_of(&self, other: &Self) {
+    pub fn replace_server_with(&self, other: &Self) {
         for file in ["ca.crt", "tls.crt", "tls.key"] {
             std::fs::copy(other.server().join(file), self.server().join(file)).expect("a file is copied");
         }

@@ -70,7 +70,7 @@ impl Cluster {
         let flags = ["--admin-key-file", &file];
         cluster.flags = flags.iter().chain(more).map(|&flag| flag.to_owned()).collect();
         for index in 0..cluster.nodes.len() {
-            cluster.nodes[index].show(ADMIN_KEY);
+            cluster.nodes[index].use_key(ADMIN_KEY);
             cluster.start_node(index);
         }
         cluster.leader().await;

@@ -12,7 +12,7 @@ use opentelemetry_proto::tonic::common::v1::any_value::Value;
 use prost::Message;
 use tokio::task::JoinHandle;
 
-use crate::stranger::MockServer;
+use crate::mock_server::MockServer;
 
 /// A span that the collector has received.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -16,7 +16,7 @@ use ring::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair};
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
 
-use crate::stranger::MockServer;
+use crate::mock_server::MockServer;
 
 const ISSUER: &str = "https://id.example/realms/shop";
 const AUDIENCE: &str = "https://holdfast.example/api";

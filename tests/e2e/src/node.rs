@@ -165,7 +165,7 @@ impl Node {
     }
 
     /// Makes clients from [`Self::http`] authenticate with `key`.
-    pub fn show(&mut self, key: &str) {
+    pub fn use_key(&mut self, key: &str) {
         self.key = Some(key.to_owned());
     }
 

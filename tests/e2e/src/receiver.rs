@@ -17,7 +17,7 @@ use serde_json::Value;
 use sha2::Sha256;
 use tokio::task::JoinHandle;
 
-use crate::stranger::MockServer;
+use crate::mock_server::MockServer;
 
 /// The largest accepted difference between a message's signed timestamp and the current time.
 const TOLERANCE_SECONDS: u64 = 300;
@@ -29,11 +29,11 @@ const SLOW_PROCESSING_TIME: Duration = Duration::from_millis(300);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Behaviour {
     /// Accepts each message with a 204.
-    Take,
+    Accept,
     /// Accepts each message after a delay. The message is not recorded if the sender disconnects during the delay.
-    TakeSlowly,
+    AcceptSlowly,
     /// Rejects each message with this status code.
-    HttpResponse(u16),
+    Reject(u16),
     /// Never responds.
     Hang,
     /// Accepts each message, but closes the connection in the middle of the response body.
@@ -86,8 +86,11 @@ impl Receiver {
     }
 
     async fn start_at(server: MockServer) -> Self {
-        let inner =
-            Inner { behaviour: Mutex::new(Behaviour::Take), secret: Mutex::default(), log: Mutex::default() };
+        let inner = Inner {
+            behaviour: Mutex::new(Behaviour::Accept),
+            secret: Mutex::default(),
+            log: Mutex::default(),
+        };
         let mut receiver = Self { server, inner: Arc::new(inner), serving: None };
         receiver.listen().await;
         receiver
@@ -132,7 +135,7 @@ impl Receiver {
     }
 
     /// Sets the secret with which signatures are verified.
-    pub fn know(&self, secret: &str) {
+    pub fn add_secret(&self, secret: &str) {
         secret.clone_into(&mut self.inner.secret.lock().unwrap());
     }
 
@@ -164,7 +167,7 @@ impl Drop for Receiver {
 async fn handle_webhook(State(inner): State<Arc<Inner>>, headers: HeaderMap, body: Bytes) -> Response {
     let behaviour = *inner.behaviour.lock().unwrap();
     let secret = inner.secret.lock().unwrap().clone();
-    if behaviour == Behaviour::TakeSlowly {
+    if behaviour == Behaviour::AcceptSlowly {
         tokio::time::sleep(SLOW_PROCESSING_TIME).await;
     }
     {
@@ -175,8 +178,8 @@ async fn handle_webhook(State(inner): State<Arc<Inner>>, headers: HeaderMap, bod
         }
     }
     match behaviour {
-        Behaviour::Take | Behaviour::TakeSlowly => StatusCode::NO_CONTENT.into_response(),
-        Behaviour::HttpResponse(status) => StatusCode::from_u16(status).expect("a status").into_response(),
+        Behaviour::Accept | Behaviour::AcceptSlowly => StatusCode::NO_CONTENT.into_response(),
+        Behaviour::Reject(status) => StatusCode::from_u16(status).expect("a status").into_response(),
         Behaviour::Hang => std::future::pending().await,
         Behaviour::CloseHalfWay => {
             let half = [Ok(Bytes::from_static(b"{\"ok\":")), Err(std::io::Error::other("closed half-way"))];

@@ -12,7 +12,7 @@ use serde_json::Value;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::stranger::MockServer;
+use crate::mock_server::MockServer;
 
 /// The state shared with the request handler.
 struct Inner {
@@ -61,7 +61,7 @@ impl Refunder {
     }
 
     /// Stalls responses until [`Self::answer`] is called. Requests are still recorded.
-    pub fn hesitate(&self) {
+    pub fn delay(&self) {
         self.inner.status.send_replace(None);
     }
 

@@ -90,7 +90,7 @@ impl Stream {
     ///
     /// # Panics
     /// If the last line is not an error.
-    pub async fn last_words(&mut self) -> Value {
+    pub async fn final_error(&mut self) -> Value {
         let mut last = Value::Null;
         while let Some(line) = self.json().await {
             last = line;

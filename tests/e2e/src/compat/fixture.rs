@@ -255,7 +255,7 @@ fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
 fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
     let flags = flags(work, "--admin-key-file", authenticated);
     let mut cluster = Cluster::prepare(1, &Vec::from_iter(flags.iter().map(String::as_str)));
-    cluster.nodes[0].show(ADMIN_KEY);
+    cluster.nodes[0].use_key(ADMIN_KEY);
     cluster
 }
 

@@ -56,7 +56,7 @@ impl Rollout {
         let released_node = bin.join("holdfast-node");
         let mut cluster = Cluster::prepare(3, &["--admin-key-file", key_file]);
         for index in 0..3 {
-            cluster.nodes[index].show(ADMIN_KEY);
+            cluster.nodes[index].use_key(ADMIN_KEY);
             cluster.nodes[index].run_program(Some(released_node.clone()));
             cluster.start_node(index);
         }

@@ -38,7 +38,7 @@ async fn cluster_at_version_5() -> (Fixture, Cluster) {
 
     let second = cluster.add_node(2);
     let key_flag = format!("--admin-key-file={}", fixture.dir().join("admin-key").display());
-    cluster.nodes[second].show(ADMIN_KEY);
+    cluster.nodes[second].use_key(ADMIN_KEY);
     cluster.nodes[second].start(&["--join", &peer, &key_flag]);
     let http = cluster.http(second);
     eventually("the second node becomes a voter", || async {
@@ -153,8 +153,8 @@ async fn an_exhausted_memory_budget_does_not_block_administrative_commands() {
     );
     let (mut uploads, padding) = (Vec::new(), vec![b' '; UPLOAD_BYTES - 1]);
     for _ in 0..4 {
-        let mut upload = Caller::saying(&cluster.nodes[0].http_address, &head).await;
-        upload.say(&padding).await.expect("the node reads the upload");
+        let mut upload = Caller::sending(&cluster.nodes[0].http_address, &head).await;
+        upload.send(&padding).await.expect("the node reads the upload");
         uploads.push(upload);
     }
     // The probe request is malformed, so the node frees its memory as soon as it has read the body.

@@ -219,7 +219,7 @@ async fn a_node_ends_its_feeds_with_a_stopped_error_on_sigterm() {
     let mut stream = Stream::open(address(&cluster, follower), "/feed?after=0").await;
     stream.records(1).await;
     cluster.nodes[follower].signal("TERM").await;
-    assert_eq!(stream.last_words().await["code"], "stopped");
+    assert_eq!(stream.final_error().await["code"], "stopped");
     assert_eq!(cluster.nodes[follower].wait().await, 0);
 }
 

@@ -8,7 +8,7 @@ use crate::cli::support::{Shell, text_of};
 /// Waits until the receiver has accepted a message that meets a condition on its `webhook-id` and body.
 async fn wait_for_message(receiver: &Receiver, condition: impl Fn(&str, &Value) -> bool) {
     eventually("the receiver accepts the message", || async {
-        let mut accepted = receiver.received().into_iter().filter(|one| one.behaviour == Behaviour::Take);
+        let mut accepted = receiver.received().into_iter().filter(|one| one.behaviour == Behaviour::Accept);
         accepted.any(|one| condition(&one.id, &one.body)).then_some(())
     })
     .await;
@@ -20,7 +20,7 @@ async fn a_subscription_delivers_signed_webhooks_and_a_failed_one_is_replayed() 
     shell.json("sku create S1/A 9").await;
     let created = shell.json(&format!("subscription create S1 {} --description till", receiver.url())).await;
     let (id, secret) = (text_of(&created, "subscriptionId"), text_of(&created, "secret"));
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let (sync, _) = shell.start_sync(&["--webhook-backoff-ms", "10", "--webhook-backoff-max-ms", "10"]).await;
     wait_for_message(&receiver, |_, _| true).await;
 
@@ -32,7 +32,7 @@ async fn a_subscription_delivers_signed_webhooks_and_a_failed_one_is_replayed() 
     shell.shows(&format!("subscription list --sync {}", sync.address), 0, &["active"]).await;
     assert_eq!(shell.json("subscription list --store S2").await, json!([]));
 
-    receiver.behave(Behaviour::HttpResponse(500));
+    receiver.behave(Behaviour::Reject(500));
     shell.json("sku sale S1/A 1").await;
     let letter = eventually("the message becomes a dead letter", || async {
         shell.json("dead-letter list").await.get(0).cloned()
@@ -43,7 +43,7 @@ async fn a_subscription_delivers_signed_webhooks_and_a_failed_one_is_replayed() 
         text_of(&letter["body"], "messageId"),
     );
     shell.shows(&replay, 1, &["FAILED", "delivery_failed"]).await;
-    receiver.behave(Behaviour::Take);
+    receiver.behave(Behaviour::Accept);
     shell.shows(&replay, 0, &["REPLAYED"]).await;
     wait_for_message(&receiver, |id, body| id == message && body["type"] == "stock.movements").await;
 
@@ -59,7 +59,7 @@ async fn the_sync_service_checks_the_destination_of_a_subscription_with_a_given_
     let host = reqwest::Url::parse(&allowed.url()).unwrap().host_str().unwrap().to_owned();
     let (sync, _) = shell.start_sync(&["--webhook-allow", &host]).await;
     let secret = Receiver::secret();
-    allowed.know(&secret);
+    allowed.add_secret(&secret);
     std::fs::write(shell.dir.path().join("secret"), format!("{secret}\n")).unwrap();
     let create = |url: String, file: &str| {
         format!(

@@ -59,7 +59,7 @@ async fn fill(node: &Http, sync: &Http, receiver: &Receiver) {
         let short = node.post("/inventory/BERLIN-MITTE/items/ESPRESSO-CUP/reserve", json!({"qty": 9})).await;
         short.expect_problem(409, "insufficient_stock");
     }
-    receiver.behave(Behaviour::HttpResponse(500));
+    receiver.behave(Behaviour::Reject(500));
     let hook = json!({"url": receiver.url()});
     sync.post("/stores/BERLIN-MITTE/subscriptions", hook).await.expect(201);
     let event = json!({"eventId": "till-3-119", "occurredAt": "2999-01-01T08:00:00Z", "type": "SALE", "itemId": "TEA", "qty": 1});
@@ -108,19 +108,19 @@ async fn the_cluster_view_is_live_accessible_and_reports_node_failures() {
     let lines = "[...document.querySelectorAll('#feed tbody tr')]";
     browser.until("the sale is shown", &format!("{lines}.some({is_the_sale})")).await;
 
-    browser.picture("dashboard-light").await;
+    browser.screenshot("dashboard-light").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "light");
     browser.run("localStorage.setItem('holdfast-theme', 'dark');").await;
     browser.reload().await;
     wait_for_all_panels(&browser).await;
     browser.until("the row is restored from the URL", "document.querySelector('#row .balances')").await;
-    browser.picture("dashboard-dark").await;
+    browser.screenshot("dashboard-dark").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "dark");
     browser.resize(390, 844, true).await;
     browser
         .until("the page has no horizontal overflow", "document.documentElement.scrollWidth <= innerWidth")
         .await;
-    browser.picture("dashboard-narrow").await;
+    browser.screenshot("dashboard-narrow").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new(), "narrow");
 
     let cross_origin =
@@ -137,7 +137,7 @@ async fn the_cluster_view_is_live_accessible_and_reports_node_failures() {
             "document.querySelector('#health-text').textContent === '2 of 3 nodes answer'",
         )
         .await;
-    browser.picture("dashboard-node-lost").await;
+    browser.screenshot("dashboard-node-lost").await;
     fixture.cluster.nodes[follower].kill().await;
     let is_unreachable = "document.querySelector('#health-text').textContent === 'This node does not answer'";
     browser.until("the serving node is reported as unreachable", is_unreachable).await;
@@ -193,7 +193,7 @@ async fn an_empty_cluster_shows_a_placeholder_in_every_panel() {
             .until(text, &format!("document.querySelector('{selector}').innerText.includes('{text}')"))
             .await;
     }
-    browser.picture("dashboard-empty").await;
+    browser.screenshot("dashboard-empty").await;
     assert_eq!(findings(&browser).await, Vec::<Value>::new());
     let http = cluster.http(0);
     let page = http.get("/").await.expect(200);

@@ -68,7 +68,7 @@ async fn orders_holds_and_transfers_are_found_by_id_and_reference() {
     assert_eq!(find(&browser, MARKUP).await, json!([order, transfer, block]));
     assert!(browser.text("#records").await.contains(MARKUP));
     assert_eq!(axe_findings(&browser).await, Vec::<Value>::new());
-    browser.picture("operator-lookup").await;
+    browser.screenshot("operator-lookup").await;
     browser.resize(390, 800, true).await;
     assert_eq!(browser.run("return document.documentElement.scrollWidth <= innerWidth;").await, true);
 

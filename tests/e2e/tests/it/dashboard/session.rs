@@ -98,7 +98,7 @@ async fn a_wrong_key_shows_nothing(browser: &Browser) {
     shows(browser, "#health", "Sign in").await;
     shows(browser, "#feed", "Sign in").await;
     shows(browser, "#row", "Sign in").await;
-    browser.picture("sign-in-light").await;
+    browser.screenshot("sign-in-light").await;
     assert_eq!(axe_findings(browser).await, Vec::<Value>::new());
     sign_in(browser, "a-key-that-nobody-knows").await;
     shows(browser, "dialog .said", "not known").await;
@@ -159,7 +159,7 @@ async fn adjust(browser: &Browser, admin: &Http) {
     browser.press(&format!("-3{TAB}broken{ENTER}")).await;
     shows(browser, "dialog .said", "Take away 3, because: broken?").await;
     assert_eq!(axe_findings(browser).await, Vec::<Value>::new());
-    browser.picture("adjust-light").await;
+    browser.screenshot("adjust-light").await;
     // Repeated clicks and a double click send only one request.
     let confirm = "document.querySelector('dialog [type=submit]')";
     browser.run(&format!("const button = {confirm}; button.click(); button.click(); button.dispatchEvent(new MouseEvent('click', {{detail: 2, bubbles: true, cancelable: true}}));")).await;
@@ -219,10 +219,10 @@ async fn transfer_leadership(browser: &Browser, cluster: &mut Cluster) {
     // Wait until the page names a leader, so that the dialog is not opened before the reload has finished.
     shows(browser, "#health", "leads").await;
     open_dialog(browser, &key).await;
-    browser.picture("hand-over-dark").await;
+    browser.screenshot("hand-over-dark").await;
     assert_eq!(axe_findings(browser).await, Vec::<Value>::new());
     browser.resize(390, 844, true).await;
-    browser.picture("hand-over-narrow").await;
+    browser.screenshot("hand-over-narrow").await;
     browser.press(&format!("{TAB}{ENTER}")).await;
     shows(browser, "dialog .said", &format!("Node {} leads now", to + 1)).await;
     close_dialog(browser, &key).await;
@@ -234,12 +234,12 @@ async fn transfer_leadership(browser: &Browser, cluster: &mut Cluster) {
     browser
         .until("the page has no horizontal overflow", "document.documentElement.scrollWidth <= innerWidth")
         .await;
-    browser.picture("signed-in-narrow").await;
+    browser.screenshot("signed-in-narrow").await;
     browser.resize(1440, 1000, false).await;
     let chart = "document.querySelector('#row svg')";
     let fits = format!("{chart}?.viewBox.baseVal.width > 0.9 * {chart}.clientWidth");
     browser.until("the chart is redrawn at the new width", &fits).await;
-    browser.picture("signed-in-dark").await;
+    browser.screenshot("signed-in-dark").await;
     assert_eq!(axe_findings(browser).await, Vec::<Value>::new());
 }
 
@@ -249,7 +249,7 @@ async fn sign_out(browser: &Browser) {
     shows(browser, "dialog", "You have signed out").await;
     shows(browser, "#feed", "Sign in").await;
     assert_eq!(browser.run("return sessionStorage.getItem('holdfast-api-key');").await, Value::Null);
-    browser.picture("signed-out-dark").await;
+    browser.screenshot("signed-out-dark").await;
 }
 
 #[tokio::test]
@@ -262,7 +262,7 @@ async fn without_authentication_the_adjust_dialog_warns_that_security_is_off() {
     browser.open(&format!("http://{}/#store=S1&item=TEA", cluster.nodes[0].http_address)).await;
     open_dialog(&browser, "adjust/S1/TEA").await;
     shows(&browser, "dialog .aside", "Security is off").await;
-    browser.picture("adjust-security-off").await;
+    browser.screenshot("adjust-security-off").await;
     browser.press(&format!("4{TAB}found{ENTER}")).await;
     shows(&browser, "dialog .said", "Add 4, because: found?").await;
     browser.press(ENTER).await;

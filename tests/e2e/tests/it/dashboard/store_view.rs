@@ -226,7 +226,7 @@ async fn audit(page: &StorePage, name: &str) {
         return [...wide, ...small, ...document.querySelectorAll('main img')].map((found) => found.outerHTML.slice(0, 200));"
     );
     assert_eq!(browser.run(&layout).await, json!([]), "{name}");
-    browser.picture(&format!("store-{name}")).await;
+    browser.screenshot(&format!("store-{name}")).await;
 }
 
 #[tokio::test]

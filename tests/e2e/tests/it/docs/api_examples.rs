@@ -157,7 +157,7 @@ impl Deployment {
     async fn services(&mut self) -> &Services {
         if self.services.is_none() {
             let (receiver, refunder) = (Receiver::start().await, Refunder::start(204).await);
-            receiver.know(SECRET);
+            receiver.add_secret(SECRET);
             let order = OrderService::start(&self.cluster, &["--refund-url", &refunder.url]).await;
             let sync = Sync::start(&self.cluster, &[]).await;
             self.services = Some(Services { order, sync, receiver, refunder });

@@ -41,7 +41,7 @@ async fn the_examples_print_what_the_guide_shows_and_can_run_twice() {
     let (listing, tls) = (cluster.listing(), certificates.node_flags());
     let mut flags = vec!["--cluster", &listing, "--admin-key-file", key_file.to_str().unwrap()];
     flags.extend(tls.iter().map(String::as_str));
-    cluster.nodes[0].show(ADMIN_KEY);
+    cluster.nodes[0].use_key(ADMIN_KEY);
     cluster.nodes[0].start(&flags);
     let http = cluster.leader_http().await;
 

@@ -52,7 +52,7 @@ async fn open_connections(address: &str, count: usize, text: &'static str) -> Ve
         opening.spawn(async move {
             let mut callers = Vec::new();
             for _ in 0..count / CONCURRENCY {
-                callers.push(Caller::saying(&address, text).await);
+                callers.push(Caller::sending(&address, text).await);
             }
             callers
         });
@@ -103,7 +103,7 @@ async fn a_low_open_file_limit_lowers_the_connection_limit_and_is_logged() {
     assert!(cluster.nodes[0].output().contains("too few files"), "{}", cluster.nodes[0].output());
     let idle = open_connections(&address, 500, "").await;
     eventually("a connection beyond the limit gets a 503", || async {
-        let late = Caller::saying(&address, get("/livez")).await.closed().await;
+        let late = Caller::sending(&address, get("/livez")).await.closed().await;
         (late.starts_with("HTTP/1.1 503") && late.contains("overloaded")).then_some(())
     })
     .await;
@@ -121,9 +121,9 @@ async fn a_low_open_file_limit_lowers_the_connection_limit_and_is_logged() {
 
 /// Sends `head`, and then sends `more` repeatedly until the server closes the connection.
 async fn trickle(address: String, head: String, more: &'static str) {
-    let mut caller = Caller::saying(&address, head).await;
+    let mut caller = Caller::sending(&address, head).await;
     let sending = async {
-        while caller.say(more).await.is_ok() {
+        while caller.send(more).await.is_ok() {
             // The exact delay does not matter, as long as the sender is slower than the server's limits allow.
             tokio::time::sleep(std::time::Duration::from_millis(300)).await;
         }
@@ -143,7 +143,7 @@ async fn slow_senders_are_disconnected_and_do_not_block_other_clients() {
     let mut half_closed = Vec::new();
     for text in ["", "GET /li", &get("/livez"), &post("/batch", 100)] {
         for _ in 0..25 {
-            let mut caller = Caller::saying(&address, text).await;
+            let mut caller = Caller::sending(&address, text).await;
             caller.end().await;
             half_closed.push(caller);
         }
@@ -166,10 +166,10 @@ async fn send_unbounded_body(address: &str, path: &str) {
     let head = format!(
         "POST {path} HTTP/1.1\r\nhost: h\r\ncontent-type: application/json\r\ntransfer-encoding: chunked\r\n\r\n"
     );
-    let mut caller = Caller::saying(address, head).await;
+    let mut caller = Caller::sending(address, head).await;
     let chunk = [b"10000\r\n".as_slice(), &vec![b' '; 0x10000], b"\r\n"].concat();
     let mut sent = 0;
-    while sent < GIB && caller.say(&chunk).await.is_ok() {
+    while sent < GIB && caller.send(&chunk).await.is_ok() {
         sent += chunk.len();
     }
     assert!(sent < GIB, "{path} accepts an unbounded body");
@@ -177,7 +177,7 @@ async fn send_unbounded_body(address: &str, path: &str) {
 
 /// Declares a `Content-Length` of 1 GiB, and checks that the server responds with 413 without waiting for the body.
 async fn declare_oversized_body(address: &str, path: &str) {
-    let response = Caller::saying(address, post(path, GIB)).await.closed().await;
+    let response = Caller::sending(address, post(path, GIB)).await.closed().await;
     assert!(response.starts_with("HTTP/1.1 413") && response.contains("too_large"), "{path}: {response:?}");
 }
 
@@ -222,8 +222,8 @@ async fn bodies_that_would_expand_in_memory_when_parsed_are_refused() {
         ),
     ] {
         let mut caller =
-            Caller::saying(&cluster.nodes[0].http_address, post("/batch", body.len()) + &body).await;
-        let response = caller.hear("\r\n\r\n").await;
+            Caller::sending(&cluster.nodes[0].http_address, post("/batch", body.len()) + &body).await;
+        let response = caller.receive("\r\n\r\n").await;
         assert!(response.starts_with(&format!("HTTP/1.1 {status}")), "{response:?}");
     }
     create(&http, "A").await;
@@ -273,8 +273,8 @@ async fn unread_large_responses_share_a_bounded_memory_budget() {
     let page = "/movements?limit=10000&consistency=local";
     let mut readers = Vec::new();
     let refused = loop {
-        let mut reader = Caller::saying(&address, get(page)).await;
-        let head = reader.hear("\r\n\r\n").await;
+        let mut reader = Caller::sending(&address, get(page)).await;
+        let head = reader.receive("\r\n\r\n").await;
         if !head.starts_with("HTTP/1.1 200") || readers.len() == 100 {
             break head;
         }
@@ -301,7 +301,7 @@ async fn a_client_that_pipelines_requests_and_never_reads_is_disconnected() {
         clients.spawn(async move {
             let mut caller = Caller::connect(&address).await;
             let many = get("/cluster").repeat(1_000);
-            while caller.say(&many).await.is_ok() {}
+            while caller.send(&many).await.is_ok() {}
         });
     }
     create(&http, "A").await;
@@ -319,7 +319,7 @@ async fn the_http_and_peer_ports_reject_other_protocols() {
     for text in
         [TLS_HELLO, PEER_HELLO, b"\0\0\0\0\r\n\r\n", b"GET / HTTP/9.9\r\n\r\n", b"\r\n\r\nnonsense\r\n\r\n"]
     {
-        let response = Caller::saying(&http, text).await.closed().await;
+        let response = Caller::sending(&http, text).await.closed().await;
         assert!(response.is_empty() || response.starts_with("HTTP/1.1 4"), "{text:?}: {response:?}");
     }
     let frame = |length: u32, body: &[u8]| [PEER_HELLO, &length.to_le_bytes(), body].concat();
@@ -330,15 +330,15 @@ async fn the_http_and_peer_ports_reject_other_protocols() {
         frame(u32::MAX, b""),
         PEER_HELLO.to_vec(),
     ] {
-        let response = Caller::saying(&peer, &text).await.closed().await;
+        let response = Caller::sending(&peer, &text).await.closed().await;
         assert_eq!(response, "", "{text:?}");
     }
-    let refused = Caller::saying(&peer, frame(3, b"abc")).await.hear("format").await;
+    let refused = Caller::sending(&peer, frame(3, b"abc")).await.receive("format").await;
     assert!(refused.contains("record format"), "the error names the record format: {refused:?}");
     // A declared frame length allocates no memory until the bytes arrive, and the node closes connections beyond its peer limit.
     let mut silent = Vec::new();
     for _ in 0..150 {
-        silent.push(Caller::saying(&peer, frame(256 << 20, b"x")).await);
+        silent.push(Caller::sending(&peer, frame(256 << 20, b"x")).await);
     }
     let client = cluster.http(index);
     create(&client, "A").await;

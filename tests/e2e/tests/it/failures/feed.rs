@@ -277,6 +277,6 @@ async fn a_node_that_stops_on_a_storage_error_ends_its_streams_with_the_reason()
     // The election after the leader's death makes this node persist a vote, which fails without its data directory.
     std::fs::remove_dir_all(&cluster.nodes[failing].dir).unwrap();
     cluster.nodes[leader].kill().await;
-    assert_eq!(stream.last_words().await["code"], "stopped");
+    assert_eq!(stream.final_error().await["code"], "stopped");
     assert_eq!(cluster.nodes[failing].wait().await, 1);
 }

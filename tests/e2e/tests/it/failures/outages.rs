@@ -65,7 +65,7 @@ async fn sync_fails_over_from_a_partitioned_node_and_never_understates_its_lag()
         is_current.then_some(())
     })
     .await;
-    assert_eq!(feed.last_words().await["code"], "no_leader");
+    assert_eq!(feed.final_error().await["code"], "no_leader");
     cluster.http(isolated).get("/feed").await.expect_problem(503, "no_leader");
 
     // Without a quorum, no node can confirm that the view is current.

@@ -32,7 +32,7 @@ async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
     let sync =
         Sync::start(&cluster, &["--otlp-endpoint", &with_query, "--subscriptions-every-ms", "50"]).await;
     let (receiver, secret) = (Receiver::start().await, Receiver::secret());
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let webhook = json!({"url": receiver.url(), "secret": secret});
     sync.http().post("/stores/S1/subscriptions", webhook).await.expect(201);
 

@@ -397,7 +397,7 @@ async fn a_refund_accepted_just_before_a_crash_is_sent_again_under_the_same_key(
     let mut cluster = Cluster::start(3).await;
     create(&mut cluster, PLENTY, 10).await;
     let refunder = Refunder::start(204).await;
-    refunder.hesitate();
+    refunder.delay();
     let flags = ["--refund-url", &refunder.url, "--refund-timeout-ms", "60000", "--refund-backoff-ms", "20"];
     let mut service = OrderService::start(&cluster, &flags).await;
     let (http, id) = (service.http(), order_id());

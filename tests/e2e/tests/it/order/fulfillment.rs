@@ -133,7 +133,7 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
 async fn a_refund_that_is_in_flight_during_a_crash_is_sent_again_under_the_same_key() {
     let (mut cluster, node) = stocked(2).await;
     let refunder = Refunder::start(204).await;
-    refunder.hesitate();
+    refunder.delay();
     let mut service = OrderService::start(&cluster, &["--refund-url", &refunder.url]).await;
     let order = paid_order(&service.http(), 2).await;
     let cancelled = service.http().post(&format!("{order}/cancel"), json!({})).await.expect(200).body;

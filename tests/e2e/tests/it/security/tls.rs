@@ -64,7 +64,7 @@ async fn rotated_certificates_are_reloaded_without_a_restart() {
     let sync = Sync::start_secure(&cluster, &certificates, &[]).await;
     let hosts: Vec<String> = cluster.nodes.iter().map(Node::host).collect();
     let next = Certificates::make(&hosts);
-    certificates.take_server_of(&next);
+    certificates.replace_server_with(&next);
     for node in &cluster.nodes {
         let http = Http::secure(&node.http_address, &next.ca());
         eventually("the node presents the new certificate", || async {
@@ -141,7 +141,7 @@ async fn webhooks_are_posted_over_tls_only_to_receivers_with_a_trusted_certifica
     add_item(&cluster.leader_http().await, "A").await;
     let receiver = Receiver::start_secure().await;
     let secret = Receiver::secret();
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     // The receiver's certificate comes from a development CA, which is not in the system's trust store.
     let distrusting = Sync::start(&cluster, &["--webhook-backoff-max-ms", "500"]).await;
     let (http, path) = (distrusting.http(), "/stores/S1/subscriptions");

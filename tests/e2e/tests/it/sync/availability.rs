@@ -267,7 +267,7 @@ async fn a_transfer_from_before_model_version_5_is_backfilled_without_a_reset() 
     sync.ready().await;
     let http = sync.http().with_key(Some(ADMIN_KEY));
     let (receiver, secret) = (Receiver::start().await, Receiver::secret());
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let subscription = json!({"url": receiver.url(), "secret": secret});
     http.post("/stores/destination/subscriptions", subscription).await.expect(201);
     eventually("the first reset arrives", || async { receiver.received().pop() }).await;

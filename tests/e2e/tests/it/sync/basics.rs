@@ -89,7 +89,7 @@ async fn subscribe(sync: &Sync, store: &str, receiver: &Receiver) -> String {
     let path = format!("/stores/{store}/subscriptions");
     let secret = Receiver::secret();
     // The receiver needs the secret first, because the first message is sent as soon as the subscription exists.
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let created =
         sync.http().post(&path, json!({"url": receiver.url(), "secret": secret})).await.expect(201).body;
     assert_eq!(created["secret"], secret);
@@ -100,7 +100,7 @@ async fn subscribe(sync: &Sync, store: &str, receiver: &Receiver) -> String {
 fn mirror(receiver: &Receiver) -> Mirror {
     let mut mirror = Mirror::default();
     for message in receiver.received() {
-        if matches!(message.behaviour, Behaviour::Take | Behaviour::CloseHalfWay) {
+        if matches!(message.behaviour, Behaviour::Accept | Behaviour::CloseHalfWay) {
             mirror.take(&message.body);
         }
     }
@@ -204,12 +204,8 @@ async fn a_receiver_gets_every_movement_in_order_after_transient_failures() {
     let id = subscribe(&sync, "S1", &receiver).await;
     delivered(&receiver, 1).await;
     let mut expected = BTreeSet::new();
-    let behaviours = [
-        Behaviour::HttpResponse(500),
-        Behaviour::Hang,
-        Behaviour::CloseHalfWay,
-        Behaviour::HttpResponse(307),
-    ];
+    let behaviours =
+        [Behaviour::Reject(500), Behaviour::Hang, Behaviour::CloseHalfWay, Behaviour::Reject(307)];
     for behaviour in behaviours {
         receiver.behave(behaviour);
         for _ in 0..5 {
@@ -222,7 +218,7 @@ async fn a_receiver_gets_every_movement_in_order_after_transient_failures() {
             (listed["circuit"] == "OPEN" && listed["failures"].as_u64()? > 1).then_some(())
         })
         .await;
-        receiver.behave(Behaviour::Take);
+        receiver.behave(Behaviour::Accept);
         delivered(&receiver, *expected.last().unwrap()).await;
     }
     receiver.stop().await;
@@ -266,7 +262,7 @@ async fn an_unresponsive_store_delays_no_other_and_gets_a_reset_when_it_recovers
     .await;
     assert_eq!((&letter["storeId"], &letter["direction"]), (&json!("S1"), &json!("TO_STORE")));
     assert!(letter["reason"].as_str().unwrap().contains("3 attempts"), "{letter}");
-    dead.behave(Behaviour::Take);
+    dead.behave(Behaviour::Accept);
     let next = adjust(&leader, "S1", "A", -1).await;
     let mirror = delivered(&dead, next).await;
     assert_eq!(
@@ -325,14 +321,14 @@ async fn a_webhook_is_not_lost_when_the_dead_letter_queue_is_full() {
         (&second["results"][0]["status"], &second["results"][0]["problem"]["code"]),
         (&json!("RETRY"), &json!("dead_letters_full"))
     );
-    receiver.behave(Behaviour::HttpResponse(503));
+    receiver.behave(Behaviour::Reject(503));
     let seq = adjust(&leader, "S1", "A", -1).await;
     eventually("delivery continues past the attempt limit", || async {
         let listed = http.get("/stores/S1/subscriptions").await.expect(200).body["subscriptions"][0].clone();
         (listed["failures"].as_u64()? > 5).then_some(())
     })
     .await;
-    receiver.behave(Behaviour::Take);
+    receiver.behave(Behaviour::Accept);
     let mirror = delivered(&receiver, seq).await;
     assert_eq!((mirror.resets, mirror.seen), (vec!["START".to_owned()], BTreeSet::from([seq])));
     assert_eq!(http.get("/dlq").await.expect(200).body["letters"].as_array().unwrap().len(), 1);
@@ -357,7 +353,7 @@ async fn a_subscription_signs_with_both_secrets_during_rotation_and_can_be_delet
         (receiver.received().last()?.signatures == 2).then_some(seq)
     })
     .await;
-    receiver.know(changed["secret"].as_str().unwrap());
+    receiver.add_secret(changed["secret"].as_str().unwrap());
     let seq = adjust(&leader, "S1", "A", -1).await;
     assert!(seq > both);
     delivered(&receiver, seq).await;

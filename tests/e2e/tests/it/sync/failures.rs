@@ -95,7 +95,7 @@ impl Subscriber {
     async fn new(store: &str) -> Self {
         let receiver = Receiver::start().await;
         let secret = Receiver::secret();
-        receiver.know(&secret);
+        receiver.add_secret(&secret);
         let body = json!({"url": receiver.url(), "secret": secret, "subscriptionId": Self::id()});
         Self { store: store.to_owned(), receiver, body }
     }
@@ -160,7 +160,7 @@ async fn after_repeated_kills_the_view_matches_the_cluster_and_stores_have_every
         subscriber.wait_for_initial_reset(&sync).await;
     }
     // One receiver responds slowly, so that the service is often killed while a webhook is in flight.
-    subscribers[0].receiver.behave(Behaviour::TakeSlowly);
+    subscribers[0].receiver.behave(Behaviour::AcceptSlowly);
     let dir = tempfile::tempdir().unwrap();
     let replay = tokio::spawn(replay(&cluster, &dir.path().join("rejects.csv")));
     for _ in 0..kills() {
@@ -169,7 +169,7 @@ async fn after_repeated_kills_the_view_matches_the_cluster_and_stores_have_every
         sync.kill().await;
         sync.run();
     }
-    subscribers[0].receiver.behave(Behaviour::Take);
+    subscribers[0].receiver.behave(Behaviour::Accept);
     let output = replay.await.unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     let leader = cluster.leader_http().await;

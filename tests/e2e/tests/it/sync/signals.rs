@@ -72,7 +72,7 @@ async fn a_filtered_subscription_gets_only_its_signals_and_sees_no_gap() {
     let (cluster, node) = stocked_cluster().await;
     let mut sync = Sync::start(&cluster, &["--webhook-batch", "2"]).await;
     let (http, receiver, secret) = (sync.http(), Receiver::start().await, Receiver::secret());
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let signals = json!(["LOW_STOCK", "BACK_IN_STOCK"]);
     let request = json!({"url": receiver.url(), "secret": secret, "signals": signals});
     assert_eq!(http.post(SUBSCRIPTIONS, request).await.expect(201).body["signals"], signals);
@@ -106,7 +106,7 @@ async fn rotating_the_secret_needs_the_same_signals_and_keeps_them() {
     let (cluster, node) = stocked_cluster().await;
     let sync = Sync::start(&cluster, &[]).await;
     let (http, receiver, secret) = (sync.http(), Receiver::start().await, Receiver::secret());
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let unknown = json!({"url": receiver.url(), "signals": ["SOLD"]});
     assert!(
         http.post(SUBSCRIPTIONS, unknown).await.expect_problem(400, "malformed").text.contains("LOW_STOCK")

@@ -36,7 +36,7 @@ async fn events_the_view_and_webhooks_carry_any_id() {
     let (node, http) = (cluster.http(0), sync.http());
     let receiver = Receiver::start().await;
     let secret = Receiver::secret();
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     for id in ids() {
         create_row(&node, &id, &id).await;
         let store = path_segment(&id).to_string();

@@ -51,7 +51,7 @@ async fn make_refund_due(order_service: &Http) {
 /// Subscribes a receiver to a store, and returns the request that did so, with the subscription's ID.
 async fn subscribe(sync: &Http, store: &str, receiver: &Receiver) -> Value {
     let secret = Receiver::secret();
-    receiver.know(&secret);
+    receiver.add_secret(&secret);
     let mut request = json!({"url": receiver.url(), "secret": secret});
     let created = sync.post(&format!("/stores/{store}/subscriptions"), request.clone()).await.expect(201);
     request["subscriptionId"] = created.body["subscriptionId"].clone();
@@ -141,7 +141,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
 
     // Each method of enabling the subscription resumes delivery with the movement that got the 410.
     for method in ["route", "subscribe again", "replay", "delete the letter"] {
-        receiver.behave(Behaviour::HttpResponse(410));
+        receiver.behave(Behaviour::Reject(410));
         let before = receiver.received().len();
         let seq = add_stock(&node).await;
         wait_for_metric(&http, "holdfast_sync_subscriptions_disabled", |count| count == 1).await;
@@ -150,7 +150,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
         assert_eq!(receiver.received().len(), before + 1, "a 410 is not retried");
         let letters = http.get("/dlq").await.expect(200).body;
         let letter = format!("/dlq/{}", letters["letters"][0]["letterId"].as_str().unwrap());
-        receiver.behave(Behaviour::Take);
+        receiver.behave(Behaviour::Accept);
         let enabled = match method {
             "route" => http.post(&format!("{path}/enable"), json!({})).await,
             "subscribe again" => http.post("/stores/S1/subscriptions", request.clone()).await,
@@ -168,12 +168,12 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
     }
 
     // The subscription stays disabled after a crash that also loses the service's directory.
-    receiver.behave(Behaviour::HttpResponse(410));
+    receiver.behave(Behaviour::Reject(410));
     add_stock(&node).await;
     wait_for_status(&http, "S1", |status| status["disabled"] == true).await;
     sync.kill().await;
     std::fs::remove_dir_all(&sync.dir).unwrap();
-    receiver.behave(Behaviour::Take);
+    receiver.behave(Behaviour::Accept);
     let before = receiver.received().len();
     sync.run();
     sync.ready().await;
