@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn room_is_kept_for_the_next_snapshot() {
+    fn disk_space_is_reserved_for_the_next_snapshot() {
         let quota = quota(100, None);
         assert!(!quota.is_low(space(150, 50, 1000), false));
         assert!(quota.is_low(space(149, 50, 1000), false));
@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn it_takes_a_little_more_to_be_clear_again() {
+    fn the_low_disk_state_clears_with_hysteresis() {
         let free = quota(100, None);
         assert!(free.is_low(space(120, 0, 0), true));
         assert!(!free.is_low(space(125, 0, 0), true));

@@ -362,12 +362,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_commands_fit_together() {
+    fn the_command_definitions_are_consistent() {
         Cli::command().debug_assert();
     }
 
     #[test]
-    fn a_command_line_is_read() {
+    fn valid_command_lines_parse_and_invalid_ones_fail() {
         let cli =
             Cli::try_parse_from(["holdfast", "reserve", "S1/A=2", "S2/B=1", "--ttl", "60", "-o", "json"])
                 .unwrap();

@@ -20,10 +20,10 @@ const JSON: &str =
 
 const JSON_ARRAY: &str = "[\n  {\n    \"store\": \"S]\",\n    \"qty\": 3e0\n  },\n  {\"qty\": [{}]}\n]\n";
 
-fn packed(bytes: &[u8]) -> Vec<u8> {
-    let mut packer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
-    packer.write_all(bytes).unwrap();
-    packer.finish().unwrap()
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
 }
 
 /// Reads a file to its end. Returns its number of lines, or `None` if the file is rejected.
@@ -51,7 +51,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn a_damaged_file_is_read_or_refused(edits in edits(), bytes in anything()) {
+    fn a_corrupt_file_is_parsed_or_rejected(edits in edits(), bytes in anything()) {
         lines_of(&damaged(TEXT.as_bytes(), &edits));
         lines_of(&damaged(JSON.as_bytes(), &edits));
         lines_of(&damaged(JSON_ARRAY.as_bytes(), &edits));
@@ -61,18 +61,18 @@ proptest! {
 
     /// Gzip has a checksum of the uncompressed data, so corruption cannot go unnoticed.
     #[test]
-    fn a_damaged_packed_file_is_refused_or_is_what_was_packed(edits in edits()) {
-        let whole = packed(TEXT.repeat(20).as_bytes());
+    fn a_corrupt_gzip_file_is_rejected_or_yields_the_original_lines(edits in edits()) {
+        let whole = gzip(TEXT.repeat(20).as_bytes());
         let lines = lines_of(&damaged(&whole, &edits));
         prop_assert!(lines.is_none() || lines == lines_of(&whole) || !damaged(&whole, &edits).starts_with(&[0x1f, 0x8b]));
     }
 }
 
 #[test]
-fn a_small_file_that_unpacks_to_much_takes_little_memory() {
+fn a_highly_compressed_file_is_read_in_bounded_memory() {
     let header = "store,item,qty\n";
     for line in ["S1,A,3\n".repeat(100_000), "x".repeat(64 << 20), "\n".repeat(1 << 20)] {
-        let bytes = packed((header.to_owned() + &line).as_bytes());
+        let bytes = gzip((header.to_owned() + &line).as_bytes());
         assert!(bytes.len() < 1 << 20, "{}", bytes.len());
         lines_of(&bytes);
     }

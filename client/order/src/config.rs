@@ -252,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_stands_over_the_file_and_the_file_over_the_default() {
+    fn flags_override_the_config_file_which_overrides_defaults() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("order.toml");
         std::fs::write(&file, "order_ttl_seconds = 10\nhold_ttl_seconds = 20\nlate_payments = \"refund\"\n")

@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refund_with_a_key_of_its_own_is_announced_under_that_key_and_settled_under_its_id() {
+    fn a_refund_is_announced_under_its_idempotency_key_and_settled_under_its_id() {
         let payments = json!([{"paymentId": "p2", "status": "REFUND_DUE", "idempotencyKey": "key-1"}]);
         let refunds = json!([
             {"refundId": "R1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "idempotencyKey": "key-2"},

@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_fails_waits_longer_each_time_up_to_the_longest() {
+    async fn a_failing_refund_backs_off_exponentially_up_to_the_maximum() {
         let mut refunds = refunds();
         for attempts in 1..=40 {
             let before = Instant::now();
@@ -330,19 +330,19 @@ mod tests {
     #[tokio::test]
     async fn retry_after_lengthens_the_delay_up_to_the_maximum_backoff() {
         let refunds = refunds();
-        let (before, asked) = (Instant::now(), Duration::from_millis(700));
-        assert!(refunds.next_attempt(1, Some(asked)) >= before + asked);
+        let (before, requested) = (Instant::now(), Duration::from_millis(700));
+        assert!(refunds.next_attempt(1, Some(requested)) >= before + requested);
         assert!(refunds.next_attempt(1, Some(Duration::MAX)) <= Instant::now() + Duration::from_secs(1));
     }
 
     #[tokio::test]
-    async fn what_is_no_longer_listed_is_forgotten_only_when_the_whole_list_was_seen() {
+    async fn retry_state_of_an_unlisted_refund_is_dropped_only_after_a_complete_listing() {
         let mut refunds = refunds();
         refunds.note(vec![(due("p1"), failed()), (due("p2"), failed())], true);
         assert!(refunds.note(vec![(due("p1"), None)], false).is_some());
         assert_eq!((refunds.failing.len(), refunds.failing[&due("p1")].attempts), (2, 1));
         refunds.note(vec![(due("p1"), None)], true);
         assert_eq!((refunds.failing.len(), refunds.failing_count.load(Ordering::Relaxed)), (1, 1));
-        assert!(refunds.note(Vec::new(), true).is_none(), "nothing is left to wait for");
+        assert!(refunds.note(Vec::new(), true).is_none(), "no retry is scheduled");
     }
 }

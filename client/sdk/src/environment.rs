@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_variables_give_an_open_client_of_the_local_cluster() {
+    fn empty_variables_give_an_unauthenticated_client_of_the_local_cluster() {
         let names = ["HOLDFAST_ENDPOINTS", "HOLDFAST_CA", "HOLDFAST_API_KEY", "HOLDFAST_API_KEY_FILE"];
         let client = client(Options::default(), &names.map(|name| (name, ""))).unwrap();
         assert_eq!(client.endpoints(), ["127.0.0.1:8082", "127.0.0.1:8182", "127.0.0.1:8282"]);

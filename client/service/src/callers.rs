@@ -211,17 +211,17 @@ mod tests {
     use super::*;
 
     #[tokio::test(start_paused = true)]
-    async fn what_the_cluster_said_holds_no_longer_than_the_token_that_was_shown() {
-        let known = |expires_in_ms| CachedCaller {
+    async fn a_cached_caller_expires_no_later_than_its_token() {
+        let cached = |expires_in_ms| CachedCaller {
             at: Instant::now(),
             caller: WhoAmI { name: None, roles: Vec::new(), stores: None, expires_in_ms },
         };
-        let (key, token, over) = (known(None), known(Some(60_000)), known(Some(0)));
-        let hold = || [&key, &token, &over].map(|known| known.is_valid(STALE_CACHE_TTL));
-        assert_eq!(hold(), [true, true, false]);
+        let (key, token, expired) = (cached(None), cached(Some(60_000)), cached(Some(0)));
+        let validity = || [&key, &token, &expired].map(|cached| cached.is_valid(STALE_CACHE_TTL));
+        assert_eq!(validity(), [true, true, false]);
         tokio::time::advance(Duration::from_secs(60)).await;
-        assert_eq!(hold(), [true, false, false]);
+        assert_eq!(validity(), [true, false, false]);
         tokio::time::advance(STALE_CACHE_TTL).await;
-        assert_eq!(hold(), [false; 3]);
+        assert_eq!(validity(), [false; 3]);
     }
 }

@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn a_flag_stands_over_the_file_and_the_file_over_the_default() {
+    fn flags_override_the_config_file_which_overrides_defaults() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("sync.toml");
         std::fs::write(&file, "batch = 10\nready_lag_ms = 20\n").unwrap();

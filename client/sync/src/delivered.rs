@@ -133,10 +133,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_slowest_subscription_decides_what_is_needed() {
+    fn the_slowest_subscription_sets_the_delivered_watermark() {
         let (delivered, store) = (Delivered::default(), StoreId::new("S1").unwrap());
         let [a, b, c] = [1, 2, 3].map(|n| SubscriptionId::from_uuid(uuid::Uuid::from_u128(n)));
-        assert_eq!(delivered.upto(&store), 0, "nothing is known yet");
+        assert_eq!(delivered.upto(&store), 0, "the subscriptions are not loaded yet");
         delivered.mark_loaded();
         assert_eq!(delivered.upto(&store), u64::MAX);
         delivered.note(&store, a, |standing| standing.delivered_seq = Some(9));

@@ -144,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_number_has_its_help_its_type_and_its_value() {
+    fn metrics_are_rendered_with_help_type_and_value() {
         let counters = Counters::default();
         holdfast_metrics::add(&counters.records, 3);
         let text = text(&counters, &Gauges { seq: 7, ready: true, ..Gauges::default() });
@@ -152,6 +152,6 @@ mod tests {
                         # TYPE holdfast_sync_records_total counter\nholdfast_sync_records_total 3\n";
         assert!(text.starts_with(expected), "{text}");
         assert!(text.contains("\nholdfast_sync_seq 7\n") && text.contains("\nholdfast_sync_ready 1\n"));
-        assert!(!text.contains("lag_seconds"), "no number is made up: {text}");
+        assert!(!text.contains("lag_seconds"), "an unknown lag is omitted: {text}");
     }
 }

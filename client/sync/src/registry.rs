@@ -327,7 +327,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_letter_s_id_is_made_of_what_it_says() {
+    fn a_dead_letter_id_is_derived_from_its_store_and_body() {
         let (one, other) = (StoreId::new("S1").unwrap(), StoreId::new("S2").unwrap());
         let letter = |store: &StoreId, body: &[u8]| Letter::refused(store, body.to_vec(), "why").id;
         assert_eq!(letter(&one, b"{}"), letter(&one, b"{}"));
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn any_text_makes_a_reason() {
+    fn any_text_is_sanitized_into_a_valid_reason() {
         assert_eq!(reason("a\nb").as_str(), "a b");
         assert_eq!(reason("").as_str(), "no reason was given");
         let long = reason(&"ä".repeat(200));

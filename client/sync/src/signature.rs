@@ -91,7 +91,7 @@ mod tests {
     const TEXT: &str = "whsec_aG9sZGZhc3Qgc2lnbnMgd2hhdCBpdCBzZW5kcyE=";
 
     #[test]
-    fn a_signature_is_the_one_that_the_reference_library_makes() {
+    fn signatures_match_the_reference_library() {
         let secret: Secret = TEXT.parse().unwrap();
         let body = br#"{"type":"stock.movements"}"#;
         let expected = "v1,x69jXozpFyPmd9P01eFnqowrjxC9NqtH4kHgas/BZLk=";
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_is_read_as_it_is_written_and_is_not_shown() {
+    fn a_secret_round_trips_and_is_redacted_in_debug_output() {
         let secret = Secret::random();
         assert_eq!(secret.text().parse::<Secret>().unwrap(), secret);
         assert!(!format!("{secret:?}").contains(&secret.text()[6..]));

@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_those_who_wait_for_the_store_are_woken() {
+    fn only_listeners_of_the_changed_store_are_woken() {
         let (wakers, one) = (Wakers::default(), StoreId::new("S1").unwrap());
         let other = StoreId::new("S2").unwrap();
         let (mut first, mut second) = (wakers.listen(&one), wakers.listen(&other));
@@ -52,11 +52,11 @@ mod tests {
         assert_eq!((*first.borrow_and_update(), *second.borrow_and_update()), (7, 0));
         drop(first);
         wakers.wake(&[(one.clone(), 8)]);
-        assert_eq!(wakers.0.lock().len(), 1, "nobody waits for it any more");
+        assert_eq!(wakers.0.lock().len(), 1, "a waker without listeners is removed");
     }
 
     #[test]
-    fn stores_that_never_move_are_forgotten_too() {
+    fn wakers_without_listeners_are_dropped_even_for_idle_stores() {
         let (wakers, store) = (Wakers::default(), StoreId::new("S1").unwrap());
         let waiting = wakers.listen(&store);
         for number in 0..1000 {

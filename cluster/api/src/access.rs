@@ -145,7 +145,7 @@ mod tests {
     use crate::wire::route::{ADMIN, READ, SELL};
 
     #[test]
-    fn a_route_is_found_by_method_and_path_and_what_is_not_listed_is_closed() {
+    fn routes_match_by_method_and_path_and_unlisted_ones_require_admin() {
         let (access, store) = find(NODE, "POST", "/inventory/S1/items/A/reserve");
         assert_eq!((access.need, store), (SELL, Some("S1")));
         assert_eq!(find(NODE, "HEAD", "/inventory/S1/items").0.need, READ);
@@ -192,10 +192,10 @@ mod tests {
     }
 
     #[test]
-    fn a_caller_of_some_stores_keeps_to_them() {
+    fn a_store_scoped_caller_can_access_only_its_stores() {
         let (name, stores) = (Actor::new("till").unwrap(), [StoreId::new("S1").unwrap()]);
         let till = Judged { name: &name, roles: Roles::of(&[Role::Sell]).unwrap(), stores: Some(&stores) };
-        let ask = |method: &str, path: &str, parameters: &[(&str, &str)]| {
+        let is_allowed = |method: &str, path: &str, parameters: &[(&str, &str)]| {
             let (access, store) = find(NODE, method, path);
             let own = |(name, value): &(&str, &str)| ((*name).to_owned(), (*value).to_owned());
             till.may(access, store, &parameters.iter().map(own).collect::<Vec<_>>()).is_ok()
@@ -203,7 +203,7 @@ mod tests {
         for (method, path) in
             [("GET", "/inventory/S1/items"), ("GET", "/inventory/S%31/items"), ("POST", "/holds")]
         {
-            assert!(ask(method, path, &[]), "{method} {path}");
+            assert!(is_allowed(method, path, &[]), "{method} {path}");
         }
         for (method, path) in [
             ("GET", "/inventory/S2/items"),
@@ -213,9 +213,9 @@ mod tests {
             ("GET", "/feed"),
             ("POST", "/inventory/S1/items/A/adjust"),
         ] {
-            assert!(!ask(method, path, &[]), "{method} {path}");
+            assert!(!is_allowed(method, path, &[]), "{method} {path}");
         }
-        assert!(ask("GET", "/feed", &[("storeId", "S1"), ("kind", "SOLD")]));
-        assert!(!ask("GET", "/feed", &[("storeId", "S1"), ("storeId", "S2")]));
+        assert!(is_allowed("GET", "/feed", &[("storeId", "S1"), ("kind", "SOLD")]));
+        assert!(!is_allowed("GET", "/feed", &[("storeId", "S1"), ("storeId", "S2")]));
     }
 }

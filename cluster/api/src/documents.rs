@@ -62,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn everything_that_is_referred_to_is_there_and_operations_have_names_of_their_own() {
+    fn every_reference_resolves_and_operation_ids_are_unique() {
         let routes = node().routes().len();
         let document = node().into_json();
         assert_eq!(document["openapi"].as_str().map(|version| &version[..3]), Some("3.1"));
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn every_command_of_a_batch_that_is_described_is_known() {
+    fn every_documented_batch_op_is_recognised_by_the_parser() {
         let document = node().into_json();
         let commands = document["components"]["schemas"]["BatchCommand"]["oneOf"].as_array().unwrap();
         assert!(commands.len() > 20);

@@ -301,23 +301,26 @@ mod tests {
     const RATE_LIMIT: HeaderName = HeaderName::from_static(header::RATE_LIMIT);
 
     #[tokio::test(start_paused = true)]
-    async fn what_the_leader_has_counted_counts_here_only_when_it_refused() {
+    async fn a_forwarded_request_is_charged_locally_only_if_the_leader_rate_limited_it() {
         let auth = Auth::open(AuthSettings { rate_limit: Some(1), ..AuthSettings::default() }).unwrap();
         let (rate_limiter, caller) = (auth.rate_limiter.as_ref().unwrap(), Caller::administrator().name);
-        let ask = |status, left: Option<&'static str>| {
+        let respond = |status, left: Option<&'static str>| {
             let counted =
                 RateLimitCharge { caller: caller.clone(), left: rate_limiter.count(caller.as_str()) };
             let mut response = Response::default();
             *response.status_mut() = status;
             response.headers_mut().extend(left.map(|left| (RATE_LIMIT, HeaderValue::from_static(left))));
             auth.add_rate_limit_headers(&counted, &mut response);
-            let told: Vec<_> = response.headers().get_all(RATE_LIMIT).iter().cloned().collect();
-            (counted.left.is_over, told)
+            let values: Vec<_> = response.headers().get_all(RATE_LIMIT).iter().cloned().collect();
+            (counted.left.is_over, values)
         };
         let of_leader = "\"caller\";r=7;t=1";
-        assert_eq!(ask(StatusCode::OK, Some(of_leader)), (false, vec![HeaderValue::from_static(of_leader)]));
-        assert!(!ask(StatusCode::TOO_MANY_REQUESTS, Some(of_leader)).0);
+        assert_eq!(
+            respond(StatusCode::OK, Some(of_leader)),
+            (false, vec![HeaderValue::from_static(of_leader)])
+        );
+        assert!(!respond(StatusCode::TOO_MANY_REQUESTS, Some(of_leader)).0);
         let own = HeaderValue::from_static("\"caller\";r=0;t=1");
-        assert_eq!(ask(StatusCode::OK, None), (true, vec![own]));
+        assert_eq!(respond(StatusCode::OK, None), (true, vec![own]));
     }
 }

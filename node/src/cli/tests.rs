@@ -12,7 +12,7 @@ fn message(args: &[&str]) -> String {
 }
 
 #[test]
-fn a_flag_stands_over_the_file_and_the_file_over_the_default() {
+fn flags_override_the_config_file_which_overrides_defaults() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("node.toml");
     std::fs::write(&file, "id = 7\nmax_queue = 10\nheartbeat_ms = 20\n").unwrap();
@@ -82,7 +82,7 @@ fn a_wrong_value_names_the_setting_and_what_was_expected() {
 }
 
 #[test]
-fn others_may_reach_a_node_by_another_name_than_it_listens_on() {
+fn advertised_addresses_may_differ_from_listen_addresses() {
     let list = "1=node-1:8087/node-1:8082,2=node-2:8087/node-2:8082";
     let named = ["--id", "1", "--cluster", list, "--http", "node-1:8082", "--peer", "node-1:8087"];
     let listens = ["--listen-http", "127.0.0.1:82", "--listen-peer", "127.0.0.1:87"];

@@ -113,25 +113,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_file_that_is_asked_for_is_there_and_none_is_elsewhere() {
+    fn the_dashboard_references_exactly_its_embedded_files_and_no_external_urls() {
         let known: Vec<String> = FILES.iter().map(|(name, _, _)| format!("/dashboard/{name}")).collect();
-        let mut asked_for = Vec::new();
+        let mut referenced = Vec::new();
         for content in FILES.iter().map(|(_, _, content)| *content).chain([PAGE]) {
             let quoted = content.split(['"', '\'']);
-            asked_for.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));
+            referenced.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));
             let imports = content.lines().filter(|line| line.starts_with("import "));
             for from in imports.filter_map(|line| line.split('"').nth(1)) {
-                asked_for.push(format!("/dashboard/{}", from.strip_prefix("./").expect("a file beside it")));
+                referenced.push(format!(
+                    "/dashboard/{}",
+                    from.strip_prefix("./").expect("an import from the same directory")
+                ));
             }
             let elsewhere = content.replace("http://www.w3.org/", "");
             assert!(!elsewhere.contains("http://") && !elsewhere.contains("https://"));
         }
-        assert!(asked_for.len() > 5);
-        for name in &asked_for {
+        assert!(referenced.len() > 5);
+        for name in &referenced {
             assert!(known.contains(name), "{name}");
         }
         for name in &known {
-            assert!(asked_for.contains(name), "nobody asks for {name}");
+            assert!(referenced.contains(name), "{name} is never referenced");
         }
     }
 }

@@ -263,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn a_subscriber_gets_what_it_wants_and_has_not_had() {
+    fn a_subscriber_gets_only_matching_records_after_its_cursor() {
         let block = block();
         let all = text(&block, Format::Lines, &Filter::default(), 0);
         let lines: Vec<&str> = all.split_inclusive('\n').collect();
@@ -282,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn the_form_is_chosen_by_what_is_accepted() {
+    fn the_format_is_negotiated_from_the_accept_header() {
         for (accept, format) in [
             (None, Some(Format::Events)),
             (Some("*/*"), Some(Format::Events)),

@@ -107,15 +107,16 @@ mod tests {
     use super::super::tests::movement;
     use super::*;
 
-    fn asked(query: &str) -> Result<FeedQuery, Problem> {
+    fn parse_query(query: &str) -> Result<FeedQuery, Problem> {
         FeedQuery::of(&format!("/feed?{query}").parse().unwrap())
     }
 
     #[test]
-    fn filters_are_repeated_and_kinds_are_separated_by_commas_too() {
-        let read =
-            asked("storeId=S1&storeId=S%2B2&storeId=S1&itemId=a,b&kind=SOLD,RECEIVED&kind=SOLD&after=7")
-                .unwrap();
+    fn filter_parameters_may_repeat_and_kinds_may_be_comma_separated() {
+        let read = parse_query(
+            "storeId=S1&storeId=S%2B2&storeId=S1&itemId=a,b&kind=SOLD,RECEIVED&kind=SOLD&after=7",
+        )
+        .unwrap();
         assert_eq!(read.after.as_deref(), Some("7"));
         assert_eq!(read.filter.stores.iter().map(StoreId::as_str).collect::<Vec<_>>(), ["S1", "S+2"]);
         assert_eq!(
@@ -124,11 +125,11 @@ mod tests {
             "an id may have commas"
         );
         assert_eq!(read.filter.kinds, ["SOLD", "RECEIVED"]);
-        assert!(asked("").unwrap().filter.is_open());
+        assert!(parse_query("").unwrap().filter.is_open());
     }
 
     #[test]
-    fn what_cannot_be_meant_is_refused() {
+    fn invalid_feed_queries_are_rejected() {
         for bad in [
             "storeId=",
             "storeId=a%20",
@@ -142,11 +143,11 @@ mod tests {
             "typo=1",
             "after=1&after=2",
         ] {
-            assert!(asked(bad).is_err(), "{bad}");
+            assert!(parse_query(bad).is_err(), "{bad}");
         }
         let many: Vec<String> = (0..=MAX_VALUES).map(|number| format!("storeId=S{number}")).collect();
-        assert!(asked(&many[1..].join("&")).is_ok());
-        assert!(asked(&many.join("&")).is_err());
+        assert!(parse_query(&many[1..].join("&")).is_ok());
+        assert!(parse_query(&many.join("&")).is_err());
     }
 
     #[test]
@@ -165,14 +166,14 @@ mod tests {
             ("signal=LOW_STOCK", false),
             ("signal=OUT_OF_STOCK&storeId=S2", false),
         ] {
-            let filter = asked(query).unwrap().filter;
+            let filter = parse_query(query).unwrap().filter;
             assert_eq!(filter.wants(&sold_out), wanted, "{query}");
             assert!(!filter.is_open() && !filter.wants(&plain), "{query}");
         }
     }
 
     #[test]
-    fn each_list_must_have_the_record_s_own() {
+    fn a_record_must_match_every_filter_parameter() {
         let record = movement(1, "S1", "A");
         for (query, wanted) in [
             ("", true),
@@ -182,7 +183,7 @@ mod tests {
             ("storeId=S1&itemId=B", false),
             ("itemId=A&kind=RECEIVED", false),
         ] {
-            assert_eq!(asked(query).unwrap().filter.wants(&record), wanted, "{query}");
+            assert_eq!(parse_query(query).unwrap().filter.wants(&record), wanted, "{query}");
         }
     }
 }

@@ -28,7 +28,7 @@ mod tests {
     use holdfast_api::Epoch;
     use holdfast_model::{Cause, ClusterTime, Movement, MovementKind, Record, Seq, UtcMillis};
 
-    /// A sale of one.
+    /// Builds a `SOLD` movement of one unit.
     pub fn movement(seq: u64, store: &str, item: &str) -> Record {
         Record::Movement(Movement {
             seq: Seq(seq),

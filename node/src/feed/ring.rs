@@ -272,8 +272,8 @@ mod tests {
         ring.join(Arc::new(Filter { stores, ..Filter::default() }), Arc::default(), Seq(after))
     }
 
-    /// What a subscriber is told, in words.
-    fn told(ring: &mut Ring, key: u64) -> String {
+    /// Takes the subscriber's next result from the ring and formats it for comparison.
+    fn take_next(ring: &mut Ring, key: u64) -> String {
         match ring.take(key) {
             TakeResult::Block(block) => format!("{} to {}", block.first(), block.last()),
             TakeResult::Nothing { upto } => format!("nothing up to {upto}"),
@@ -282,30 +282,30 @@ mod tests {
     }
 
     #[test]
-    fn a_block_goes_to_those_who_want_something_of_it() {
+    fn a_block_is_delivered_only_to_subscribers_whose_filter_matches() {
         let mut ring = Ring::default();
         let (all, one, two) =
             (join(&mut ring, None, 0), join(&mut ring, Some("S1"), 0), join(&mut ring, Some("S2"), 0));
         assert_eq!(ring.publish(block(1, &["S1", "S1"])), 2);
-        assert_eq!(ring.publish(block(3, &["S3"])), 0, "nobody is woken twice, or for nothing");
+        assert_eq!(ring.publish(block(3, &["S3"])), 0, "no subscriber is woken twice or without a match");
         assert_eq!(
-            [told(&mut ring, all), told(&mut ring, all), told(&mut ring, all)],
+            [take_next(&mut ring, all), take_next(&mut ring, all), take_next(&mut ring, all)],
             ["1 to 2", "3 to 3", "nothing up to 3"]
         );
-        assert_eq!(told(&mut ring, two), "nothing up to 3", "its cursor moves without a look at any block");
+        assert_eq!(take_next(&mut ring, two), "nothing up to 3", "the cursor skips blocks that do not match");
         assert_eq!(ring.publish(block(4, &["S2"])), 2);
-        assert_eq!([told(&mut ring, two), told(&mut ring, two)], ["4 to 4", "nothing up to 4"]);
-        assert_eq!(told(&mut ring, one), "1 to 2");
+        assert_eq!([take_next(&mut ring, two), take_next(&mut ring, two)], ["4 to 4", "nothing up to 4"]);
+        assert_eq!(take_next(&mut ring, one), "1 to 2");
     }
 
     #[test]
-    fn one_that_joins_or_comes_back_goes_on_where_it_was() {
+    fn a_subscriber_that_joins_or_catches_up_resumes_from_its_cursor() {
         let mut ring = Ring::default();
         ring.restart(Seq(10));
         for first in [11, 13, 15] {
             ring.publish(block(first, &["S1", "S2"]));
         }
-        for (after, first_told) in [
+        for (after, expected) in [
             (9, "behind after 9"),
             (10, "11 to 12"),
             (11, "11 to 12"),
@@ -315,41 +315,45 @@ mod tests {
             (17, "nothing up to 16"),
         ] {
             let key = join(&mut ring, None, after);
-            assert_eq!(told(&mut ring, key), first_told, "{after}");
+            assert_eq!(take_next(&mut ring, key), expected, "{after}");
         }
         let key = join(&mut ring, None, 0);
-        assert_eq!(told(&mut ring, key), "behind after 0");
+        assert_eq!(take_next(&mut ring, key), "behind after 0");
         ring.move_to(key, Seq(14));
-        assert_eq!(told(&mut ring, key), "15 to 16");
+        assert_eq!(take_next(&mut ring, key), "15 to 16");
     }
 
     #[test]
-    fn one_that_lags_further_than_what_is_kept_is_sent_to_the_ledger() {
+    fn a_subscriber_that_lags_beyond_the_ring_falls_back_to_the_ledger() {
         let mut ring = Ring::default();
         let (slow, idle) = (join(&mut ring, Some("S1"), 0), join(&mut ring, Some("S2"), 0));
         ring.publish(block(1, &["S3"]));
         ring.publish(block(2, &["S1"]));
         let many = vec!["S1"; MAX_RECORDS];
         ring.publish(block(3, &many));
-        assert_eq!(told(&mut ring, slow), "behind after 1", "what came before was nothing for it");
-        assert_eq!(told(&mut ring, slow), "behind after 1", "until it has read the ledger");
-        assert_eq!(told(&mut ring, idle), format!("nothing up to {}", MAX_RECORDS + 2));
+        assert_eq!(take_next(&mut ring, slow), "behind after 1", "record 1 did not match the filter");
+        assert_eq!(
+            take_next(&mut ring, slow),
+            "behind after 1",
+            "the subscriber stays behind until it reads the ledger"
+        );
+        assert_eq!(take_next(&mut ring, idle), format!("nothing up to {}", MAX_RECORDS + 2));
         assert_eq!(ring.records, MAX_RECORDS);
     }
 
     #[test]
-    fn everybody_is_sent_to_the_ledger_from_where_it_was() {
+    fn a_fallback_sends_every_subscriber_to_the_ledger_at_its_own_cursor() {
         let mut ring = Ring::default();
         let (late, idle) = (join(&mut ring, Some("S1"), 0), join(&mut ring, Some("S2"), 0));
         ring.publish(block(1, &["S3", "S3"]));
         ring.publish(block(3, &["S1"]));
         ring.fall_back_to_ledger();
-        assert_eq!(told(&mut ring, late), "behind after 2");
-        assert_eq!(told(&mut ring, idle), "behind after 3");
+        assert_eq!(take_next(&mut ring, late), "behind after 2");
+        assert_eq!(take_next(&mut ring, idle), "behind after 3");
     }
 
     #[test]
-    fn nothing_is_left_of_those_who_have_gone() {
+    fn unsubscribing_removes_all_state_of_a_subscriber() {
         let mut ring = Ring::default();
         let items = Filter { items: vec!["A".parse().unwrap()], ..Filter::default() };
         let keys = [

@@ -62,13 +62,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_whole_replaces_nothing_and_leaves_nothing() {
+    fn an_unfinished_write_keeps_the_old_file_and_leaves_no_temporary_file() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
         std::fs::write(&path, "before").unwrap();
-        let broken_off = AtomicFile::create(&path, SECRET_MODE).ok().unwrap();
-        broken_off.file().write_all(b"aft").unwrap();
-        drop(broken_off);
+        let unfinished = AtomicFile::create(&path, SECRET_MODE).ok().unwrap();
+        unfinished.file().write_all(b"aft").unwrap();
+        drop(unfinished);
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "before");
         let whole = AtomicFile::create(&path, SECRET_MODE).ok().unwrap();
         whole.file().write_all(b"after").unwrap();

@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_backup_has_a_head() {
+    fn only_a_backup_file_has_a_valid_header() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
         for (content, is_one) in [
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn its_fields_are_found_by_name() {
+    fn header_fields_are_found_by_name() {
         let head = BackupHeader::of(b"holdfast-backup 1 cluster=a-b after-index=7 index=9\n").unwrap();
         assert_eq!((head.text("cluster"), head.text("state")), (Some("a-b"), None));
         assert_eq!((head.number("index"), head.number("after-index")), (Some(9), Some(7)));

@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_comes_back_as_it_was() {
+    fn a_backup_name_round_trips() {
         let head = BackupHeader::of(b"holdfast-backup 1 after-index=81230 index=81944\n").unwrap();
         let at = time::parse("2026-11-24T13:05:00.250Z").unwrap();
         let made = BackupName::new(42, at, &head).unwrap();
@@ -127,11 +127,11 @@ mod tests {
     }
 
     #[test]
-    fn chains_are_found_whatever_was_made_beside_them() {
+    fn chains_are_found_despite_concurrent_backups() {
         let all = [
             name(1, 0, None, 100),
             name(2, 1, Some(100), 110),
-            // Two at once, of which only the first is gone on from.
+            // Two backups were taken concurrently, and the chain continues from the first.
             name(3, 2, Some(110), 120),
             name(3, 2, Some(110), 121),
             name(4, 3, Some(120), 120),
@@ -147,21 +147,21 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_that_is_missing_is_noticed() {
+    fn a_missing_backup_orphans_its_successor() {
         let all = [
             name(1, 0, None, 100),
             name(2, 1, Some(100), 110),
-            // Nothing had happened since the one that is missing.
+            // Backup 3 is missing. The log index did not advance between it and backup 4.
             name(4, 3, Some(120), 120),
             name(5, 4, Some(120), 130),
         ];
         assert_eq!(orphans(&all), [all[2].clone()]);
-        assert_eq!(orphans(&all[1..2]), [all[1].clone()], "the full one is missing");
+        assert_eq!(orphans(&all[1..2]), [all[1].clone()], "the full backup is missing");
         assert!(orphans(&all[..2]).is_empty());
     }
 
     #[test]
-    fn only_what_no_moment_needs_is_outdated() {
+    fn a_backup_is_outdated_only_if_no_retained_restore_point_needs_it() {
         let all = [
             name(1, 0, None, 100),
             name(2, 10, Some(100), 110),
@@ -174,9 +174,9 @@ mod tests {
             let outdated = outdated(&all, UtcMillis(minute * 60_000), chains(&all).pop());
             outdated.iter().map(|name| name.number).collect::<Vec<_>>()
         };
-        assert_eq!(numbers(10), [0_u64; 0], "the first is needed for the second");
+        assert_eq!(numbers(10), [0_u64; 0], "the incremental backup needs its full backup");
         assert_eq!(numbers(11), [2, 1]);
         assert_eq!(numbers(30), [3, 2, 1]);
-        assert_eq!(numbers(1000), [5, 4, 3, 2, 1], "what is to be kept stays");
+        assert_eq!(numbers(1000), [5, 4, 3, 2, 1], "the newest chain is always kept");
     }
 }

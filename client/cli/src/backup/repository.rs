@@ -327,36 +327,39 @@ mod tests {
         BackupName::new(number, UtcMillis(0), &BackupHeader::of(HEAD.as_bytes()).unwrap()).unwrap()
     }
 
-    async fn keeps_what_is_whole(place: &Repository) {
+    async fn assert_stores_only_complete_backups(repository: &Repository) {
         let parts = |count: usize| stream::iter((0..count).map(|_| Ok(Bytes::from(HEAD.repeat(1000)))));
-        // More than one part of an upload.
+        // The backup spans more than one part of a multipart upload.
         let count = PART_BYTES / (HEAD.len() * 1000) + 2;
-        let size = place.write(&name(1), parts(count)).await.ok().unwrap();
+        let size = repository.write(&name(1), parts(count)).await.ok().unwrap();
         assert_eq!(size, (count * HEAD.len() * 1000) as u64);
-        let cut_off = parts(count).chain(stream::iter([Err(Failure::Check("it broke off".to_owned()))]));
-        assert_eq!(place.write(&name(2), cut_off).await.err().unwrap().text(), "it broke off");
-        assert_eq!(place.names().await.ok().unwrap(), [name(1)], "a part is no backup");
-        assert_eq!(place.head(&name(1)).await.ok().unwrap().unwrap().number("seq"), Some(9));
-        let files = place.files(&[name(1)]).await.ok().unwrap();
+        let interrupted = parts(count).chain(stream::iter([Err(Failure::Check("it broke off".to_owned()))]));
+        assert_eq!(repository.write(&name(2), interrupted).await.err().unwrap().text(), "it broke off");
+        assert_eq!(repository.names().await.ok().unwrap(), [name(1)], "a partial upload is not listed");
+        assert_eq!(repository.head(&name(1)).await.ok().unwrap().unwrap().number("seq"), Some(9));
+        let files = repository.files(&[name(1)]).await.ok().unwrap();
         assert_eq!(std::fs::read_to_string(&files.paths[0]).unwrap(), HEAD.repeat(1000 * count));
-        place.remove(&name(1)).await.ok().unwrap();
-        assert!(place.chain(|_| true).await.err().unwrap().text().contains("no backups found"));
+        repository.remove(&name(1)).await.ok().unwrap();
+        assert!(repository.chain(|_| true).await.err().unwrap().text().contains("no backups found"));
     }
 
     #[tokio::test]
-    async fn only_a_whole_backup_is_there() {
-        keeps_what_is_whole(&Repository::in_memory()).await;
+    async fn an_interrupted_upload_leaves_no_backup() {
+        assert_stores_only_complete_backups(&Repository::in_memory()).await;
         let dir = tempfile::tempdir().unwrap();
-        keeps_what_is_whole(&Repository::open(dir.path().to_str().unwrap()).ok().unwrap()).await;
-        assert_eq!(std::fs::read_dir(dir.path()).unwrap().count(), 0, "nothing is left over");
+        assert_stores_only_complete_backups(&Repository::open(dir.path().to_str().unwrap()).ok().unwrap())
+            .await;
+        assert_eq!(std::fs::read_dir(dir.path()).unwrap().count(), 0, "no temporary file remains");
     }
 
     #[tokio::test]
-    async fn only_their_owner_reads_backups() {
+    async fn backup_files_are_readable_only_by_their_owner() {
         let dir = tempfile::tempdir().unwrap();
-        for place in [Repository::in_memory(), Repository::open(dir.path().to_str().unwrap()).ok().unwrap()] {
-            place.write(&name(1), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
-            let files = place.files(&[name(1)]).await.ok().unwrap();
+        for repository in
+            [Repository::in_memory(), Repository::open(dir.path().to_str().unwrap()).ok().unwrap()]
+        {
+            repository.write(&name(1), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
+            let files = repository.files(&[name(1)]).await.ok().unwrap();
             let of_others = |path: &Path| path.metadata().unwrap().permissions().mode() & 0o077;
             assert!(of_others(&files.paths[0]) == 0 || of_others(dir_of(&files.paths[0])) == 0);
         }
@@ -366,7 +369,7 @@ mod tests {
     async fn a_node_does_not_wait_for_a_slow_bucket() {
         let slow = ThrottleConfig { wait_put_per_call: Duration::from_secs(60), ..ThrottleConfig::default() };
         let store = Arc::new(ThrottledStore::new(InMemory::new(), slow));
-        let (place, begun) = (Repository { store, ..Repository::in_memory() }, Instant::now());
+        let (repository, begun) = (Repository { store, ..Repository::in_memory() }, Instant::now());
         let parts = stream::iter(0..2).map(|_| {
             if begun.elapsed().is_zero() {
                 Ok(Bytes::from(vec![0_u8; PART_BYTES]))
@@ -374,55 +377,55 @@ mod tests {
                 Err(Failure::Check("the node waits no longer".to_owned()))
             }
         });
-        assert_eq!(place.write(&name(1), parts).await.ok(), Some(2 * PART_BYTES as u64));
+        assert_eq!(repository.write(&name(1), parts).await.ok(), Some(2 * PART_BYTES as u64));
     }
 
-    /// A place with full backups, each up to a record of a cluster.
-    async fn written(backups: &[(u64, &str, u64)]) -> Repository {
-        let place = Repository::in_memory();
+    /// Builds a repository with one full backup for each `(backup number, cluster, last sequence number)`.
+    async fn repository_with(backups: &[(u64, &str, u64)]) -> Repository {
+        let repository = Repository::in_memory();
         for (number, cluster, seq) in backups {
             let head = format!("holdfast-backup 1 cluster={cluster} index={seq} seq={seq}\n");
             let name =
                 BackupName::new(*number, UtcMillis(0), &BackupHeader::of(head.as_bytes()).unwrap()).unwrap();
-            place.write(&name, stream::iter([Ok(head.into())])).await.ok().unwrap();
+            repository.write(&name, stream::iter([Ok(head.into())])).await.ok().unwrap();
         }
-        place
+        repository
     }
 
     #[tokio::test]
-    async fn the_chain_that_has_a_moment_is_found() {
-        let place = written(&[(2, "b", 10), (3, "b", 20), (4, "b", 30)]).await;
+    async fn the_chain_that_covers_a_sequence_number_is_selected() {
+        let repository = repository_with(&[(2, "b", 10), (3, "b", 20), (4, "b", 30)]).await;
         for (wanted, number) in [(5, 2), (10, 2), (11, 3), (30, 4), (31, 4)] {
-            let chain = place.chain(|end| end.number("seq") >= Some(wanted)).await.ok().unwrap();
+            let chain = repository.chain(|end| end.number("seq") >= Some(wanted)).await.ok().unwrap();
             assert_eq!(chain[0].number, number, "record {wanted}");
         }
     }
 
     #[tokio::test]
-    async fn where_several_clusters_have_written_it_must_be_said_which_is_meant() {
-        let place = written(&[(1, "a", 80), (2, "a", 90), (3, "b", 0), (4, "b", 1)]).await;
-        let names = place.names().await.ok().unwrap();
-        let asked = place.chain(|_| true).await.err().unwrap().text();
+    async fn a_repository_shared_by_several_clusters_requires_naming_a_backup() {
+        let repository = repository_with(&[(1, "a", 80), (2, "a", 90), (3, "b", 0), (4, "b", 1)]).await;
+        let names = repository.names().await.ok().unwrap();
+        let message = repository.chain(|_| true).await.err().unwrap().text();
         for (number, is_named) in [(1, false), (2, true), (3, false), (4, true)] {
             let path = format!("memory/{}", names[number - 1]);
-            assert_eq!(asked.contains(&path), is_named, "{path}: {asked}");
+            assert_eq!(message.contains(&path), is_named, "{path}: {message}");
         }
-        let newest = place.newest(&names).await.ok().unwrap();
+        let newest = repository.newest(&names).await.ok().unwrap();
         assert_eq!(
             newest.into_values().collect::<Vec<_>>(),
             [vec![names[1].clone()], vec![names[3].clone()]]
         );
-        let named = Repository { last: Some(names[1].clone()), ..place };
+        let named = Repository { last: Some(names[1].clone()), ..repository };
         assert_eq!(named.chain(|_| false).await.ok().unwrap(), [names[1].clone()]);
         assert_eq!(named.chain(|_| true).await.ok().unwrap(), [names[0].clone()]);
     }
 
     #[tokio::test]
-    async fn a_backup_stands_for_the_place_as_it_was_then() {
+    async fn a_backup_path_selects_the_repository_up_to_that_backup() {
         let dir = tempfile::tempdir().unwrap();
-        let place = Repository::open(dir.path().to_str().unwrap()).ok().unwrap();
+        let repository = Repository::open(dir.path().to_str().unwrap()).ok().unwrap();
         for number in 1..4 {
-            place.write(&name(number), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
+            repository.write(&name(number), stream::iter([Ok(HEAD.into())])).await.ok().unwrap();
         }
         let of = |file: String| Repository::from_paths(&[dir.path().join(file)]).ok().unwrap();
         let then = of(name(2).to_string()).unwrap();

@@ -282,10 +282,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_failure_is_told_again_when_it_is_another_one() {
-        let mut trouble = RetryState::default();
-        let told = ["no answer in 2 s", "no answer in 30 s", "unauthenticated", "no answer in 2 s"];
-        assert_eq!(told.map(|text| trouble.is_new(text)), [true, false, true, true]);
-        assert_eq!([trouble.next_backoff(), trouble.next_backoff()], [INITIAL_BACKOFF, 2 * INITIAL_BACKOFF]);
+    fn a_failure_is_reported_again_only_if_its_cause_changes() {
+        let mut retries = RetryState::default();
+        let failures = ["no answer in 2 s", "no answer in 30 s", "unauthenticated", "no answer in 2 s"];
+        assert_eq!(failures.map(|text| retries.is_new(text)), [true, false, true, true]);
+        assert_eq!([retries.next_backoff(), retries.next_backoff()], [INITIAL_BACKOFF, 2 * INITIAL_BACKOFF]);
     }
 }

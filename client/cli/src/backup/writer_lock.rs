@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_directory_has_one_writer_who_clears_up_after_one_that_was_killed() {
+    fn a_directory_has_one_writer_which_removes_partial_backups() {
         let dir = tempfile::tempdir().unwrap();
         let whole = "000001_2026-11-24T130500Z_full_7";
         for name in [whole, "000002_2026-11-24T130500Z_7_9#1", "mine#1"] {
@@ -118,20 +118,20 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_bucket_has_one_writer_until_that_is_gone() {
-        let (place, mut others) = (Repository::in_memory(), LeaseObserver::default());
-        let first = LeaseObserver::default().claim(&place).await.ok().unwrap();
+    async fn a_bucket_has_one_writer_until_its_lease_is_released_or_expires() {
+        let (repository, mut others) = (Repository::in_memory(), LeaseObserver::default());
+        let first = LeaseObserver::default().claim(&repository).await.ok().unwrap();
         for _ in 0..10 {
-            assert!(others.claim(&place).await.err().unwrap().text().contains("another process"));
+            assert!(others.claim(&repository).await.err().unwrap().text().contains("another process"));
             sleep(LEASE_TIMEOUT / 2).await;
         }
         first.release().await;
-        let second = others.claim(&place).await.ok().unwrap();
-        // It is killed.
+        let second = others.claim(&repository).await.ok().unwrap();
+        // Simulate a crash of the second writer: it stops renewing its lease without releasing it.
         second.object.unwrap().1.abort();
         let mut third = LeaseObserver::default();
-        assert!(third.claim(&place).await.is_err());
+        assert!(third.claim(&repository).await.is_err());
         sleep(LEASE_TIMEOUT).await;
-        assert!(third.claim(&place).await.is_ok());
+        assert!(third.claim(&repository).await.is_ok());
     }
 }

@@ -235,7 +235,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_change_is_a_name_and_a_whole_number() {
+    fn a_setting_change_is_a_name_and_an_integer_or_duration() {
         assert_eq!(change("maxHoldLines=20"), Ok(("maxHoldLines".to_owned(), 20)));
         assert_eq!(change("maxTtlMs=2h"), Ok(("maxTtlMs".to_owned(), 7_200_000)));
         assert_eq!(change("maxTtlMs=2000"), Ok(("maxTtlMs".to_owned(), 2000)));

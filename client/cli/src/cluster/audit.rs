@@ -274,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ledger_that_was_trimmed_is_not_said_to_hold() {
+    fn an_invariant_that_needs_the_trimmed_ledger_is_reported_as_not_checked() {
         let mut trimmed = audit(5, "aa", &[1]);
         assert_eq!(verdict(&trimmed, 1), "1 violations");
         assert_eq!(verdict(&trimmed, 4), "ok");

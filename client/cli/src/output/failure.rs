@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_end_has_its_own_code() {
+    fn each_kind_of_failure_maps_to_its_exit_code() {
         let problem = || Box::new(Problem::new(ErrorCode::UnknownHold, "there is no hold"));
         for (failure, code) in [
             (Failure::Sdk(Error::Refused(problem())), 1),

@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_row_has_a_name_that_is_read_back() {
+    fn row_names_round_trip_for_any_ids() {
         let ids =
             ["S1", "Main Street", "a/b", "/", "/a", "a/", "%2F", "%2F/", "MILK3%", "a\\", "\"x\"", "a=b"];
         for store in ids {

@@ -272,17 +272,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn latencies_are_told_in_milliseconds() {
+    fn latencies_are_reported_in_milliseconds() {
         let mut micros = histogram();
         for millis in 1..=100 {
             record(&mut micros, Duration::from_millis(millis));
         }
         record(&mut micros, Duration::MAX);
-        let told = latency(&micros);
-        assert_eq!(told["count"], 101);
+        let summary = latency(&micros);
+        assert_eq!(summary["count"], 101);
         let near =
-            |name: &str, expected: f64| (told[name].as_f64().unwrap() - expected).abs() < expected / 100.0;
-        assert!(near("p50", 51.0) && near("p99", 100.0) && near("max", 86_400_000.0), "{told}");
+            |name: &str, expected: f64| (summary[name].as_f64().unwrap() - expected).abs() < expected / 100.0;
+        assert!(near("p50", 51.0) && near("p99", 100.0) && near("max", 86_400_000.0), "{summary}");
     }
 
     #[test]

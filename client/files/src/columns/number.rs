@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn the_decimal_mark_decides() {
+    fn the_decimal_mark_resolves_ambiguous_numbers() {
         assert_eq!((whole("1,200", Some(Point)), whole("1,200", Some(Comma))), (Ok(1200), Err(Fraction)));
         assert_eq!((whole("5.000", Some(Point)), whole("5.000", Some(Comma))), (Ok(5), Ok(5000)));
         assert_eq!(whole("12,0", Some(Point)), Err(Invalid));

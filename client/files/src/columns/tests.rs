@@ -89,7 +89,7 @@ fn an_export_keeps_its_low_stock_level_and_warns_of_units_that_an_import_cannot_
 }
 
 #[test]
-fn released_names_win_except_that_on_hand_beats_available() {
+fn holdfast_column_names_take_precedence_and_on_hand_overrides_available() {
     check("sku,location,quantity,Available,storeId,itemId,available\nx,y,1,2,S1,A,3\n", &[], &["S1|A|3"]);
     let export = "storeId,itemId,available,reserved,onHand,lastSeq,safetyStock,backorderLimit,retired\n";
     let (outcomes, reader) = try_read(&format!("{export}S1,A,6,4,10,5,3,2,TRUE\n"), &[]).unwrap();
@@ -139,7 +139,7 @@ fn an_ambiguous_number_needs_proof_from_anywhere_in_the_file() {
 }
 
 #[test]
-fn damaged_ids_are_rejected_or_warned_about() {
+fn corrupt_ids_are_rejected_or_warned_about() {
     check_rows("S1,4.00638E+12,5\nS1,#N/A,1\nS1,12E4,1\n", &[], &["!rounded", "!error", "S1|12E4|1"]);
     assert!(check_rows("S1,4.00638E+12,5\n", &["--raw"], &["S1|4.00638E+12|5"]).contains("rounded"));
     assert!(check_rows("S1,851188.0,5\n", &[], &["S1|851188.0|5"]).contains("floating-point"));
@@ -203,7 +203,7 @@ fn square_has_one_column_per_location() {
 }
 
 #[test]
-fn odoo_products_are_known_by_their_code() {
+fn odoo_products_are_identified_by_their_code() {
     let odoo = "Location,Product,Lot/Serial Number,Quantity,Available Quantity\n\
         WH/Stock,[PEN-1] Pen [blue],L1,8.0,6.0\nPartners/Customers,[PEN-1] Pen,,3.0,3.0\nWH/Stock,Ink,,1.0,1.0\n";
     let warnings = check(odoo, &[], &["WH/Stock|PEN-1|8", "skipped: virtual location", "WH/Stock|Ink|1"]);

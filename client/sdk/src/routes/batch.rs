@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hold_gets_an_id_and_no_key() {
+    fn a_reservation_gets_a_hold_id_and_no_idempotency_key() {
         let hold = HoldId::from_uuid(Uuid::nil());
         let made = named(Command::Reserve {
             hold,
@@ -163,13 +163,13 @@ mod tests {
             allow_partial: false,
             owner: None,
         });
-        let Command::Reserve { hold: given, .. } = made.command else { panic!("it stays a reservation") };
+        let Command::Reserve { hold: given, .. } = made.command else { panic!("expected a reservation") };
         assert!(!given.uuid().is_nil());
         assert_eq!(made.idempotency_key, None);
     }
 
     #[test]
-    fn a_part_of_a_hold_gets_a_key_and_the_whole_needs_none() {
+    fn partial_confirms_and_extensions_get_an_idempotency_key_but_ending_a_whole_hold_does_not() {
         let hold = new_hold_id();
         let part = Command::Confirm { hold, lines: Some(vec![line()]), reacquire: false };
         assert!(named(part).idempotency_key.is_some());
@@ -179,19 +179,19 @@ mod tests {
     }
 
     #[test]
-    fn an_order_gets_ids_and_no_key() {
+    fn an_order_gets_ids_and_no_idempotency_key() {
         let (order, hold) = (OrderId::from_uuid(Uuid::nil()), HoldId::from_uuid(Uuid::nil()));
         let (lines, ttl_ms, owner, reference) = (vec![line()], None, None, None);
         let action = OrderAction::Place { hold, lines, ttl_ms, owner, reference };
         let made = named(Command::Order { order, action });
         let Command::Order { order, action: OrderAction::Place { hold, .. } } = made.command else {
-            panic!("it stays an order")
+            panic!("expected an order")
         };
         assert!(!order.uuid().is_nil() && !hold.uuid().is_nil() && made.idempotency_key.is_none());
     }
 
     #[test]
-    fn the_caller_s_own_key_stays() {
+    fn an_idempotency_key_from_the_caller_is_kept() {
         let command = Command::RetireSku { store: line().store, item: line().item, remove: true };
         let mut request = BatchCommand { command, idempotency_key: Some("mine".to_owned()) };
         make_idempotent(&mut request);

@@ -322,7 +322,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_written_so_that_they_are_read_back() {
+    fn filter_values_are_percent_encoded_in_the_query() {
         let filter = FeedFilter {
             stores: vec![StoreId::new("S+1").unwrap()],
             items: vec![ItemId::new("a,b").unwrap()],

@@ -366,7 +366,7 @@ mod tests {
         (address, forwards)
     }
 
-    /// The view of member `node_id` in a cluster whose member N advertises `nN:1`.
+    /// Builds the topology that node `node_id` reports, in a cluster where member N advertises the address `nN:1`.
     fn view(node_id: u64, term: u64, leader: u64, members: &[u64]) -> Option<Topology> {
         let mut topology = Topology::new("e".to_owned(), node_id, term, term);
         topology.leader_id = Some(leader);
@@ -375,7 +375,7 @@ mod tests {
     }
 
     #[test]
-    fn the_leader_is_asked_while_it_is_known_and_each_in_turn_otherwise() {
+    fn requests_go_to_the_known_leader_and_round_robin_otherwise() {
         let nodes = Nodes::new(["a:1", "b:2"]).unwrap();
         assert_eq!([next(&nodes).0, next(&nodes).0, next(&nodes).0], ["a:1", "b:2", "a:1"]);
         nodes.redirected("a:1", "c:3".to_owned());
@@ -434,7 +434,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_without_nodes_is_not_made() {
+    fn an_empty_endpoint_list_is_rejected() {
         assert!(matches!(Nodes::new(Vec::<String>::new()), Err(Error::Invalid(_))));
     }
 }

@@ -21,7 +21,7 @@ const BODIES: &[&str] = &[
 ];
 
 #[test]
-fn an_event_that_is_full_of_objects_costs_no_more_than_another() {
+fn an_event_with_many_nested_objects_is_parsed_in_bounded_memory() {
     let store = StoreId::new("S1").unwrap();
     let body = format!(r#"[{{"qty":[{}]}}]"#, vec![r#"{"":0}"#; 100_000].join(","));
     let fitting = within(FACTOR, body.as_bytes(), |body| {
@@ -34,7 +34,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn damaged_events_are_commands_or_have_a_reason(body in select(BODIES), edits in edits(), bytes in anything()) {
+    fn a_corrupt_event_yields_a_command_or_an_error_message(body in select(BODIES), edits in edits(), bytes in anything()) {
         let store = StoreId::new("S1").unwrap();
         for bytes in [damaged(body.as_bytes(), &edits), bytes] {
             match within(FACTOR, &bytes, read) {

@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn each_kind_of_event_is_a_command_of_its_own() {
+    fn each_event_type_maps_to_its_command_and_invalid_fields_are_named() {
         let event = |kind: &str, more: Value| {
             let mut event =
                 json!({"eventId": "e1", "occurredAt": "2026-11-24T13:05:00Z", "type": kind, "itemId": "A"});
@@ -321,14 +321,14 @@ mod tests {
             ),
             ("THEFT", json!({"qty": 1}), "THEFT"),
         ] {
-            let reason = event(kind, more.clone()).expect_err("it is wrong");
+            let reason = event(kind, more.clone()).expect_err("the event is invalid");
             assert!(reason.contains(part), "{kind} {more}: {reason}");
         }
         assert!(command_of(&json!(["e1"])).is_err());
     }
 
     #[test]
-    fn an_event_is_named_as_far_as_its_id_can_be_read() {
+    fn the_event_id_is_extracted_even_from_an_invalid_event() {
         let id = |event: Value| id_of(&to_raw_value(&event).unwrap());
         assert_eq!(id(json!({"qty": "five", "eventId": "e1"})).as_deref(), Some("e1"));
         for nameless in [json!({}), json!({"eventId": 1}), json!(["e1"]), json!(7)] {

@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn the_wait_doubles_with_jitter_up_to_the_longest_one() {
+    fn the_backoff_doubles_with_jitter_up_to_the_maximum() {
         let mut circuit = Circuit::default();
         for full_ms in [100, 200, 400, 800, 1000, 1000] {
             let wait = circuit.failed(&settings(), None);
@@ -66,10 +66,10 @@ mod tests {
     }
 
     #[test]
-    fn a_receiver_may_ask_for_a_longer_wait_but_not_for_any() {
+    fn retry_after_lengthens_the_delay_up_to_the_maximum_backoff() {
         let mut circuit = Circuit::default();
-        let asked = Duration::from_millis(700);
-        assert!(circuit.failed(&settings(), Some(asked)) >= asked);
+        let requested = Duration::from_millis(700);
+        assert!(circuit.failed(&settings(), Some(requested)) >= requested);
         assert_eq!(circuit.failed(&settings(), Some(Duration::from_secs(3600))), Duration::from_secs(1));
         for _ in 0..100 {
             circuit.failed(&settings(), None);

@@ -107,7 +107,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn movements_say_what_they_follow_so_that_a_hole_is_seen() {
+    fn a_message_includes_the_preceding_cursor_so_that_gaps_are_detectable() {
         let store = StoreId::new("S1").unwrap();
         let epoch: Epoch = "e".parse().unwrap();
         let id = SubscriptionId::from_uuid(uuid::Uuid::from_u128(1));

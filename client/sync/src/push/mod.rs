@@ -179,7 +179,7 @@ mod tests {
     use super::*;
     use crate::view::Position;
 
-    /// An empty view, and a subscription whose receiver has no address: each attempt fails at once.
+    /// Creates an empty view and a subscription with an empty URL, so that every delivery attempt fails immediately.
     fn start() -> (TempDir, Arc<Shared>, Subscription) {
         let dir = tempfile::tempdir().unwrap();
         let (views, _) = Views::open(dir.path()).unwrap();
@@ -217,19 +217,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_receiver_is_left_alone_after_the_last_attempt_too() {
+    async fn a_worker_backs_off_after_the_last_attempt_too() {
         let (_dir, shared, subscription) = start();
         let (_stopping, stop) = watch::channel(false);
         let view = shared.views.current().unwrap();
         let mut worker = Worker { subscription, shared, circuit: Circuit::default(), pause: None, stop };
         assert!(worker.step(&view).await.unwrap());
         assert_eq!(worker.circuit.failures(), 1);
-        assert!(worker.step(&view).now_or_never().is_none(), "it waits");
+        assert!(worker.step(&view).now_or_never().is_none(), "the worker is backing off");
         assert_eq!(worker.circuit.failures(), 1);
     }
 
     #[tokio::test]
-    async fn what_a_receiver_lacks_is_needed_before_its_worker_has_begun() {
+    async fn undelivered_movements_are_retained_before_the_worker_starts() {
         let (_dir, shared, subscription) = start();
         shared.views.current().unwrap().set_position(subscription.id, Position::At(7)).unwrap();
         let (_stopping, stop) = watch::channel(true);

@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_letter_is_shown_as_json_where_it_is_json() {
+    fn a_dead_letter_body_is_shown_as_json_if_valid_and_as_a_string_otherwise() {
         let deep = "[".repeat(1000) + &"]".repeat(1000);
         for (body, shown) in [(r#"{"b": 1, "a": 2}"#, r#"{"b": 1, "a": 2}"#), ("{oops", r#""{oops""#)] {
             assert_eq!(display_body(body.as_bytes()).get(), shown);
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_of_letters_costs_little_more_than_one() {
+    fn a_page_of_dead_letters_needs_little_more_memory_than_one() {
         let body = format!("[{}]", vec![r#"{"":0}"#; 5000].join(","));
         let page = |letters: usize| (0..letters).map(|_| display_body(body.as_bytes())).collect::<Vec<_>>();
         let (one, many) = (peak_bytes(|| page(1)).1, peak_bytes(|| page(20)).1);

@@ -210,7 +210,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_address_is_read_and_shown_without_its_credentials() {
+    fn a_sink_url_is_parsed_and_displayed_without_its_credentials() {
         for (text, shown) in [
             ("nats://127.0.0.1:4222/holdfast", "nats://127.0.0.1:4222/holdfast"),
             (
@@ -257,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_is_refused() {
+    fn invalid_sink_urls_are_rejected() {
         for bad in [
             "127.0.0.1:4222/a",
             "http://a:1/a",

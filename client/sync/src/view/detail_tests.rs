@@ -180,7 +180,7 @@ fn an_availability_read_never_spans_two_writes() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&[in_s2(movement(2, 0, "CREATED", 1000))], OUTBOX, all).unwrap();
-    // Stores without rows put time between the reads of the two that have one.
+    // The 198 stores without rows widen the race window between the reads of S1 and S2.
     let mut stores: Vec<StoreId> =
         (0..200).map(|number| StoreId::new(format!("X{number}")).unwrap()).collect();
     (stores[0], stores[199]) = (store(), StoreId::new("S2").unwrap());

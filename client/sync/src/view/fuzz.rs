@@ -57,7 +57,7 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn damaged_records_are_refused_or_read(edits in edits(), bytes in anything()) {
+    fn corrupt_records_are_rejected_or_decoded_in_bounded_memory(edits in edits(), bytes in anything()) {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
         let subscription = SubscriptionId::from_uuid(uuid::Uuid::from_u128(7));
         let keys = [row_key(&store, &item), entry_key(&store, 9), head_key(&store), position_key(subscription)];
@@ -69,9 +69,10 @@ proptest! {
         }
     }
 
-    /// The mark holds the sum of the checksums of all rows and heads, so a corrupt one must change its checksum.
+    /// The view's `Mark` stores the sum of the checksums of all rows and outbox heads, so corrupting a row must change the row's
+    /// checksum.
     #[test]
-    fn a_damaged_row_has_another_checksum(edits in edits()) {
+    fn corrupting_a_row_changes_its_checksum(edits in edits()) {
         let key = row_key(&StoreId::new("S1").unwrap(), &ItemId::new("A").unwrap());
         let whole = row().encode();
         let value = damaged(&whole, &edits);

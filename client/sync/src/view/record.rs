@@ -373,7 +373,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_of_a_store_are_apart_from_those_of_one_whose_name_is_longer() {
+    fn keys_do_not_overlap_when_one_store_id_is_a_prefix_of_another() {
         let (short, long) = (StoreId::new("S1").unwrap(), StoreId::new("S10").unwrap());
         let item = ItemId::new("A").unwrap();
         assert!(!row_key(&long, &item).starts_with(&rows_of(&short)));
@@ -400,7 +400,7 @@ mod tests {
     }
 
     #[test]
-    fn a_row_without_a_detail_keeps_its_released_bytes() {
+    fn a_row_without_details_keeps_its_released_encoding() {
         let mut row =
             Row { available: -2, reserved: 3, version: 4, last_seq: 5, safety_stock: 6, ..Row::default() };
         assert_eq!(row.encode(), [2, 3, 3, 4, 5, 6, 0, 0]);
@@ -410,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn a_filter_looks_at_the_signals_and_not_at_free_text() {
+    fn a_filter_matches_signals_and_not_free_text() {
         let entry = |json: &str| Entry { seq: 2, prev: 1, json: json.to_owned() };
         let filter = ["LOW_STOCK".to_owned(), "BACK_IN_STOCK".to_owned()];
         assert!(entry(r#"{"signals":["LOW_STOCK","OUT_OF_STOCK"]}"#).matches(&filter).unwrap());
@@ -421,7 +421,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_read_as_it_was_written_and_nothing_else_is_one() {
+    fn an_outbox_entry_round_trips_and_malformed_bytes_are_rejected() {
         let key = entry_key(&StoreId::new("S1").unwrap(), 9);
         let entry = Entry { seq: 9, prev: 7, json: "{\"seq\":9}".to_owned() };
         assert_eq!(Entry::decode(&key, &entry.encode()).unwrap(), entry);

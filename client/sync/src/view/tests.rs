@@ -21,7 +21,8 @@ pub(super) fn epoch() -> Epoch {
     "e".parse().unwrap()
 }
 
-/// A view in a new directory that stands at `seq` and has one row, A with 10 available, which movement 1 made.
+/// Creates a view at sequence number `seq` in a new directory. Its only row, S1/A, has 10 available and was created by movement
+/// 1.
 pub(super) fn view_at(seq: u64) -> (TempDir, Views) {
     let dir = tempfile::tempdir().unwrap();
     let (views, notes) = Views::open(dir.path()).unwrap();
@@ -79,7 +80,7 @@ pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> F
     FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }
 
-/// Movements 2 to `last`, each of one unit sold.
+/// Builds movements 2 to `last`, each of which sells one unit.
 fn sales(last: u64) -> Vec<FeedRecord> {
     (2..=last).map(|seq| movement(seq, seq - 1, "SOLD", 11 - i64::try_from(seq).unwrap())).collect()
 }
@@ -100,7 +101,7 @@ pub(super) fn row(view: &Generation) -> Option<Row> {
 }
 
 #[test]
-fn records_change_rows_and_wait_to_be_delivered() {
+fn feed_records_update_rows_and_enter_the_outbox() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     let written = view.write(&sales(4), OUTBOX, all).unwrap();
@@ -115,7 +116,7 @@ fn records_change_rows_and_wait_to_be_delivered() {
 }
 
 #[test]
-fn what_is_in_the_view_already_is_passed_over() {
+fn records_that_were_already_applied_are_skipped() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&sales(4), OUTBOX, all).unwrap();
@@ -124,21 +125,24 @@ fn what_is_in_the_view_already_is_passed_over() {
 }
 
 #[test]
-fn a_record_that_does_not_follow_changes_nothing() {
+fn an_out_of_sequence_record_fails_the_whole_write() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
-    for unfit in [
+    for out_of_sequence in [
         vec![movement(3, 1, "SOLD", 9)],
         vec![movement(2, 0, "SOLD", 9)],
         vec![movement(2, 1, "SOLD", 9), movement(3, 1, "SOLD", 8)],
     ] {
-        assert!(matches!(view.write(&unfit, OUTBOX, all), Err(ViewError::Inconsistent(_))), "{unfit:?}");
+        assert!(
+            matches!(view.write(&out_of_sequence, OUTBOX, all), Err(ViewError::Inconsistent(_))),
+            "{out_of_sequence:?}"
+        );
         assert_eq!((view.seq(), row(&view).unwrap().available, entries(&view, 1)), (1, 10, Some(vec![])));
     }
 }
 
 #[test]
-fn a_row_goes_with_its_second_retirement_and_can_come_again() {
+fn a_second_retirement_removes_a_row_and_it_can_be_recreated() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&[movement(2, 1, "RETIRED", 10)], OUTBOX, all).unwrap();
@@ -164,14 +168,14 @@ fn a_policy_stays_until_the_next_one() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     let mut policy = movement(2, 1, "POLICY", 10);
-    let said = policy.movement.as_mut().unwrap();
-    (said.safety_stock, said.backorder_limit) = (Some(3), Some(4));
+    let body = policy.movement.as_mut().unwrap();
+    (body.safety_stock, body.backorder_limit) = (Some(3), Some(4));
     view.write(&[policy, movement(3, 2, "SOLD", 9)], OUTBOX, all).unwrap();
     assert_eq!(row(&view).map(|row| (row.safety_stock, row.backorder_limit)), Some((3, 4)));
 }
 
 #[test]
-fn delivered_movements_are_cut_and_those_that_wait_only_beyond_the_limit() {
+fn the_outbox_trims_delivered_movements_and_undelivered_ones_only_beyond_its_limit() {
     let outbox = Outbox { keep: 10, max: 400 };
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
@@ -184,17 +188,17 @@ fn delivered_movements_are_cut_and_those_that_wait_only_beyond_the_limit() {
     };
     write(300, 0);
     write(1, 0);
-    assert_eq!(entries(&view, 1).map(|found| found.len()), Some(301), "all of them wait");
+    assert_eq!(entries(&view, 1).map(|found| found.len()), Some(301), "undelivered movements are kept");
     write(1, 101);
     assert_eq!((entries(&view, 100), entries(&view, 101).map(|found| found[0])), (None, Some(102)));
     write(300, 101);
-    assert_eq!(entries(&view, 101), None, "there is a limit to waiting");
+    assert_eq!(entries(&view, 101), None, "undelivered movements beyond the limit are trimmed");
     let kept = entries(&view, 203).unwrap();
     assert_eq!((kept.len(), kept[0]), (400, 204));
 }
 
 #[test]
-fn a_view_that_is_opened_again_stands_where_it_stood() {
+fn a_reopened_view_keeps_its_state_and_subscription_positions() {
     let (dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&sales(5), OUTBOX, all).unwrap();
@@ -211,7 +215,7 @@ fn a_view_that_is_opened_again_stands_where_it_stood() {
 }
 
 #[test]
-fn a_view_whose_building_was_interrupted_is_removed_and_the_one_before_it_used() {
+fn an_interrupted_rebuild_is_discarded_and_the_previous_view_is_used() {
     let (dir, views) = view_at(1);
     let unfinished = views.begin(epoch(), 9, 0).unwrap();
     drop((unfinished, views));
@@ -222,7 +226,7 @@ fn a_view_whose_building_was_interrupted_is_removed_and_the_one_before_it_used()
 }
 
 #[test]
-fn a_view_that_was_replaced_goes_with_its_last_reader() {
+fn a_replaced_view_is_deleted_when_its_last_reader_drops_it() {
     let (dir, views) = view_at(1);
     let reader = views.current().unwrap();
     build(&views, 5);
@@ -233,7 +237,7 @@ fn a_view_that_was_replaced_goes_with_its_last_reader() {
 }
 
 #[test]
-fn a_row_that_is_not_as_it_was_written_is_noticed() {
+fn a_corrupt_row_fails_the_checksum_on_open() {
     let (dir, views) = view_at(1);
     let view = views.current().unwrap();
     let key = record::row_key(&store(), &ItemId::new("A").unwrap());
@@ -248,7 +252,7 @@ fn a_row_that_is_not_as_it_was_written_is_noticed() {
 }
 
 #[test]
-fn a_movement_that_is_missing_is_noticed() {
+fn a_gap_in_the_outbox_is_detected() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     view.write(&sales(6), OUTBOX, all).unwrap();
@@ -258,8 +262,8 @@ fn a_movement_that_is_missing_is_noticed() {
     assert_eq!(entries(&view, 5), None);
 }
 
-/// A corrupt view either opens in a state that it once had, or does not open.
-fn assert_whole_or_gone(dir: &TempDir, what: &str) {
+/// Asserts that a corrupt view either opens in a valid earlier state, or is discarded and can be rebuilt.
+fn assert_consistent_or_discarded(dir: &TempDir, what: &str) {
     let (views, notes) = Views::open(dir.path()).unwrap();
     match views.current() {
         Some(view) => {
@@ -278,7 +282,7 @@ fn assert_whole_or_gone(dir: &TempDir, what: &str) {
 }
 
 #[test]
-fn a_database_that_was_cut_or_overwritten_is_whole_or_gone() {
+fn a_truncated_or_corrupt_database_is_consistent_or_discarded() {
     for round in 0..40_u64 {
         let random = &mut fastrand::Rng::with_seed(round);
         let (dir, views) = view_at(1);
@@ -293,20 +297,20 @@ fn a_database_that_was_cut_or_overwritten_is_whole_or_gone() {
         let file = dir.path().join("view-1").join("db");
         let mut bytes = std::fs::read(&file).unwrap();
         let used = bytes.iter().rposition(|&byte| byte != 0).unwrap();
-        let place = random.usize(..used);
+        let offset = random.usize(..used);
         match round % 4 {
-            0 => bytes.truncate(place),
-            1 => bytes[place] ^= 1 << random.u8(..8),
-            2 => bytes[place..used].fill(0),
-            _ => bytes[place..used].fill_with(|| random.u8(..)),
+            0 => bytes.truncate(offset),
+            1 => bytes[offset] ^= 1 << random.u8(..8),
+            2 => bytes[offset..used].fill(0),
+            _ => bytes[offset..used].fill_with(|| random.u8(..)),
         }
         std::fs::write(&file, bytes).unwrap();
-        assert_whole_or_gone(&dir, &format!("round {round}, byte {place} of {used}"));
+        assert_consistent_or_discarded(&dir, &format!("round {round}, byte {offset} of {used}"));
     }
 }
 
 #[test]
-fn a_database_that_is_none_is_set_aside() {
+fn a_view_path_that_is_not_a_database_is_quarantined() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("view-4"), b"a file").unwrap();
     let (views, notes) = Views::open(dir.path()).unwrap();
@@ -326,7 +330,7 @@ fn a_view_that_another_process_uses_is_left_alone() {
 }
 
 #[test]
-fn pages_of_rows_follow_each_other() {
+fn paging_returns_every_row_of_a_store_in_order() {
     let (_dir, views) = view_at(1);
     let view = views.current().unwrap();
     let row = row(&view).unwrap();

@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_cursor_is_read_as_it_is_written() {
+    fn a_cursor_round_trips() {
         let epoch: Epoch = "0197f1d2".parse().unwrap();
         for (text, cursor) in [
             ("0", Cursor::bare(0)),
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_cursor_is_refused() {
+    fn malformed_cursors_are_rejected() {
         let long = format!("{}.1", "e".repeat(65));
         for bad in [
             "",

@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_is_read_as_what_it_was_written() {
+    fn a_record_round_trips_through_json() {
         let record = Record::Order(event());
         let text = serde_json::to_string(&record).unwrap();
         assert!(

@@ -1,4 +1,5 @@
-//! The properties that client generators rely on. `scripts/generators` runs the generators themselves.
+//! Checks the properties of the OpenAPI documents that client generators rely on. `scripts/generators` runs the generators
+//! themselves.
 
 use holdfast_model::{ItemId, Refusal, RowKey, ShortLine, StoreId};
 use serde_json::{Value, json};
@@ -6,7 +7,7 @@ use serde_json::{Value, json};
 use super::*;
 use crate::{ErrorCode, PROBLEM_JSON, Problem, Row, aborted_batch};
 
-/// A node's document, and one with the parts that the services use.
+/// Returns the node's OpenAPI document and a second one built from the parts that the order and sync services use.
 fn documents() -> [Value; 2] {
     let mut service = Document::new("A service", "A client of the cluster.");
     describe_orders(&mut service);

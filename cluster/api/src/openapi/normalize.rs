@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn null_leaves_an_enum_but_stays_valid() {
+    fn a_nullable_enum_becomes_a_choice_between_the_enum_and_null() {
         let schema = normalized(json!({"type": ["string", "null"], "enum": ["a", null]}));
         assert_eq!(schema, json!({"anyOf": [{"type": "string", "enum": ["a"]}, {"type": "null"}]}));
     }

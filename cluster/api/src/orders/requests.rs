@@ -411,7 +411,7 @@ mod tests {
     }
 
     #[test]
-    fn a_payment_that_is_not_whole_is_refused_in_words() {
+    fn an_invalid_or_incomplete_payment_is_rejected() {
         assert!(pay("SUCCEEDED", Some(5), Some("EUR")).is_ok());
         assert!(pay("FAILED", None, None).is_ok());
         for (outcome, amount, currency) in
@@ -423,7 +423,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_is_of_a_status_or_of_what_is_owed() {
+    fn the_order_filter_accepts_a_status_or_refund_due() {
         assert_eq!(OrderFilter::of(None), Ok(OrderFilter::All));
         assert_eq!(OrderFilter::of(Some("PAID")), Ok(OrderFilter::Status(OrderStatus::Paid)));
         assert_eq!(OrderFilter::of(Some("REFUND_DUE")), Ok(OrderFilter::RefundDue));

@@ -52,7 +52,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quantity_out_of_range_is_422_wherever_it_stands() {
+    fn a_quantity_out_of_range_is_422_in_any_position() {
         for qty in ["0", "-1", "9007199254740992", "18446744073709551615"] {
             for template in [
                 r#"{"qty":QTY}"#,

@@ -481,7 +481,7 @@ mod tests {
     }
 
     #[test]
-    fn a_problem_keeps_what_is_needed_to_act() {
+    fn a_problem_keeps_its_extension_members_through_json() {
         let refusal = Refusal::VersionConflict { current_version: 7 };
         let text = serde_json::to_string(&Problem::from(&refusal)).unwrap();
         let read: Problem = serde_json::from_str(&text).unwrap();

@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn secrets_are_shown_only_where_they_were_asked_for_and_never_printed() {
+    fn secrets_are_serialized_only_on_request_and_never_appear_in_debug_output_or_errors() {
         let view = SubscriptionView {
             subscription: SubscriptionId::from_uuid(uuid::Uuid::nil()),
             store: StoreId::new("S1").unwrap(),
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_subscription_is_only_for_where_something_can_be_posted() {
+    fn a_subscription_requires_a_valid_webhook_url() {
         let body =
             |url: &str| format!(r#"{{"storeId": "S1", "url": "{url}", "secret": "{}"}}"#, secret().reveal());
         serde_json::from_str::<NewSubscription>(&body("http://[::1]:9/hook")).unwrap();
@@ -296,13 +296,13 @@ mod tests {
     }
 
     #[test]
-    fn the_body_of_a_letter_is_any_bytes() {
+    fn a_dead_letter_body_may_be_arbitrary_bytes() {
         let (store, reason) = (StoreId::new("S1").unwrap(), Reason::new("r").unwrap());
         let letter = NewDeadLetter::new(None, store, Direction::FromStore, reason, &[0, 255]);
         let Ok(Command::DeadLetter { action: LetterAction::Keep { body, .. }, .. }) =
             letter.clone().into_command()
         else {
-            panic!("a letter")
+            panic!("expected a dead letter command")
         };
         assert_eq!(body.as_bytes(), [0, 255]);
         let broken = NewDeadLetter { body_base64: "=".to_owned(), ..letter.clone() };

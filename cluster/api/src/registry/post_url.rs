@@ -80,12 +80,13 @@ mod tests {
     ];
 
     #[test]
-    fn what_cannot_be_posted_to_is_told_apart() {
+    fn invalid_webhook_urls_are_rejected() {
         for good in GOOD {
             assert_eq!(check_post_url(&good.parse().unwrap()), Ok(()), "{good}");
         }
         for bad in BAD {
-            let error = check_post_url(&bad.parse().expect("the model takes it")).expect_err(bad).to_string();
+            let error =
+                check_post_url(&bad.parse().expect("the model accepts the URL")).expect_err(bad).to_string();
             assert!(error.starts_with("url: not a valid webhook URL: "), "{error}");
         }
     }

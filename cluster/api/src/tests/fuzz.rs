@@ -156,18 +156,18 @@ proptest! {
     #![proptest_config(cases(1))]
 
     #[test]
-    fn a_damaged_body_is_refused_or_read(body in select(BODIES), edits in edits()) {
+    fn a_corrupt_body_is_rejected_or_parsed(body in select(BODIES), edits in edits()) {
         read_as_all(&damaged(body.as_bytes(), &edits));
     }
 
     #[test]
-    fn any_bytes_and_any_json_are_refused_or_read(bytes in anything(), json in json()) {
+    fn arbitrary_bytes_and_json_are_rejected_or_parsed(bytes in anything(), json in json()) {
         read_as_all(&bytes);
         read_as_all(json.as_bytes());
     }
 
     #[test]
-    fn a_damaged_batch_in_the_compact_encoding_is_refused_or_read(bytes in anything(), edits in edits()) {
+    fn a_corrupt_compact_batch_is_rejected_or_decoded(bytes in anything(), edits in edits()) {
         for bytes in [damaged(&batch(), &edits), bytes] {
             if let Ok(batch) = within(TYPED * 4, &bytes, codec::decode_fast::<WireBatch>) {
                 prop_assert!(batch.0.len() <= MAX_BATCH_COMMANDS);
@@ -176,7 +176,7 @@ proptest! {
     }
 
     #[test]
-    fn damaged_calls_are_refused_or_read(bytes in anything(), edits in edits()) {
+    fn corrupt_calls_are_rejected_or_decoded(bytes in anything(), edits in edits()) {
         let headers = vec![("idempotency-key".to_owned(), "key".to_owned())];
         let call = WireCall { method: "POST".to_owned(), path: "/holds".to_owned(), headers, body: BODIES[1].to_owned() };
         for bytes in [damaged(&codec::encode(&WireCalls(vec![call; 3])), &edits), bytes] {
@@ -188,7 +188,7 @@ proptest! {
     }
 
     #[test]
-    fn whatever_is_taken_for_a_cursor_or_an_id_is_written_as_it_was_read(text in "[0-9a-zA-Z.:H/O-]{0,80}|.{0,80}") {
+    fn every_accepted_cursor_or_id_round_trips(text in "[0-9a-zA-Z.:H/O-]{0,80}|.{0,80}") {
         fn same<T: std::str::FromStr + std::fmt::Display + PartialEq + std::fmt::Debug>(text: &str) {
             if let Ok(read) = text.parse::<T>() {
                 let again = read.to_string().parse::<T>().ok();
@@ -209,8 +209,8 @@ proptest! {
 #[test]
 fn a_list_with_too_many_commands_is_not_read_to_its_end() {
     let many = vec![0_u8; 8 << 20];
-    let told = u32::try_from(many.len() / 2).unwrap().to_le_bytes();
-    let ticks = [&[codec::FORMAT, 252][..], &told, &many].concat();
+    let declared = u32::try_from(many.len() / 2).unwrap().to_le_bytes();
+    let ticks = [&[codec::FORMAT, 252][..], &declared, &many].concat();
     let error = within(1, &ticks, codec::decode_fast::<WireBatch>).unwrap_err().to_string();
     assert!(error.contains(codec::TOO_MANY), "{error}");
     let confirm = serde_json::json!({"op": "confirm", "holdId": HoldId::from_uuid(uuid::Uuid::from_u128(7))});
@@ -220,7 +220,7 @@ fn a_list_with_too_many_commands_is_not_read_to_its_end() {
 }
 
 #[test]
-fn a_command_that_would_be_a_large_tree_is_refused_before_it_is_one() {
+fn an_oversized_command_is_rejected_before_its_json_tree_is_built() {
     for piece in ["{\"\":0}", "[[0]]", "0", "[]", "\"\""] {
         let list = vec![piece; (MAX_COMMAND_BYTES * 4) / piece.len()].join(",");
         let body = format!("{{\"commands\":[{{\"op\":[{list}]}}]}}");
@@ -229,7 +229,7 @@ fn a_command_that_would_be_a_large_tree_is_refused_before_it_is_one() {
 }
 
 #[test]
-fn the_largest_batches_take_what_is_told_of_them() {
+fn the_largest_requests_decode_within_their_memory_bounds() {
     let bytes = codec::encode_fast(&wire(vec![reserve(1000); 100]));
     within(TYPED * 2, &bytes, codec::decode_fast::<WireBatch>).unwrap();
     let line = r#"{"storeId":"a","itemId":"b","qty":1}"#;

@@ -1,4 +1,4 @@
-//! Tests that span the resources.
+//! Tests that cover more than one API resource.
 
 mod fuzz;
 mod supersets;
@@ -25,7 +25,7 @@ fn ids_are_encoded_into_the_parameters_of_a_path() {
 }
 
 #[test]
-fn a_constructor_gives_what_the_smallest_json_body_does() {
+fn constructors_match_the_minimal_json_body() {
     let (qty, hold) = (Quantity::new(2).unwrap(), HoldId::from_uuid(uuid::Uuid::nil()));
     assert_eq!(Sale::new(qty), from_value(json!({"qty": 2})).unwrap());
     assert_eq!(Receive::new(qty), from_value(json!({"qty": 2})).unwrap());

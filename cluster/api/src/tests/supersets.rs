@@ -1,5 +1,5 @@
-//! Tests of the bodies that extend a released body. For released input they must produce the released command and error code,
-//! and encode to JSON that a released node accepts.
+//! Backward-compatibility tests of the request bodies that extend those of an earlier release. Given input in the older format,
+//! they must produce the same command or error code, and encode to JSON that an older node accepts.
 
 use holdfast_model::{Command, OrderAction, OrderId};
 use serde::Serialize;
@@ -54,7 +54,7 @@ fn with_bad_numbers(json: &Value) -> Vec<Value> {
     pointers.iter().flat_map(|pointer| bad.iter().filter_map(|bad| replaced(pointer, bad.clone()))).collect()
 }
 
-/// Checks the body `N` against the released body `R` with each of `samples`.
+/// Asserts that the extended body type `N` handles each of `samples` exactly as the older body type `R` does.
 fn assert_superset<R: DeserializeOwned, N: DeserializeOwned + Serialize>(
     released: impl Fn(R) -> Result<Command, String>,
     extended: impl Fn(N) -> Result<Command, String>,

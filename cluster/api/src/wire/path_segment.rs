@@ -27,7 +27,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_a_url_would_misread_is_encoded() {
+    fn only_characters_that_are_unsafe_in_a_path_segment_are_encoded() {
         for (id, encoded) in [
             ("a-b_c.d:e~f@g=h,1", "a-b_c.d:e~f@g=h,1"),
             ("Main Street", "Main%20Street"),

@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn moments_are_written_and_read_back() {
+    fn timestamps_round_trip_and_invalid_ones_are_rejected() {
         for (ms, text) in [
             (0, "1970-01-01T00:00:00.000Z"),
             (951_782_400_000, "2000-02-29T00:00:00.000Z"),

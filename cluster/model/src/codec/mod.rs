@@ -197,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_is_read_as_it_was_written() {
+    fn a_record_round_trips() {
         let value = (7_u64, -1_i64, Some("text".to_owned()), vec![1_u8, 2, 3]);
         let bytes = encode(&value);
         assert_eq!(bytes[0], FORMAT);
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_a_record_says_why() {
+    fn each_kind_of_malformed_record_has_its_own_error() {
         assert!(matches!(decode::<u64>(&[]), Err(CodecError::Empty)));
         assert!(matches!(decode::<u64>(&[9, 1]), Err(CodecError::Format { found: 9 })));
         assert!(matches!(decode::<u64>(&[FORMAT]), Err(CodecError::Decode(_))));
@@ -223,16 +223,16 @@ mod tests {
     }
 
     #[test]
-    fn a_length_that_is_only_said_takes_no_memory() {
-        for said in [100_u32, 1 << 16, 1 << 20, 1 << 29, u32::MAX] {
-            let bytes = [&[FORMAT, 252][..], &said.to_le_bytes(), b"text"].concat();
+    fn a_declared_length_beyond_the_input_is_not_allocated() {
+        for declared in [100_u32, 1 << 16, 1 << 20, 1 << 29, u32::MAX] {
+            let bytes = [&[FORMAT, 252][..], &declared.to_le_bytes(), b"text"].concat();
             let read = |bytes| (decode::<String>(bytes).is_err(), decode::<Vec<u64>>(bytes).is_err());
             assert_eq!(holdfast_fuzz::within(1, &bytes, read), (true, true));
         }
     }
 
     #[test]
-    fn numbers_that_take_a_byte_each_are_read_whatever_their_type() {
+    fn long_lists_of_one_byte_varints_decode_into_wide_integers() {
         for length in [SMALL - 1, SMALL, MEDIUM, MEDIUM + 1] {
             let list = vec![1_u128; length];
             assert_eq!(decode::<Vec<u128>>(&encode(&list)).unwrap(), list);

@@ -109,35 +109,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_are_found_until_they_are_taken_away_also_with_the_same_half_of_a_hash() {
+    fn slots_are_found_until_removed_even_when_hashes_collide() {
         let mut index = Index::default();
-        let hash = |place: u32| xxh3_64(&(place / 2).to_le_bytes());
+        let hash = |slot: u32| xxh3_64(&(slot / 2).to_le_bytes());
         assert_eq!(index.find(hash(0), |_| true), None);
-        for place in 0..20_000 {
-            index.insert(hash(place), place);
+        for slot in 0..20_000 {
+            index.insert(hash(slot), slot);
         }
-        for place in (0..20_000).step_by(3) {
-            index.remove(hash(place), place);
-            index.remove(hash(place), place);
+        for slot in (0..20_000).step_by(3) {
+            index.remove(hash(slot), slot);
+            index.remove(hash(slot), slot);
         }
-        for place in 0..20_000 {
-            let found = (place % 3 != 0).then_some(place);
-            assert_eq!(index.find(hash(place), |other| other == place), found);
+        for slot in 0..20_000 {
+            let found = (slot % 3 != 0).then_some(slot);
+            assert_eq!(index.find(hash(slot), |other| other == slot), found);
         }
         assert_eq!(index.glance(hash(20_000)), None);
-        assert!(index.glance(hash(4)).is_some_and(|place| place == 4 || place == 5));
+        assert!(index.glance(hash(4)).is_some_and(|slot| slot == 4 || slot == 5));
     }
 
     #[test]
     fn a_bulk_build_tells_a_hash_collision_from_a_duplicate_key() {
-        let hash = |place: u32| xxh3_64(&(place / 2).to_le_bytes());
+        let hash = |slot: u32| xxh3_64(&(slot / 2).to_le_bytes());
         let builder = || {
             let mut builder = IndexBuilder::default();
-            (0..20_000).for_each(|place| builder.add(hash(place), place));
+            (0..20_000).for_each(|slot| builder.add(hash(slot), slot));
             builder
         };
         let index = builder().finish(|_, _| false).unwrap();
-        assert!((0..20_000).all(|place| index.find(hash(place), |other| other == place) == Some(place)));
+        assert!((0..20_000).all(|slot| index.find(hash(slot), |other| other == slot) == Some(slot)));
         assert!(builder().finish(|one, other| (one, other) == (700, 701)).is_none());
     }
 }

@@ -92,7 +92,7 @@ mod tests {
     use crate::StoreId;
 
     #[test]
-    fn a_name_keeps_its_number() {
+    fn an_interned_name_keeps_its_number() {
         let mut names = Interner::default();
         let name = |number: u32| StoreId::new(format!("S{number}")).unwrap();
         for number in 0..1000 {

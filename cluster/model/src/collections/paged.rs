@@ -98,7 +98,7 @@ fn shared<T, const N: usize>(all: &mut Vec<T>) -> Arc<[T; N]> {
 mod tests {
     use super::*;
 
-    /// Enough for groups, pages and what is left.
+    /// Enough elements to fill several groups, some further pages and a partial page.
     const MANY: u32 = 3000;
 
     #[test]

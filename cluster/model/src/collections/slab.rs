@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn places_are_used_again_and_lead_to_the_new_record_alone() {
+    fn a_reused_slot_resolves_only_to_the_new_record() {
         let mut slab = Slab::default();
         let places: Vec<u32> = (0..1000).map(|id| slab.insert(Thing(id, "old"))).collect();
         let frozen = slab.slots();

@@ -137,7 +137,7 @@ mod tests {
 
     const CHUNK_LEN: usize = 100;
 
-    /// Makes both sets do the same, and compares them.
+    /// Toggles each number's membership in both a `SortedSet` and a `BTreeSet`, and checks that the two agree.
     fn check(changes: impl Iterator<Item = u64>) {
         let (mut sorted, mut tree) = (SortedSet::<_, CHUNK_LEN>::default(), BTreeSet::new());
         for (step, number) in changes.enumerate() {
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn it_has_what_a_tree_has_whatever_is_added_and_taken_away() {
+    fn a_sorted_set_matches_a_btree_set_under_inserts_and_removals() {
         let random = |number: u64| xxh3_64(&number.to_le_bytes());
         check(0..3000);
         check((0..3000).rev());

@@ -64,7 +64,7 @@ mod tests {
     use crate::codec;
 
     #[test]
-    fn it_is_encoded_as_any_other_number_and_refuses_what_does_not_fit() {
+    fn a_u56_encodes_like_a_u64_and_rejects_larger_values() {
         for number in [0, 1, 250, 1 << 20, (1 << 53) - 1, (1 << 56) - 1] {
             let packed = U56::of(number);
             assert_eq!(packed.get(), number);

@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn a_fingerprint_that_fits_another_command_is_no_way_to_stop_a_member() {
+    fn a_fingerprint_collision_between_commands_does_not_panic() {
         for first in commands() {
             for second in commands() {
                 let mut inventory = Inventory::new();
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_count_is_the_same_event_whatever_the_leader_looked_up_for_it() {
+    fn a_count_event_is_deduplicated_regardless_of_the_basis_that_the_leader_looked_up() {
         let event = Event { id: crate::EventId::new("E1").unwrap(), occurred_at: UtcMillis(0) };
         let count = |on_hand| Command::Count {
             store: StoreId::new("S1").unwrap(),

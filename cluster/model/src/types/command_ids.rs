@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_decomposed_id_is_found() {
+    fn an_unnormalized_id_is_detected() {
         assert_eq!(create("K\u{f6}ln").unnormalized_id(), None);
         assert_eq!(create("Ko\u{308}ln").unnormalized_id(), Some("Ko\u{308}ln"));
     }

@@ -115,7 +115,7 @@ mod tests {
     use crate::{HoldId, ItemId, LetterBody, Line, Quantity, Reason, Reference, StoreId, codec};
 
     #[test]
-    fn a_request_takes_no_more_encoded_than_it_says() {
+    fn the_memory_estimate_of_a_request_bounds_its_encoded_size() {
         let (store, item) = (StoreId::new("S".repeat(128)).unwrap(), ItemId::new("I".repeat(128)).unwrap());
         let line =
             Line { store: store.clone(), item: item.clone(), qty: Quantity::new(crate::MAX_TOTAL).unwrap() };

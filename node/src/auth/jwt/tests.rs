@@ -15,7 +15,8 @@ use super::*;
 
 const SECRET: &[u8] = b"a secret of the issuer, long enough";
 
-/// An RSA key whose private part nobody has any more, and what it has signed: good until 2100.
+/// The modulus of an RSA key whose private half was discarded. `SIGNED` holds claims that expire in 2100 and this key's signature
+/// for them.
 const MODULUS: &str = "\
     0Z3V9YvRWzbt_1iFHp-FlvM72h2EUxI3kox10e2wdJkHO390jqz5C-S03luUOHzeJz54PMHN6iyBiNz6v9sPpXWmZ0cT-4Al9JKO\
     9hAHEtK-QxrV_ztDB15n_sb59yUNgvM_toJhFUJNx1yYNm5gyR5kO79G8JyRwyGiTPsqJolIdCCNdyVxS2G4kDTsWJlfa0qfKnaN\
@@ -38,7 +39,8 @@ fn edwards() -> Ed25519KeyPair {
     Ed25519KeyPair::from_seed_unchecked(&[7; 32]).unwrap()
 }
 
-/// A key for each algorithm, named after it, among others that are for something else.
+/// Returns a JWKS with a signing key for each of HS256, RS256 and EdDSA, whose `kid` is the algorithm. Its other keys have an
+/// unsupported algorithm or purpose and must be ignored.
 fn keys() -> Value {
     json!({"keys": [
         {"kty": "oct", "kid": "HS256", "k": encode(SECRET)},
@@ -61,7 +63,7 @@ fn open(keys: &Value) -> Result<(Tokens, NamedTempFile), String> {
     Tokens::open(settings).map(|tokens| (tokens, file))
 }
 
-/// Claims that are good, but for those in `other`; null takes one away.
+/// Returns valid claims, overridden by the members of `other`. A null member removes that claim.
 fn claims(other: Value) -> Value {
     let mut claims = json!({
         "iss": "https://id.example", "aud": "holdfast", "sub": "alice",
@@ -85,13 +87,13 @@ fn by_secret(secret: &[u8], message: &[u8]) -> Vec<u8> {
     hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), message).as_ref().to_vec()
 }
 
-/// A token with a good signature by the secret.
+/// Returns a token with a valid HS256 signature made with `SECRET`.
 fn signed(claims: &Value) -> String {
     let header = json!({"alg": "HS256", "kid": "HS256"});
     token(&header, &claims.to_string(), |message| by_secret(SECRET, message))
 }
 
-/// Good tokens, one of each algorithm.
+/// Returns one valid token for each of HS256, RS256 and EdDSA.
 fn one_of_each() -> [String; 3] {
     let (claims, signature) = SIGNED;
     [
@@ -110,15 +112,15 @@ fn authenticate(tokens: &Tokens, token: &str) -> Result<Caller, Problem> {
 }
 
 #[track_caller]
-fn assert_refused(tokens: &Tokens, token: &str, because: &str) {
+fn assert_refused(tokens: &Tokens, token: &str, reason: &str) {
     assert!(Tokens::is_jwt(token), "{token}");
-    let refused = authenticate(tokens, token).expect_err(because);
+    let refused = authenticate(tokens, token).expect_err(reason);
     assert_eq!(refused.code, ErrorCode::Unauthenticated, "{refused:?}");
-    assert!(refused.detail.contains(because), "{because}: {}", refused.detail);
+    assert!(refused.detail.contains(reason), "{reason}: {}", refused.detail);
 }
 
 #[test]
-fn a_token_of_each_algorithm_is_good_with_its_key_and_not_when_it_was_changed() {
+fn a_token_of_each_algorithm_is_accepted_unless_tampered_with() {
     let (tokens, _file) = open(&keys()).unwrap();
     for good in one_of_each() {
         let caller = authenticate(&tokens, &good).unwrap();
@@ -131,17 +133,17 @@ fn a_token_of_each_algorithm_is_good_with_its_key_and_not_when_it_was_changed() 
 }
 
 #[test]
-fn the_algorithm_is_the_key_s_and_not_what_the_token_says() {
+fn the_token_algorithm_must_match_that_of_its_key() {
     let (tokens, _file) = open(&keys()).unwrap();
     let claims = claims(json!({})).to_string();
-    let says = |algorithm: &str, key: &str, secret: &[u8]| {
+    let token_with = |algorithm: &str, key: &str, secret: &[u8]| {
         token(&json!({"alg": algorithm, "kid": key}), &claims, |message| by_secret(secret, message))
     };
     let public = URL_SAFE_NO_PAD.decode(MODULUS).unwrap();
-    assert_refused(&tokens, &says("HS256", "RS256", &public), "algorithm");
-    assert_refused(&tokens, &says("HS256", "EdDSA", edwards().public_key().as_ref()), "algorithm");
-    assert_refused(&tokens, &says("HS512", "HS256", SECRET), "algorithm");
-    assert_refused(&tokens, &says("RS256", "HS256", SECRET), "algorithm");
+    assert_refused(&tokens, &token_with("HS256", "RS256", &public), "algorithm");
+    assert_refused(&tokens, &token_with("HS256", "EdDSA", edwards().public_key().as_ref()), "algorithm");
+    assert_refused(&tokens, &token_with("HS512", "HS256", SECRET), "algorithm");
+    assert_refused(&tokens, &token_with("RS256", "HS256", SECRET), "algorithm");
     for none in ["none", "None", ""] {
         assert_refused(
             &tokens,
@@ -150,7 +152,7 @@ fn the_algorithm_is_the_key_s_and_not_what_the_token_says() {
         );
     }
     for other in ["nobody", "letters", "PS256", "ES384", "wrapping", "future"] {
-        assert_refused(&tokens, &says("HS256", other, SECRET), "kid");
+        assert_refused(&tokens, &token_with("HS256", other, SECRET), "kid");
     }
     assert_refused(
         &tokens,
@@ -160,10 +162,10 @@ fn the_algorithm_is_the_key_s_and_not_what_the_token_says() {
 }
 
 #[test]
-fn what_a_token_says_must_be_there_and_right() {
+fn missing_or_invalid_claims_are_rejected() {
     let (tokens, _file) = open(&keys()).unwrap();
     let now = get_current_timestamp();
-    for (other, because) in [
+    for (other, reason) in [
         (json!({"exp": now - 60}), "expired"),
         (json!({"exp": null}), "exp"),
         (json!({"exp": "tomorrow"}), "exp"),
@@ -177,7 +179,7 @@ fn what_a_token_says_must_be_there_and_right() {
         (json!({"stores": [1]}), "cannot be read"),
         (json!({"stores": ["S\n1"]}), "cannot be read"),
     ] {
-        assert_refused(&tokens, &signed(&claims(other)), because);
+        assert_refused(&tokens, &signed(&claims(other)), reason);
     }
     let no_stores = claims(json!({})).to_string().replacen('{', r#"{"stores":null,"#, 1);
     let header = json!({"alg": "HS256", "kid": "HS256"});
@@ -190,7 +192,7 @@ fn what_a_token_says_must_be_there_and_right() {
 }
 
 #[test]
-fn roles_and_stores_are_what_the_token_says_and_clocks_may_differ_a_little() {
+fn roles_and_stores_come_from_the_claims_and_clock_skew_is_tolerated() {
     let (tokens, _file) = open(&keys()).unwrap();
     let exp = get_current_timestamp() - 5;
     let more =
@@ -203,13 +205,13 @@ fn roles_and_stores_are_what_the_token_says_and_clocks_may_differ_a_little() {
 }
 
 #[test]
-fn new_keys_take_the_place_of_the_old_ones_unless_they_cannot_be_used() {
+fn a_reload_replaces_the_keys_unless_the_new_file_is_invalid() {
     let (tokens, file) = open(&keys()).unwrap();
     let good = signed(&claims(json!({})));
     assert_eq!(tokens.keys.reload(file.path()), Ok(false));
     std::fs::write(&file, "{").unwrap();
     assert!(tokens.keys.reload(file.path()).is_err());
-    authenticate(&tokens, &good).expect("the old ones stay");
+    authenticate(&tokens, &good).expect("the old keys remain in use");
     let other = json!({"keys": [{"kty": "oct", "kid": "new", "k": encode([1; 32])}]});
     std::fs::write(&file, other.to_string()).unwrap();
     assert_eq!(tokens.keys.reload(file.path()), Ok(true));
@@ -246,12 +248,12 @@ fn a_cached_token_is_refused_as_soon_as_its_key_is_replaced_under_the_same_id() 
     publish(&[1; 32]);
     assert_refused(&tokens, &good, "signature");
     publish(SECRET);
-    authenticate(&tokens, &good).expect("its key is back");
+    authenticate(&tokens, &good).expect("the signing key was restored");
 }
 
 #[test]
-fn keys_that_cannot_be_used_are_told_without_what_they_are() {
-    for (keys, because) in [
+fn errors_for_invalid_keys_do_not_reveal_key_material() {
+    for (keys, reason) in [
         (json!({"keys": []}), "no key for"),
         (json!({"keys": "a-secret-in-the-wrong-place"}), "line 1"),
         (json!({"keys": [{"kty": "oct", "k": encode("a-secret")}]}), "too short"),
@@ -262,8 +264,8 @@ fn keys_that_cannot_be_used_are_told_without_what_they_are() {
             "two keys",
         ),
     ] {
-        let error = open(&keys).err().expect(because);
-        assert!(error.contains(because) && !error.contains("a-secret"), "{because}: {error}");
+        let error = open(&keys).err().expect(reason);
+        assert!(error.contains(reason) && !error.contains("a-secret"), "{reason}: {error}");
     }
 }
 

@@ -106,26 +106,26 @@ mod tests {
 
     use super::*;
 
-    async fn told(may_be_done: bool, answer: Response) -> (u16, String) {
-        let answer = final_response(may_be_done, answer);
-        let status = answer.status().as_u16();
-        let bytes = axum::body::to_bytes(answer.into_body(), 1 << 16).await.expect("a problem is short");
+    async fn status_and_code(may_be_done: bool, response: Response) -> (u16, String) {
+        let response = final_response(may_be_done, response);
+        let status = response.status().as_u16();
+        let bytes = axum::body::to_bytes(response.into_body(), 1 << 16).await.expect("a problem is short");
         let body: serde_json::Value = serde_json::from_slice(&bytes).expect("a problem is JSON");
         (status, body["code"].as_str().unwrap_or_default().to_owned())
     }
 
     #[tokio::test]
-    async fn after_an_attempt_that_may_have_been_taken_nobody_is_told_that_nothing_was_done() {
-        let nobody = || problem(&of_submit_error(&SubmitError::NoLeader));
+    async fn a_failure_after_an_attempt_that_may_have_committed_is_reported_as_outcome_unknown() {
+        let no_leader = || problem(&of_submit_error(&SubmitError::NoLeader));
         let full = || problem(&of_submit_error(&SubmitError::Overloaded { queued: 1 }));
         let late = || problem(&Problem::new(ErrorCode::RequestTimeout, "late"));
         let expired = || problem(&Problem::new(ErrorCode::Unauthenticated, "the token has expired"));
-        for answer in [nobody(), full(), late(), expired()] {
-            assert_eq!(told(true, answer).await, (503, "outcome_unknown".to_owned()));
+        for response in [no_leader(), full(), late(), expired()] {
+            assert_eq!(status_and_code(true, response).await, (503, "outcome_unknown".to_owned()));
         }
-        assert_eq!(told(false, nobody()).await, (503, "no_leader".to_owned()));
+        assert_eq!(status_and_code(false, no_leader()).await, (503, "no_leader".to_owned()));
         // A decision of the leader is final, whichever attempt it came from.
         let decided = Problem::new(ErrorCode::InsufficientStock, "short");
-        assert_eq!(told(true, problem(&decided)).await, (409, "insufficient_stock".to_owned()));
+        assert_eq!(status_and_code(true, problem(&decided)).await, (409, "insufficient_stock".to_owned()));
     }
 }

@@ -16,7 +16,8 @@ fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
     assert!(!findings.wrong_rows.is_empty(), "{findings:?}");
 }
 
-/// The violations that days with online trade show with `bug`, and do not show without it.
+/// Returns the violations that simulated days of online trade produce with `bug` planted. First asserts that they produce none
+/// without it.
 fn violations_with(bug: Bug) -> Vec<String> {
     let clean = driver::run_online(1..=50);
     assert_eq!(clean.violations, [""; 0]);
@@ -40,7 +41,8 @@ fn units_that_are_returned_twice_are_caught() {
     assert!(violations.iter().any(|it| it.contains("more came back than left")), "{violations:#?}");
 }
 
-/// The violations that days on the shop floor show with `bug`, and do not show without it.
+/// Returns the violations that simulated shop-floor days produce with `bug` planted. First asserts that they produce none without
+/// it.
 fn floor_violations_with(bug: Bug) -> Vec<String> {
     let clean = floor::driver::run(1..=200);
     assert_eq!(clean.violations, [""; 0]);

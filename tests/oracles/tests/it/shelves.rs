@@ -1,7 +1,7 @@
-//! Balances match the physical shelves, however late, duplicated and shuffled the stores' reports arrive. No unit is promised
-//! twice, no more comes back than left, and every refund is paid once.
+//! Checks that balances match the simulated shelves, however late, duplicated and reordered the stores' reports arrive. No unit
+//! is promised twice, returns never exceed the units fulfilled, and every refund is paid once.
 //!
-//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. There are a fifth as many with online trade.
+//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade test runs a fifth as many.
 
 use holdfast_oracles::{chain_driver as driver, floor};
 
@@ -12,7 +12,7 @@ fn seeds() -> u64 {
 }
 
 #[test]
-fn no_unit_is_promised_twice_and_no_more_comes_back_than_left() {
+fn no_unit_is_promised_twice_and_returns_never_exceed_fulfillments() {
     let days = seeds().div_ceil(5);
     let findings = driver::run_online(1..=days);
     println!("{days} seeds with online trade: {:#?}", findings.situations);
@@ -34,7 +34,7 @@ fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
 }
 
 #[test]
-fn goods_and_money_are_right_after_every_act_is_reported_late_and_mistakes_are_undone() {
+fn stock_and_refunds_balance_after_late_reports_and_reversals() {
     let seeds = seeds();
     let findings = floor::driver::run(1..=seeds);
     let wrong = &findings.violations;

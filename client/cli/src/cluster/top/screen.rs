@@ -311,7 +311,7 @@ mod tests {
 
     use super::*;
 
-    fn seen() -> ClusterSample {
+    fn sample() -> ClusterSample {
         let gone = Error::Unavailable { detail: "it is gone".to_owned(), problem: None };
         let row = RefusedRow { store_id: "S1".to_owned(), item_id: "A".to_owned(), count: 7 };
         ClusterSample {
@@ -325,9 +325,9 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_had_is_said_and_what_can_be_is_shown() {
-        let look = Renderer { size: Size::default(), has_colours: false, rate: None };
-        let text = look.text(&seen());
+    fn available_data_is_rendered_and_missing_data_is_marked() {
+        let renderer = Renderer { size: Size::default(), has_colours: false, rate: None };
+        let text = renderer.text(&sample());
         for part in ["all nodes unreachable", "  unreachable", "  unavailable", "       7    S1/A\n"] {
             assert!(text.contains(part), "{part}: {text}");
         }
@@ -342,9 +342,9 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_wider_or_higher_than_the_screen() {
-        let look = Renderer { size: Size { width: 20, height: 6 }, has_colours: false, rate: Some(12.0) };
-        let text = look.text(&seen());
+    fn the_output_fits_the_terminal_size() {
+        let renderer = Renderer { size: Size { width: 20, height: 6 }, has_colours: false, rate: Some(12.0) };
+        let text = renderer.text(&sample());
         assert!(text.lines().count() <= 5);
         assert!(text.lines().all(|line| line.chars().count() <= 20), "{text}");
     }

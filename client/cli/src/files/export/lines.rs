@@ -140,15 +140,15 @@ mod tests {
     }
 
     #[test]
-    fn every_name_of_the_contract_has_its_column_and_comes_back() {
+    fn every_record_field_has_a_csv_column_and_round_trips() {
         let csv = written(Form::Csv);
         let mut reader = csv::Reader::from_reader(csv.as_bytes());
         let names = reader.headers().unwrap().clone();
         let line = reader.records().next().unwrap().unwrap();
         let value = serde_json::to_value(sale()).unwrap();
-        for (name, told) in value.as_object().unwrap() {
+        for (name, expected) in value.as_object().unwrap() {
             let place = names.iter().position(|column| column == name).unwrap_or_else(|| panic!("{name}"));
-            assert_eq!(line[place], field(told, true));
+            assert_eq!(line[place], field(expected, true));
         }
         assert_eq!(serde_json::from_str::<Value>(&written(Form::Jsonl)).unwrap(), value);
     }

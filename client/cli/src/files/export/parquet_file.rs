@@ -141,7 +141,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_come_back_from_all_groups() {
+    fn rows_round_trip_across_row_groups() {
         let dir = tempfile::tempdir().unwrap();
         let (path, lines) = (dir.path().join("file"), GROUP_LINES + 2);
         write(&path, lines).finish().ok().unwrap();
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_fit_is_refused_and_what_was_not_finished_is_no_file() {
+    fn a_mistyped_value_is_rejected_and_an_unfinished_file_is_unreadable() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("file");
         let mut file = write(&path, 3);

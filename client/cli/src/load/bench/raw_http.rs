@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_head_is_read_when_it_is_whole() {
+    fn a_response_head_is_parsed_only_when_complete() {
         let text = b"HTTP/1.1 201 Created\r\nContent-Length: 5\r\nx: y\r\n\r\nhello";
         assert_eq!(head(text), Ok(Some(ResponseHead { status: 201, body: text.len() - 5, length: 5 })));
         assert_eq!(head(&text[..30]), Ok(None));
@@ -140,18 +140,18 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_is_told_by_its_code() {
+    fn an_error_response_is_identified_by_its_code_or_status() {
         assert_eq!(code(409, br#"{"code":"insufficient_stock"}"#), "insufficient_stock");
         assert_eq!(code(502, b"<html>"), "status 502");
     }
 
-    /// Answers each request on one connection with the next piece of text, then closes it.
-    async fn serve(listener: TcpListener, answers: Vec<&'static str>) {
+    /// Accepts one connection, sends the next of `responses` for each request, and then closes the connection.
+    async fn serve(listener: TcpListener, responses: Vec<&'static str>) {
         let (mut stream, _) = listener.accept().await.unwrap();
         let mut buffer = [0; 1024];
-        for answer in answers {
+        for response in responses {
             assert!(stream.read(&mut buffer).await.unwrap() > 0);
-            for piece in answer.as_bytes().chunks(20) {
+            for piece in response.as_bytes().chunks(20) {
                 stream.write_all(piece).await.unwrap();
                 stream.flush().await.unwrap();
             }
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_connection_serves_many_requests_and_the_next_node_after_a_failure() {
+    async fn a_connection_is_reused_and_fails_over_to_the_next_node() {
         let (first, second) = (
             TcpListener::bind("127.0.0.1:0").await.unwrap(),
             TcpListener::bind("127.0.0.1:0").await.unwrap(),

@@ -105,41 +105,42 @@ mod tests {
     use super::*;
     use crate::output::tables::millis;
 
-    /// A server that answers within a millisecond, but for its tenth request.
+    /// A server that responds in a millisecond, except that it stalls on its tenth request. If `stall` is zero, every request
+    /// fails.
     struct Server {
-        answered: u32,
+        served: u32,
         stall: Duration,
     }
 
     impl Requests for Server {
         async fn send(&mut self) -> Result<(), String> {
-            self.answered += 1;
-            sleep(if self.answered == 10 { self.stall } else { Duration::from_millis(1) }).await;
+            self.served += 1;
+            sleep(if self.served == 10 { self.stall } else { Duration::from_millis(1) }).await;
             if self.stall.is_zero() { Err("refused".to_owned()) } else { Ok(()) }
         }
     }
 
     async fn run(rate: Option<f64>, stall: Duration) -> Measurements {
-        let pace = Arc::new(LoadSchedule::new(rate, Duration::from_secs(1)));
-        pace.connection(Server { answered: 0, stall }).await
+        let schedule = Arc::new(LoadSchedule::new(rate, Duration::from_secs(1)));
+        schedule.connection(Server { served: 0, stall }).await
     }
 
     #[tokio::test(start_paused = true)]
-    async fn an_open_loop_counts_the_wait_behind_a_stall() {
-        let seen = run(Some(100.0), Duration::from_millis(500)).await;
-        assert_eq!(seen.micros.len(), 100);
-        // Half of them were to start while the server stalled, and waited from then on.
-        assert!(millis(&seen.micros, 0.8) > 200.0, "{}", millis(&seen.micros, 0.8));
-        assert!((millis(&seen.micros, 1.0) - 500.0).abs() < 5.0, "{}", millis(&seen.micros, 1.0));
+    async fn open_loop_latency_includes_queueing_behind_a_stall() {
+        let measured = run(Some(100.0), Duration::from_millis(500)).await;
+        assert_eq!(measured.micros.len(), 100);
+        // Half of the requests were scheduled during the stall. Their latency is measured from the scheduled start.
+        assert!(millis(&measured.micros, 0.8) > 200.0, "{}", millis(&measured.micros, 0.8));
+        assert!((millis(&measured.micros, 1.0) - 500.0).abs() < 5.0, "{}", millis(&measured.micros, 1.0));
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_closed_loop_sees_one_slow_request() {
-        let seen = run(None, Duration::from_millis(500)).await;
-        assert!(millis(&seen.micros, 0.99) < 5.0 && millis(&seen.micros, 1.0) >= 499.0);
+    async fn a_closed_loop_records_a_stall_as_one_slow_request() {
+        let measured = run(None, Duration::from_millis(500)).await;
+        assert!(millis(&measured.micros, 0.99) < 5.0 && millis(&measured.micros, 1.0) >= 499.0);
     }
 
-    /// A server that takes less than the timer can tell apart, and always answers the same.
+    /// A server that always returns the same result, in less time than the timer's resolution of one millisecond.
     struct Quick(Result<(), String>);
 
     impl Requests for Quick {
@@ -151,30 +152,30 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_closed_loop_does_not_wait_between_requests() {
-        let pace = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
-        assert_eq!(pace.connection(Quick(Ok(()))).await.micros.len(), 4000);
+        let schedule = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
+        assert_eq!(schedule.connection(Quick(Ok(()))).await.micros.len(), 4000);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_connection_pauses_after_a_failure() {
-        let pace = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
-        let failed = pace.connection(Quick(Err("nobody leads".to_owned()))).await.failed["nobody leads"];
+        let schedule = Arc::new(LoadSchedule::new(None, Duration::from_secs(1)));
+        let failed = schedule.connection(Quick(Err("nobody leads".to_owned()))).await.failed["nobody leads"];
         assert!((1..=1000).contains(&failed), "{failed}");
     }
 
     #[tokio::test(start_paused = true)]
     async fn connections_share_the_rate() {
-        let pace = Arc::new(LoadSchedule::new(Some(50.0), Duration::from_secs(1)));
-        let server = || Server { answered: 0, stall: Duration::from_millis(1) };
+        let schedule = Arc::new(LoadSchedule::new(Some(50.0), Duration::from_secs(1)));
+        let server = || Server { served: 0, stall: Duration::from_millis(1) };
         let (mut one, other) =
-            tokio::join!(pace.clone().connection(server()), pace.clone().connection(server()));
+            tokio::join!(schedule.clone().connection(server()), schedule.clone().connection(server()));
         one.add(other);
         assert_eq!(one.micros.len(), 50);
     }
 
     #[tokio::test(start_paused = true)]
     async fn failures_are_counted_by_reason_and_have_no_latency() {
-        let seen = run(Some(10.0), Duration::ZERO).await;
-        assert_eq!((seen.failed["refused"], seen.micros.len()), (10, 0));
+        let measured = run(Some(10.0), Duration::ZERO).await;
+        assert_eq!((measured.failed["refused"], measured.micros.len()), (10, 0));
     }
 }

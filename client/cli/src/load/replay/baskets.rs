@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_become_baskets_in_order_of_sale_and_what_cannot_be_sold_is_told() {
+    fn lines_are_grouped_into_baskets_in_file_order_and_invalid_lines_are_rejected() {
         let (found, rejects) = read(
             "sold_at,basket_id,store_id,product_id,quantity\n\
              t,2,S1,A,2\nt,1,S1,A,3\nt,2,S1,B,1\nt,1,S2,A,0\nt,3,S1,A,x\nt,4,S1\nt,5,S1,A,0\nt,,S1,A,1\n",
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn other_forms_of_a_file_give_the_same_baskets() {
+    fn other_csv_dialects_give_the_same_baskets() {
         let (clean, _) = read("basket_id,store_id,product_id,quantity\n7,31,88,2\n7,31,89,1200\n");
         for text in [
             "basket_id,store_id,product_id,quantity\r7,31,88,2\r7,31,89,1200\r",
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn rows_open_with_their_share_rounded_up() {
+    fn opening_stock_is_the_share_of_demand_rounded_up() {
         let (found, _) =
             read("basket_id,store_id,product_id,quantity\n1,S1,A,2\n2,S1,A,3\n1,S1,B,1\n3,S2,A,10\n");
         let opening = |share: &str| found.opening(share.parse().unwrap()).into_values().collect::<Vec<_>>();
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_share_is_exact() {
+    fn a_share_is_computed_without_floating_point_error() {
         assert_eq!("0.1".parse::<Share>().unwrap().of(30), 3);
         assert_eq!("1.1".parse::<Share>().unwrap().of(10), 11);
         assert_eq!("1000".parse::<Share>().unwrap().of(u64::MAX), u64::MAX);

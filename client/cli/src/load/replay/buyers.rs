@@ -236,7 +236,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn about_the_percentage_is_released_and_the_seed_says_which() {
+    fn the_seed_selects_about_the_given_percentage_of_baskets_for_release() {
         let released =
             |seed| (0..10_000).filter(move |&place| is_released(seed, 5.0, place)).collect::<Vec<_>>();
         assert!((400..600).contains(&released(1).len()), "{}", released(1).len());
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_call_is_repeated_while_it_may_pass() {
+    async fn only_transient_errors_are_retried() {
         let mut outcomes = vec![
             Ok(7),
             Err(Error::OutcomeUnknown("cut off".to_owned())),

@@ -238,7 +238,7 @@ mod tests {
     use crate::output::Format;
 
     #[test]
-    fn rejects_are_told_here_unless_told_otherwise() {
+    fn the_default_reject_file_is_in_the_working_directory() {
         assert_eq!(
             default_reject_file(Path::new("/data/week.csv.gz")),
             PathBuf::from("week.csv.rejects.csv")

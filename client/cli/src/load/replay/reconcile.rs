@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_a_doubled_and_a_held_unit_are_each_seen() {
+    fn lost_duplicated_and_still_reserved_units_fail_reconciliation() {
         for wrong in [
             Some(row("A", 10, 3, 0, 7)),
             Some(row("A", 10, 5, 0, 5)),

@@ -265,8 +265,8 @@ mod tests {
         one.record_refusal(&refusal(&[("A", 3, 1), ("B", 10, 0)]));
         two.record_refusal(&refusal(&[("A", 9, 0), ("C", 1, 0)]));
         one.add(two);
-        let told: Vec<_> = one.most_missed().iter().map(|(item, units)| (item.as_str(), *units)).collect();
-        assert_eq!(told, [("A", 11), ("B", 10), ("C", 1)]);
+        let missed: Vec<_> = one.most_missed().iter().map(|(item, units)| (item.as_str(), *units)).collect();
+        assert_eq!(missed, [("A", 11), ("B", 10), ("C", 1)]);
         assert_eq!(one.refused, 2);
         for number in 0..20 {
             one.record_refusal(&refusal(&[(&format!("X{number}"), 1, 0)]));
@@ -275,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn a_report_of_nothing_can_be_told() {
+    fn an_empty_report_can_be_rendered() {
         let report = Report {
             tally: Tally::new(),
             lines: 0,

@@ -7,7 +7,7 @@ use super::{gzip, read_with, text_row, workbook};
 use crate::input::FormatArgs;
 
 const SEEDS: u64 = 300;
-/// Every character with a meaning in some dialect, and letters that Windows-1252 has.
+/// Every character that is special in some dialect, and some letters that Windows-1252 can encode.
 const WESTERN: &str = "ab1 ,;\t|\"\"'\r\n{}[]\\/<&#=öé";
 const WORLDWIDE: &str = "ab1 ,;\t|\"\"'\r\n{}[]\\/<&#=öéЖ襟🙂";
 

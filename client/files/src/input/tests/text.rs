@@ -53,7 +53,7 @@ fn a_late_byte_decides_the_encoding() {
 }
 
 #[test]
-fn doubtful_text_is_not_decoded_silently() {
+fn text_in_an_uncertain_encoding_is_not_decoded_silently() {
     assert_eq!(rows(b"a,b\nK\xc3\xb6ln,1\nK\xf6ln,2\n"), ["2:Köln|1", "3:!"]);
     let cyrillic = b"a,b\n\xcc\xee\xf1\xea\xe2\xe0,1\n";
     assert_eq!(read(cyrillic).1[0].cell(0).unwrap().kind, CellKind::Other);

@@ -123,9 +123,9 @@ mod tests {
     use super::*;
     use crate::{Command, Inventory, Request};
 
-    /// Else an audit takes as many times longer as there are stores.
+    /// If these hashes collided, an audit would slow down in proportion to the number of stores.
     #[test]
-    fn rows_of_stores_that_have_the_same_items_do_not_share_hashes() {
+    fn the_same_item_in_different_stores_has_different_row_hashes() {
         let create = |number: u32| {
             let store = StoreId::new(format!("S{}", number / 100)).unwrap();
             let item = ItemId::new(format!("I{}", number % 100)).unwrap();
@@ -137,7 +137,7 @@ mod tests {
             replay.apply(&record).unwrap();
         }
         let hashes: BTreeSet<u64> =
-            replay.rows.iter().map(|told| replay.rows.row_hash(told.names())).collect();
+            replay.rows.iter().map(|replayed| replay.rows.row_hash(replayed.names())).collect();
         assert_eq!(hashes.len(), 10_000);
     }
 }

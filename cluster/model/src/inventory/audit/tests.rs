@@ -1,4 +1,4 @@
-//! Audits of a short history, from every start of its ledger, with corrupt records and with corrupt rows.
+//! Audits a short history from every possible trim point of its ledger, and with corrupt records and corrupt rows.
 
 use super::*;
 use crate::{
@@ -49,8 +49,9 @@ fn ship(number: u128, at_once: bool) -> Command {
     }
 }
 
-/// Commands by the time at which they come: rows that go and come again, holds that end in every way or stay open.
-fn story() -> Vec<(u64, Command)> {
+/// Returns the test history as `(cluster time, command)` pairs. It removes and recreates rows, ends holds in every possible way
+/// and leaves some open.
+fn history() -> Vec<(u64, Command)> {
     let confirm = |number, lines, reacquire| Command::Confirm { hold: hold(number), lines, reacquire };
     let lost = Reason::new("lost").unwrap();
     vec![
@@ -79,13 +80,13 @@ fn story() -> Vec<(u64, Command)> {
         (104, reserve(3, vec![line("S3", 2), line("S1", 1)])),
     ]
     .into_iter()
-    .chain(order_story())
-    .chain(stock_story())
+    .chain(order_history())
+    .chain(stock_history())
     .collect()
 }
 
-/// Orders that are paid, taken back, over, changed or still to be paid, and money that is owed or was given back.
-fn order_story() -> Vec<(u64, Command)> {
+/// Commands that leave orders paid, cancelled, expired, amended and unpaid, with refunds both due and settled.
+fn order_history() -> Vec<(u64, Command)> {
     let act =
         |number, action| Command::Order { order: OrderId::from_uuid(uuid::Uuid::from_u128(number)), action };
     let place = |number: u128, qty| {
@@ -123,7 +124,7 @@ fn apply(inventory: &mut Inventory, at: u64, command: Command, key: u64) -> Vec<
 }
 
 /// Commands that change policies, low-stock levels, blocked quantities and the remaining lifetime totals.
-fn stock_story() -> Vec<(u64, Command)> {
+fn stock_history() -> Vec<(u64, Command)> {
     let reason = || Reason::new("damaged").unwrap();
     let policy = |name, low_stock_at, safety_stock| Command::SetLowStock {
         store: store(name),
@@ -174,10 +175,10 @@ fn stock_story() -> Vec<(u64, Command)> {
     commands.into_iter().map(|command| (213, command)).collect()
 }
 
-fn told() -> (Inventory, Vec<Record>) {
+fn apply_history() -> (Inventory, Vec<Record>) {
     let mut inventory = Inventory::new();
     let mut records = Vec::new();
-    for (key, (at, command)) in (0..).zip(story()) {
+    for (key, (at, command)) in (0..).zip(history()) {
         records.extend(apply(&mut inventory, at, command, key));
     }
     (inventory, records)
@@ -207,7 +208,7 @@ fn starts(inventory: &Inventory) -> impl Iterator<Item = Seq> + use<> {
 
 #[test]
 fn the_compact_replay_detects_the_same_corrupt_movements_as_the_exact_one() {
-    let (inventory, records) = told();
+    let (inventory, records) = apply_history();
     let frozen = inventory.freeze();
     let changes: [fn(&mut Movement); 13] = [
         |_| {},
@@ -226,16 +227,18 @@ fn the_compact_replay_detects_the_same_corrupt_movements_as_the_exact_one() {
     ];
     for first in starts(&inventory) {
         assert_eq!(violations(&inventory, &frozen, first, &records), [[], []], "from {first}");
-        for (place, change) in (0..records.len()).flat_map(|place| changes.map(|change| (place, change))) {
+        for (position, change) in
+            (0..records.len()).flat_map(|position| changes.map(|change| (position, change)))
+        {
             let mut changed = records.clone();
-            let Record::Movement(movement) = &mut changed[place] else { continue };
+            let Record::Movement(movement) = &mut changed[position] else { continue };
             change(movement);
             let [exact, compact] = violations(&inventory, &frozen, first, &changed);
             assert_eq!(
                 exact.is_empty(),
                 compact.is_empty(),
                 "from {first}: {exact:?}, {compact:?}, {:?}",
-                changed[place]
+                changed[position]
             );
         }
     }
@@ -243,7 +246,7 @@ fn the_compact_replay_detects_the_same_corrupt_movements_as_the_exact_one() {
 
 #[test]
 fn the_compact_replay_detects_every_corrupt_row_that_the_exact_one_does() {
-    let (inventory, records) = told();
+    let (inventory, records) = apply_history();
     let changes: [fn(&mut Row); 9] = [
         |row| row.version += 1,
         |row| row.last_seq += 1,
@@ -270,8 +273,8 @@ fn the_compact_replay_detects_every_corrupt_row_that_the_exact_one_does() {
 }
 
 #[test]
-fn a_ledger_is_audited_from_wherever_it_was_trimmed() {
-    let (mut inventory, records) = told();
+fn the_audit_passes_from_every_trim_point() {
+    let (mut inventory, records) = apply_history();
     for before in 1..=inventory.last_seq().0 + 1 {
         let before = Seq(before);
         apply(&mut inventory, 213, Command::TrimLedger { before }, 1000 + before.0);
@@ -283,13 +286,13 @@ fn a_ledger_is_audited_from_wherever_it_was_trimmed() {
 }
 
 #[test]
-fn a_ledger_that_tells_otherwise_is_seen() {
-    let (inventory, records) = told();
+fn the_audit_detects_every_altered_or_missing_record() {
+    let (inventory, records) = apply_history();
     let frozen = inventory.freeze();
-    let is_seen = |records: &[Record]| {
+    let is_detected = |records: &[Record]| {
         violations(&inventory, &frozen, Seq(1), records).iter().all(|found| !found.is_empty())
     };
-    assert!(!is_seen(&records));
+    assert!(!is_detected(&records));
     let changes: [fn(&mut Movement); 5] = [
         |movement| movement.qty += 1,
         |movement| movement.available += 1,
@@ -302,22 +305,22 @@ fn a_ledger_that_tells_otherwise_is_seen() {
         |event| event.status = other_status(event.status),
         |event| event.order = OrderId::from_uuid(uuid::Uuid::from_u128(77)),
     ];
-    for place in 0..records.len() {
-        let (of_movement, of_order) = match records[place] {
+    for position in 0..records.len() {
+        let (of_movement, of_order) = match records[position] {
             Record::Movement(_) => (changes.len(), 0),
             Record::Order(_) => (0, order_changes.len()),
         };
         for change in 0..of_movement + of_order {
             let mut changed = records.clone();
-            match &mut changed[place] {
+            match &mut changed[position] {
                 Record::Movement(movement) => changes[change](movement),
                 Record::Order(event) => order_changes[change](event),
             }
-            assert!(is_seen(&changed), "{:?}", changed[place]);
+            assert!(is_detected(&changed), "{:?}", changed[position]);
         }
         let mut fewer = records.clone();
-        fewer.remove(place);
-        assert!(is_seen(&fewer), "without {:?}", records[place]);
+        fewer.remove(position);
+        assert!(is_detected(&fewer), "without {:?}", records[position]);
     }
 }
 
@@ -330,7 +333,7 @@ fn other_kind(kind: OrderEventKind) -> OrderEventKind {
         OrderEventKind::Expired => OrderEventKind::Paid,
         OrderEventKind::RefundDue => OrderEventKind::Refunded,
         OrderEventKind::Refunded => OrderEventKind::RefundDue,
-        other => unreachable!("the story has no {other:?} event"),
+        other => unreachable!("the history has no {other:?} event"),
     }
 }
 

@@ -85,7 +85,7 @@ mod tests {
         Command::ApiKey { name: name(of), action: ApiKeyAction::Revoke }
     }
 
-    fn decide(inventory: &mut Inventory, command: Command, key: Option<u128>) -> Reply {
+    fn execute(inventory: &mut Inventory, command: Command, key: Option<u128>) -> Reply {
         let key = key.map(|id| Key { id, fingerprint: 0 });
         let requests = vec![Request { command, key, actor: None }];
         let entry = Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests };
@@ -95,54 +95,57 @@ mod tests {
     #[test]
     fn a_key_is_found_by_its_secret_until_it_is_revoked() {
         let mut inventory = Inventory::new();
-        // Time passes, which is in the digest as well.
-        decide(&mut inventory, Command::Tick, None);
+        // The digest includes the clock, so advance the clock before taking the baseline.
+        execute(&mut inventory, Command::Tick, None);
         let empty = inventory.digest();
-        let made = decide(&mut inventory, create("till", 1, Some(&["S1"])), None);
+        let made = execute(&mut inventory, create("till", 1, Some(&["S1"])), None);
         assert_eq!(made.result, Ok(Outcome::ApiKeyCreated(name("till"))));
         assert_ne!(inventory.digest(), empty);
         let found = inventory.api_key(&SecretHash::new([1; 32])).unwrap();
         assert_eq!((found.name, found.stores), (name("till"), Some(vec![StoreId::new("S1").unwrap()])));
         assert!(inventory.api_key(&SecretHash::new([2; 32])).is_none());
-        assert!(decide(&mut inventory, create("till", 1, Some(&["S1"])), None).replayed);
+        assert!(execute(&mut inventory, create("till", 1, Some(&["S1"])), None).replayed);
         for other in [create("till", 2, Some(&["S1"])), create("till", 1, None), create("other", 1, None)] {
-            let result = decide(&mut inventory, other.clone(), None).result;
+            let result = execute(&mut inventory, other.clone(), None).result;
             assert!(matches!(result, Err(Refusal::ApiKeyExists { .. })), "{other:?}");
         }
-        let revoked = decide(&mut inventory, revoke("till"), None);
+        let revoked = execute(&mut inventory, revoke("till"), None);
         assert_eq!(revoked.result, Ok(Outcome::ApiKeyRevoked(name("till"))));
         assert!(inventory.api_key(&SecretHash::new([1; 32])).is_none() && !inventory.has_api_keys());
         assert_eq!(inventory.digest(), empty);
         let unknown = Err(Refusal::UnknownApiKey { name: name("till") });
-        assert_eq!(decide(&mut inventory, revoke("till"), None).result, unknown);
-        assert!(decide(&mut inventory, create("other", 1, None), None).result.is_ok(), "the secret is free");
+        assert_eq!(execute(&mut inventory, revoke("till"), None).result, unknown);
+        assert!(
+            execute(&mut inventory, create("other", 1, None), None).result.is_ok(),
+            "a revoked key's secret can be reused"
+        );
     }
 
     #[test]
-    fn what_an_idempotency_key_remembers_of_it_is_told_again() {
+    fn a_retry_with_an_idempotency_key_replays_the_original_result() {
         let mut inventory = Inventory::new();
         for (key, command) in
             [create("a", 1, None), create("b", 1, None), revoke("a"), revoke("a")].into_iter().enumerate()
         {
-            let first = decide(&mut inventory, command.clone(), Some(key as u128));
-            let again = decide(&mut inventory, command.clone(), Some(key as u128));
+            let first = execute(&mut inventory, command.clone(), Some(key as u128));
+            let again = execute(&mut inventory, command.clone(), Some(key as u128));
             assert_eq!((again.result, again.replayed), (first.result, true), "{command:?}");
         }
     }
 
     #[test]
-    fn keys_are_in_snapshots_and_one_that_is_missing_is_seen() {
+    fn snapshots_include_api_keys_and_a_missing_or_duplicate_chunk_is_detected() {
         let mut inventory = Inventory::new();
         let without: Vec<Vec<u8>> = inventory.freeze().chunks().collect();
-        decide(&mut inventory, create("till", 1, Some(&["S1", "S2"])), None);
+        execute(&mut inventory, create("till", 1, Some(&["S1", "S2"])), None);
         let chunks: Vec<Vec<u8>> = inventory.freeze().chunks().collect();
-        assert_eq!(chunks.len(), without.len() + 1, "nothing is written where there is no key");
+        assert_eq!(chunks.len(), without.len() + 1, "a state without API keys has no chunk for them");
         let restored = Inventory::restore(chunks.iter().cloned()).unwrap();
         assert_eq!(restored.api_keys(), inventory.api_keys());
         assert_eq!(restored.digest(), inventory.digest());
         let last = chunks.len() - 1;
-        assert!(Inventory::restore(chunks[..last].iter().cloned()).is_err(), "without it");
+        assert!(Inventory::restore(chunks[..last].iter().cloned()).is_err(), "the API key chunk is missing");
         let twice = chunks.iter().chain([&chunks[last]]).cloned();
-        assert!(Inventory::restore(twice).is_err(), "twice");
+        assert!(Inventory::restore(twice).is_err(), "the API key chunk is duplicated");
     }
 }

@@ -93,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_one_row_become_one_in_order_of_first_mention() {
+    fn lines_for_the_same_row_are_merged_in_order_of_first_occurrence() {
         let lines = [line("B", 1), line("A", 2), line("B", 3), line("C", 4)];
         let merged = merge(&lines).unwrap();
         let seen: Vec<(&str, u64)> =
@@ -105,26 +105,26 @@ mod tests {
             .iter()
             .map(|merged| (merged.line.item.as_str(), merged.qty / LINEAR_SCAN_LINES as u64))
             .collect();
-        assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)], "however many there are");
+        assert_eq!(seen, [("B", 4), ("A", 2), ("C", 4)], "long lists merge in the same way");
     }
 
     #[test]
-    fn rows_are_found_also_when_an_index_takes_one_for_another() {
-        // The same part of their hashes is kept.
-        let alike = [line("246159", 1), line("424221", 1)];
+    fn rows_are_found_despite_a_hash_collision_in_the_index() {
+        // These two items collide in the hash bits that the index stores.
+        let colliding = [line("246159", 1), line("424221", 1)];
         let mut inventory = Inventory::new();
         let mut create = |line: &Line| {
             let (store, item) = (line.store.clone(), line.item.clone());
             let command = Command::CreateSku { store, item, opening: 5 };
             let requests = vec![Request { command, key: None, actor: None }];
             inventory.apply(&Entry { stamp: ClusterTime(1), utc_offset_ms: None, requests });
-            merge(&alike).map(|both| inventory.find_rows(&both)).unwrap()
+            merge(&colliding).map(|both| inventory.find_rows(&both)).unwrap()
         };
-        assert_eq!((create(&alike[0]), create(&alike[1])), (None, Some(vec![0, 1])));
+        assert_eq!((create(&colliding[0]), create(&colliding[1])), (None, Some(vec![0, 1])));
     }
 
     #[test]
-    fn no_lines_and_sums_beyond_the_largest_total_are_refused() {
+    fn empty_lines_and_sums_above_the_maximum_total_are_refused() {
         assert!(matches!(merge(&[]), Err(Refusal::NoLines)));
         let lines = [line("A", MAX_TOTAL), line("A", 1)];
         assert!(

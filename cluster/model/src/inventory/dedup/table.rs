@@ -176,8 +176,8 @@ mod tests {
     }
 
     #[test]
-    fn records_are_found_until_they_are_forgotten() {
-        // Numbers near 2^32: their low halves wrap around.
+    fn records_are_found_until_they_are_evicted() {
+        // Start just below 2^32, so that the low 32 bits of the record numbers wrap around.
         let start = u64::from(u32::MAX) - 500;
         let mut table = DedupTable { first: start, head: start, next: start, ..DedupTable::default() };
         for id in 0..1000 {
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_hashes_by_all_that_it_says() {
+    fn a_record_digest_depends_on_the_record_and_the_digest_kind() {
         assert_ne!(record(1).digest(DigestKind::Key), record(2).digest(DigestKind::Key));
         assert_ne!(record(1).digest(DigestKind::Key), record(1).digest(DigestKind::Event));
     }

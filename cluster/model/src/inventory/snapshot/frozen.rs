@@ -495,13 +495,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_frozen_state_goes_to_another_thread() {
-        fn goes<T: Send + Sync>(_: &T) {}
-        goes(&Inventory::new().freeze());
+    fn a_frozen_state_can_be_sent_to_another_thread() {
+        fn assert_thread_safe<T: Send + Sync>(_: &T) {}
+        assert_thread_safe(&Inventory::new().freeze());
     }
 
     #[test]
-    fn chunks_are_of_bounded_size_and_a_larger_record_has_one_of_its_own() {
+    fn chunks_are_bounded_and_an_oversized_record_gets_its_own_chunk() {
         let sizes = [1, CHUNK_BYTES - 1, 1, CHUNK_BYTES + 1, 2];
         let records = sizes.iter().map(|&bytes| u32::try_from(bytes).unwrap());
         let grouped = batches(

@@ -349,7 +349,7 @@ mod tests {
         Request { command, key: Some(Key { id: key, fingerprint: 0 }), actor: None }
     }
 
-    /// A state with a row, an open hold and keys.
+    /// Returns the snapshot chunks of a state with one row, one open hold and two idempotency keys.
     fn chunks() -> Vec<Vec<u8>> {
         let (store, item) = (StoreId::new("S1").unwrap(), ItemId::new("A").unwrap());
         let line = Line { store: store.clone(), item: item.clone(), qty: Quantity::new(2).unwrap() };
@@ -367,7 +367,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_comes_back_as_it_was() {
+    fn a_snapshot_round_trips() {
         let restored = Inventory::restore(chunks().into_iter()).unwrap();
         assert_eq!(restored.freeze().chunks().collect::<Vec<_>>(), chunks());
         assert_eq!(restored.stats().holds_open, 1);
@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn a_missing_a_doubled_and_a_damaged_chunk_are_seen() {
+    fn missing_duplicate_and_corrupt_chunks_are_detected() {
         let whole = chunks();
         for place in 0..whole.len() {
             let mut fewer = whole.clone();
@@ -394,7 +394,7 @@ mod tests {
     }
 
     #[test]
-    fn a_state_under_rules_that_are_not_known_is_no_damage() {
+    fn a_newer_model_version_is_reported_as_unknown_rather_than_corrupt() {
         let mut whole = chunks();
         let Chunk::Header(mut header) = codec::decode(&whole[0]).unwrap() else { panic!("a header") };
         header.clock.model_version = MODEL_VERSION + 1;

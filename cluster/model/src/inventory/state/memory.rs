@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_takes_as_much_as_the_hold_that_it_names() {
+    fn the_memory_estimate_of_a_command_includes_the_lines_of_its_hold() {
         let hold = HoldId::from_uuid(Uuid::from_u128(7));
         let line = |number| Line { store: store(), item: item(number), qty: Quantity::new(1).unwrap() };
         let lines = (0..LINES).map(line).collect();
@@ -128,7 +128,7 @@ mod tests {
         let create = |number| request(Command::CreateSku { store: store(), item: item(number), opening: 1 });
         inventory.apply(&Entry { requests: (0..LINES).map(create).collect(), ..Entry::default() });
         let alone = inventory.memory_bytes(&extend);
-        assert!(alone < 10 * LINES * LINE_BYTES, "{alone} bytes for a hold that is not there");
+        assert!(alone < 10 * LINES * LINE_BYTES, "{alone} bytes for an unknown hold");
 
         let together = [vec![reserve.clone()], extend.clone()].concat();
         assert!(inventory.memory_bytes(&together) > 11 * LINES * LINE_BYTES);

@@ -99,8 +99,8 @@ mod tests {
     use crate::{ClusterTime, Entry, HoldId, ItemId, Quantity, Refusal, StoreId};
 
     #[test]
-    fn what_an_index_takes_for_another_is_neither_reserved_nor_confirmed() {
-        // The same part of their hashes is kept.
+    fn a_hash_collision_does_not_reserve_the_wrong_row_or_confirm_the_wrong_hold() {
+        // Each of these pairs collides in the hash bits that the index stores.
         let [item, other_item] = ["246159", "424221"].map(|item| ItemId::new(item).unwrap());
         let [hold, other_hold] = [1_650_929, 2_418_268].map(|id| HoldId::from_uuid(Uuid::from_u128(id)));
         let store = StoreId::new("S1").unwrap();
@@ -122,7 +122,7 @@ mod tests {
         };
         let create = Command::CreateSku { store: store.clone(), item: item.clone(), opening: 5 };
         assert_eq!(results([create, reserve(hold, &item)]), [Ok(()), Ok(())]);
-        // Their own holds are new, or their rows would not be looked at.
+        // Use new hold ids, because a reservation with an existing id would not look up its rows.
         let new = |id| HoldId::from_uuid(Uuid::from_u128(id));
         let refused = results([reserve(new(1), &other_item), reserve(new(2), &other_item)]);
         assert!(

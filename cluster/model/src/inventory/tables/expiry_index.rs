@@ -138,30 +138,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_tells_what_a_tree_tells_whatever_comes_and_goes_while_time_passes() {
+    fn the_expiry_index_matches_a_btree_map_under_random_changes_as_time_advances() {
         let (mut expiry_index, mut tree) = (ExpiryIndex::default(), BTreeMap::new());
         for step in 0..30_000_u32 {
             let (random, kind, now) =
                 (xxh3_64(&step.to_le_bytes()), step % 10, ClusterTime((step / 50).into()));
-            // Three or four rows share a list.
+            // Three or four rows share each bucket.
             let row = kind % 3 + kind / 3 * BUCKETS as u32;
-            // Rows with few turns are often empty; the others have lines on both sides of now.
-            let turn = HoldSortKey::last_at(ClusterTime(random % (1 << kind)));
-            if let Some(qty) = tree.remove(&(row, turn)) {
-                expiry_index.remove(row, turn, qty);
+            // Rows with few possible deadlines are often empty. The others have deadlines both before and after `now`.
+            let sort_key = HoldSortKey::last_at(ClusterTime(random % (1 << kind)));
+            if let Some(qty) = tree.remove(&(row, sort_key)) {
+                expiry_index.remove(row, sort_key, qty);
             } else {
-                tree.insert((row, turn), 1 + (random >> 60));
-                expiry_index.insert(row, turn, 1 + (random >> 60));
+                tree.insert((row, sort_key), 1 + (random >> 60));
+                expiry_index.insert(row, sort_key, 1 + (random >> 60));
             }
             let first = tree.range((row, HoldSortKey::default())..(row + 1, HoldSortKey::default())).next();
-            assert_eq!(expiry_index.first(row), first.map(|((_, turn), _)| *turn));
+            assert_eq!(expiry_index.first(row), first.map(|((_, sort_key), _)| *sort_key));
             if step % 7 == 0 {
                 let due = tree.range((row, HoldSortKey::default())..=(row, HoldSortKey::last_at(now)));
                 assert_eq!(expiry_index.units_due(row, now), due.map(|(_, qty)| qty).sum::<u64>());
             }
         }
-        for ((row, turn), qty) in tree.into_iter().rev() {
-            expiry_index.remove(row, turn, qty);
+        for ((row, sort_key), qty) in tree.into_iter().rev() {
+            expiry_index.remove(row, sort_key, qty);
         }
         assert!(expiry_index.sums.is_empty() && expiry_index.lists.iter().all(|list| list.len() == 0));
     }

@@ -174,7 +174,7 @@ mod tests {
     use crate::codec;
 
     #[test]
-    fn a_line_is_the_same_however_it_is_kept_and_is_written_as_before() {
+    fn every_representation_of_hold_lines_has_the_same_contents_and_encoding() {
         let line = |reserved, confirmed, released| HoldLine {
             row: 7,
             requested: 5,
@@ -206,7 +206,7 @@ mod tests {
             assert_eq!(codec::encode(&lines), codec::encode(&Written::Many(several.to_vec())));
             assert_eq!(codec::decode::<HoldLines>(&codec::encode(&lines)).unwrap(), lines);
             lines.change(|lines| lines.fill(line(0, 5, 0)));
-            assert!(!matches!(lines, HoldLines::Divided(_)), "what is whole again takes as little as before");
+            assert!(!matches!(lines, HoldLines::Divided(_)), "undivided lines return to the compact form");
             assert!(lines.iter().eq(vec![line(0, 5, 0); several.len()]));
         }
     }

@@ -379,7 +379,7 @@ mod tests {
     }
 
     #[test]
-    fn orders_are_listed_as_they_were_made_whatever_places_they_have() {
+    fn orders_are_listed_in_creation_order_regardless_of_their_slots() {
         let mut orders = Orders::default();
         let first = orders.insert(order(4, OrderStatus::Paid, Some(7)));
         orders.insert(order(5, OrderStatus::Placed, None));
@@ -401,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn an_order_is_not_over_while_money_is_owed_for_it() {
+    fn an_order_is_not_evictable_while_a_refund_is_due() {
         let mut orders = Orders::default();
         let ix = orders.insert(order(4, OrderStatus::Expired, Some(7)));
         assert_eq!(orders.first_ended(), Some((ClusterTime(7), ix)));

@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn records_are_listed_by_store_as_they_came() {
+    fn records_are_listed_by_store_in_insertion_order() {
         let mut letters = RegistryTable::default();
         for (number, store) in [(1, "S1"), (2, "S2"), (3, "S1"), (4, "S1")] {
             letters.insert(letter(number, store));

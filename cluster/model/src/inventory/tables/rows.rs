@@ -439,7 +439,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_row_that_comes_back_takes_its_old_place_and_a_new_number() {
+    fn a_recreated_row_reuses_its_slot_and_gets_a_new_number() {
         let hash = |store: u32, item: u32| spread(store, item.into());
         let create =
             |rows: &mut Rows, store, item, opening| rows.create(hash(store, item), (store, item), opening);
@@ -464,7 +464,7 @@ mod tests {
         };
         assert!(rebuild(Some(rows.get(7))).is_none(), "a duplicate key");
         let mut again = rebuild(None).unwrap();
-        assert_eq!(again.of_store(0), by_number, "whatever order they are restored in");
+        assert_eq!(again.of_store(0), by_number, "the order does not depend on the restore order");
         let next = create(&mut again, 1, 0, 1);
         assert_eq!(again.get(next).number.get(), 601);
     }

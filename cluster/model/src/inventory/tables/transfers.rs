@@ -310,7 +310,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_under_way_follows_the_transfers() {
+    fn in_transit_totals_track_transfer_changes() {
         let transfer = |id: u64, from, to, qty| Transfer {
             id: TransferId::from_uuid(Uuid::from_u128(u128::from(id))),
             content: 0,

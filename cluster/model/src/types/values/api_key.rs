@@ -190,7 +190,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_role_looks_and_an_admin_does_everything() {
+    fn every_role_can_read_and_admin_implies_all_roles() {
         let sell = Roles::of(&[Role::Sell]).unwrap();
         assert!(sell.allow(Role::Read) && sell.allow(Role::Sell));
         assert!(!sell.allow(Role::Stock) && !sell.allow(Role::Admin));
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hash_is_read_as_it_is_written_and_not_printed() {
+    fn a_secret_hash_round_trips_and_is_redacted_in_debug_output() {
         let hash = SecretHash::new(std::array::from_fn(|place| place as u8));
         assert_eq!(hash.to_hex().parse(), Ok(hash));
         assert!(!format!("{hash:?}").contains("01"));

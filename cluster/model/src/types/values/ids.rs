@@ -389,7 +389,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_are_checked_when_they_are_read_and_a_uuid_takes_its_sixteen_bytes() {
+    fn ids_are_validated_on_decoding_and_a_uuid_encodes_as_sixteen_bytes() {
         let item = ItemId::new("A-1").unwrap();
         assert_eq!(codec::decode::<ItemId>(&codec::encode(&item)).unwrap(), item);
         let error = codec::decode::<ItemId>(&codec::encode("A\n1")).unwrap_err();
@@ -401,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn dots_alone_are_text_but_no_id() {
+    fn dot_segments_are_valid_text_but_invalid_ids() {
         assert!(StoreId::new("..").is_err() && ItemId::new(".").is_err());
         assert_eq!(Reason::new(".").unwrap().as_str(), ".");
         assert_eq!(ItemId::new("...").unwrap().as_str(), "...");
@@ -417,7 +417,7 @@ mod tests {
             assert!(bad.parse::<HoldId>().is_err(), "{bad:?}");
         }
         let nil = HoldId::from_uuid(Uuid::nil());
-        assert!(nil.to_string().parse::<HoldId>().is_err(), "a caller's id must not be taken for none");
+        assert!(nil.to_string().parse::<HoldId>().is_err(), "the nil UUID is reserved for an unassigned id");
         assert_eq!(codec::decode::<HoldId>(&codec::encode(&nil)).unwrap(), nil);
     }
 }

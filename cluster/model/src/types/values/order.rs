@@ -175,7 +175,7 @@ mod tests {
     use crate::codec;
 
     #[test]
-    fn an_amount_is_checked_when_it_is_made_and_when_it_is_read() {
+    fn an_amount_is_validated_on_construction_and_on_decoding() {
         let euro: Currency = "EUR".parse().unwrap();
         let amount = Amount::new(1999, euro).unwrap();
         assert_eq!(codec::decode::<Amount>(&codec::encode(&amount)).unwrap(), amount);

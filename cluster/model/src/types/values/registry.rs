@@ -320,7 +320,7 @@ mod tests {
     }
 
     #[test]
-    fn a_body_is_any_bytes() {
+    fn a_dead_letter_body_may_be_arbitrary_bytes() {
         let body = LetterBody::new(vec![0, 255, 10]);
         assert_eq!(codec::decode::<LetterBody>(&codec::encode(&body)).unwrap(), body);
         assert_eq!(codec::encode(&body).len(), 5);

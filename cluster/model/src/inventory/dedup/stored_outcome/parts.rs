@@ -246,7 +246,7 @@ mod tests {
     use crate::{ItemId, StoreId};
 
     #[test]
-    fn a_number_keeps_its_sign_and_stops_at_its_largest() {
+    fn a_stored_integer_keeps_its_sign_and_saturates() {
         for number in [0, 1, -1, (1 << 53) - 1, 1 - (1 << 53), Int::MAX, -Int::MAX] {
             assert_eq!(Int::signed(number).get(), number);
         }
@@ -264,7 +264,7 @@ mod tests {
         let kept = Rows::of(&named[50..], &named);
         assert_eq!(kept.find(&named).unwrap(), named[50..63]);
         assert_eq!(kept.rest.omitted(), 37);
-        assert_eq!(kept.find(&named[..60]), None, "another command named fewer");
+        assert_eq!(kept.find(&named[..60]), None, "a command with fewer rows does not match");
         let line = |row: &RowKey| ShortLine { row: row.clone(), requested: 0, available: -5 };
         let lines: Vec<ShortLine> = named[98..].iter().map(line).collect();
         let kept = Lines::of(&lines, &named);

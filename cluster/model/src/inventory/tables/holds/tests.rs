@@ -19,7 +19,7 @@ fn hold(id: u128, deadline: u64, rows: &[u32]) -> Hold {
     }
 }
 
-/// The holds that are due on a row, in turn; what they reserve of it is what is told.
+/// Returns the holds that are due on `row`, in expiry order. Also asserts that `due_on` reports the units that they reserve.
 fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
     holds.advance_to(ClusterTime(now));
     let units = holds.due_on(row);
@@ -35,7 +35,7 @@ fn due(holds: &mut Holds, row: u32, now: u64) -> Vec<u64> {
 }
 
 #[test]
-fn due_holds_are_found_by_row_in_turn_also_after_changes() {
+fn due_holds_are_found_by_row_in_expiry_order_after_changes() {
     let mut holds = Holds::default();
     for (id, deadline, rows) in [(1, 30, &[7, 8][..]), (2, 10, &[7]), (3, 10, &[8]), (4, 50, &[7])] {
         holds.insert(hold(id, deadline, rows));
@@ -56,7 +56,7 @@ fn due_holds_are_found_by_row_in_turn_also_after_changes() {
 }
 
 #[test]
-fn a_great_many_that_are_due_at_once_are_counted_by_and_by_and_found_at_once() {
+fn a_mass_expiry_is_counted_incrementally_but_its_units_are_due_immediately() {
     let mut holds = Holds::default();
     let (all, part) = (2 * MAX_COUNTED_PER_ENTRY + 5, MAX_COUNTED_PER_ENTRY);
     for id in 1..=all {
@@ -71,12 +71,12 @@ fn a_great_many_that_are_due_at_once_are_counted_by_and_by_and_found_at_once() {
         let (_, first) = holds.next_due().unwrap();
         holds.change(first, |hold| hold.ended_by = Some(EndedBy::Expiry));
     }
-    assert_eq!(holds.due_on(7) as usize, 2 * (all - part), "those that are not counted yet");
+    assert_eq!(holds.due_on(7) as usize, 2 * (all - part), "holds that are not counted yet are still due");
     assert_eq!([11, 11, 12].map(|now| counted(&mut holds, now)), [part, all - part, all - part]);
 }
 
-/// 2,000 holds of two lines that are due at 1000: their lead is 80 ms.
-fn crowd() -> Holds {
+/// Builds 2,000 two-line holds that all expire at 1,000 ms. The table starts to index them for expiry 80 ms earlier.
+fn mass_expiry() -> Holds {
     let mut holds = Holds::default();
     for id in 1..=2000 {
         holds.insert(hold(id, 1000, &[7, 8]));
@@ -84,32 +84,32 @@ fn crowd() -> Holds {
     holds
 }
 
-/// How many of the crowd are listed when time has passed.
+/// Advances the clock to `now` and returns how many of the holds from `mass_expiry` have been indexed for expiry.
 fn listed(holds: &mut Holds, now: u64) -> u64 {
     holds.advance_to(ClusterTime(now));
     holds.listed.made_seq
 }
 
 #[test]
-fn a_crowd_is_listed_by_and_by_before_it_is_due_and_counts_only_from_then() {
-    let mut holds = crowd();
+fn a_mass_expiry_is_indexed_incrementally_and_is_due_only_at_its_deadline() {
+    let mut holds = mass_expiry();
     assert_eq!(holds.next_indexing_time(), Some(ClusterTime(920)));
     assert_eq!([919, 920, 920, 930].map(|now| listed(&mut holds, now)), [0, 30, 30, 330]);
     assert_eq!(holds.next_indexing_time(), Some(ClusterTime(940)));
     assert_eq!([990, 991].map(|now| listed(&mut holds, now)), [1830, 1830]);
-    assert_eq!(holds.next_indexing_time(), None, "few are left");
+    assert_eq!(holds.next_indexing_time(), None, "too few holds remain to index ahead of time");
     assert_eq!(due(&mut holds, 7, 999), [0_u64; 0]);
     assert!(due(&mut holds, 7, 1000).into_iter().eq(1..=2000));
 }
 
 #[test]
-fn a_crowd_that_comes_late_is_listed_as_fast_as_it_came() {
-    assert_eq!(listed(&mut crowd(), 990), 2000);
+fn a_mass_expiry_close_to_its_deadline_is_indexed_in_one_step() {
+    assert_eq!(listed(&mut mass_expiry(), 990), 2000);
 }
 
 #[test]
-fn changes_count_whether_a_hold_is_listed_or_not() {
-    let mut holds = crowd();
+fn changes_apply_whether_or_not_a_hold_is_indexed_for_expiry() {
+    let mut holds = mass_expiry();
     assert_eq!([919, 920].map(|now| listed(&mut holds, now)), [0, 30]);
     for id in [30, 31] {
         let ix = holds.find(HoldId::from_uuid(Uuid::from_u128(id))).unwrap();
@@ -121,6 +121,6 @@ fn changes_count_whether_a_hold_is_listed_or_not() {
 }
 
 #[test]
-fn a_hold_takes_little() {
+fn a_hold_occupies_120_bytes() {
     assert_eq!(size_of::<Option<Hold>>(), 120);
 }
