@@ -33,7 +33,7 @@ pub enum Requirement {
 }
 
 impl Requirement {
-    /// The requirement's name, by which `scripts/test` decides whether CI may lack it, and how to provide it.
+    /// Returns the requirement's name and the steps that provide it. `scripts/test-report` lists the names that are optional in CI.
     fn name_and_remedy(self) -> (&'static str, String) {
         let (name, remedy) = match self {
             Self::Broker(program) => return (program, format!("apt-get install {program}")),

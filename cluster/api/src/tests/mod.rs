@@ -26,7 +26,7 @@ fn ids_are_encoded_into_the_parameters_of_a_path() {
 
 #[test]
 fn constructors_match_the_minimal_json_body() {
-    let (qty, hold) = (Quantity::new(2).unwrap(), HoldId::from_uuid(uuid::Uuid::nil()));
+    let (qty, hold) = (Quantity::new(2).unwrap(), HoldId::from_uuid(uuid::Uuid::from_u128(1)));
     assert_eq!(Sale::new(qty), from_value(json!({"qty": 2})).unwrap());
     assert_eq!(Receive::new(qty), from_value(json!({"qty": 2})).unwrap());
     assert_eq!(Reserve::new(qty), from_value(json!({"qty": 2})).unwrap());

@@ -248,7 +248,7 @@ async fn configuration_page_is_current() {
     // A new cluster overrides some of `Config::default()`, so the defaults come from a running one.
     let mut cluster = Cluster::start(1).await;
     let defaults = cluster.leader_http().await.get("/config").await.expect(200).body;
-    let source = std::fs::read_to_string(root().join("cluster/model/src/config.rs"))
+    let source = std::fs::read_to_string(root().join("cluster/model/src/types/values/config.rs"))
         .expect("the source file can be read");
     let rows = Setting::all().map(|setting| {
         let (min, max) = setting.range();
