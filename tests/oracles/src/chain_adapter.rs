@@ -1,5 +1,5 @@
-//! Translates between the storefront and the model, for the model's driver and for the cluster simulation. It is not a module of
-//! `chain`, which imports nothing from Holdfast.
+//! Translates between the simulated online shop's operations and the model's requests, for `chain_driver` and the cluster simulation.
+//! It is outside `chain`, because that module must import nothing from Holdfast.
 
 use holdfast_model::{
     Cause, Checkout, Command, FulfillmentMode, Goods, GroupId, HoldId, Inventory, Key, Line, MovementKind,
@@ -187,8 +187,8 @@ fn index_of(shelves: &[Shelf], store: &StoreId, item: &str) -> usize {
     found.expect("every row has a shelf")
 }
 
-/// Converts a reply to a verdict. `is_aborted` says whether it belongs to an atomic batch that was rolled back, whose refusals refer
-/// to an intermediate state and so cannot be checked.
+/// Converts the model's reply to the oracle's `Verdict`. `is_aborted` means that the reply belongs to an atomic batch that was rolled
+/// back. Errors in such a batch refer to an intermediate state, so they cannot be checked.
 pub fn verdict(reply: &Reply, is_aborted: bool, shelves: &[Shelf]) -> Verdict {
     let lines = match &reply.result {
         _ if reply.replayed => return Verdict::Skipped,
@@ -205,13 +205,13 @@ pub fn verdict(reply: &Reply, is_aborted: bool, shelves: &[Shelf]) -> Verdict {
     Verdict::Applied(reserved.collect())
 }
 
-/// Whether this is the reply to the marker of an aborted batch, or to one of its commands that was rolled back.
+/// Whether the reply is for the `Atomic` command that opens an aborted batch, or for a command that was rolled back with it.
 pub fn is_aborted(reply: &Reply) -> bool {
     reply.result == Err(Refusal::BatchAborted)
 }
 
-/// Passes on the expiries and signals of the feed. Call it before settling the operations of the same entry: a hold that expires in
-/// an entry was overdue for all of them.
+/// Passes the hold expiries and stock signals in `records` to the storefront oracle. Call it before checking the replies of the same
+/// log entry, because a hold that expires in an entry was already overdue for all of that entry's requests.
 pub fn follow(front: &mut Storefront, shelves: &[Shelf], records: &[Record]) -> Result<(), String> {
     for movement in records.iter().filter_map(Record::movement).filter(|it| it.kind != MovementKind::Created)
     {
@@ -229,7 +229,7 @@ pub fn follow(front: &mut Storefront, shelves: &[Shelf], records: &[Record]) -> 
     Ok(())
 }
 
-/// Compares every row, its availability and its signals with its shelf.
+/// Compares the balances, availability and stock signals of every row with the simulated shelf.
 pub fn check(front: &Storefront, shelves: &[Shelf], inventory: &Inventory) -> Result<(), String> {
     for (index, shelf) in shelves.iter().enumerate() {
         let Line { store, item, .. } = line(shelf, 1);

@@ -1,4 +1,4 @@
-//! Drives a simulated chain against the model, in the role of the leader.
+//! Runs the simulated retail chain against the state machine, doing the work that the Raft leader does in production.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -23,12 +23,12 @@ const RUSH: Day = Day { max_gap_ms: 1, ..DAY };
 const ONLINE: Day =
     Day { max_gap_ms: 20_000, online: Some(Habits { ttl_seconds: Some(120), damages_shelves: true }), ..DAY };
 
-/// What a run covered and found.
+/// The coverage counters and the failures of a run.
 #[derive(Debug, Default)]
 pub struct Findings {
     pub rows: u64,
     pub reports: u64,
-    /// Batches that were applied after other entries had followed their look-up.
+    /// The number of report batches for which other entries committed between the leader's ledger look-up and the batch itself.
     pub overtaken_batches: u64,
     /// One line for each row whose on hand, sold or received total differs from its shelf.
     pub wrong_rows: Vec<String>,
@@ -38,7 +38,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    /// The situations of online trade that never occurred.
+    /// The required coverage cases of online trade that never occurred.
     pub fn missing(&self) -> Vec<&'static str> {
         let all = SITUATIONS.into_iter().chain(["short pick", "aborted batch", "retry"]);
         all.filter(|name| self.situations.get(name).is_none_or(|times| *times == 0)).collect()
@@ -77,7 +77,7 @@ fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
     let (mut leader, mut followed) = (Leader::new(seed), 0);
     leader.open(chain.shelves().iter().map(|shelf| (line(shelf, 1), shelf.units)));
 
-    // Batches that were looked up and are not applied yet, each with the last sequence at its look-up.
+    // Report batches whose ledger look-up is done but which are not applied yet, each with the last sequence number at look-up time.
     let mut in_flight = VecDeque::new();
     while let Some(step) = chain.next_step() {
         match step {
@@ -134,7 +134,7 @@ fn run_day(seed: u64, day: Day, findings: &mut Findings) -> Result<(), String> {
     Ok(())
 }
 
-/// Commits online operations, sometimes twice as after a lost response, and compares the outcome with the goods.
+/// Commits online operations and checks the replies against the simulated goods. Sometimes it retries them, as if a response was lost.
 fn trade(
     leader: &mut Leader,
     followed: &mut usize,

@@ -1,4 +1,5 @@
-//! A stand-in leader for the shelf oracles. It performs the ledger look-ups for requests, and applies them as a follower would.
+//! A stand-in for the Raft leader in the simulated-store tests. It attaches ledger data to the requests that need it, and then applies
+//! them as a follower would.
 
 use fastrand::Rng;
 use holdfast_model::{
@@ -31,7 +32,7 @@ impl Leader {
         );
     }
 
-    /// Attaches what a late count, a reversal or a void needs from the ledger.
+    /// Attaches the ledger data that the state machine needs to apply a late stock count, a reversal or a voided event.
     pub fn look_up(&self, mut request: Request, now_ms: i64) -> Request {
         let read = |seq: Seq| self.ledger.get(usize::try_from(seq.0).unwrap() - 1).cloned().ok_or(seq);
         if let Some(query) = self.inventory.count_query(&request.command, UtcMillis(now_ms)) {

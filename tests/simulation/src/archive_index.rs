@@ -50,7 +50,7 @@ impl IndexDisk {
     }
 }
 
-/// An index as one process sees it.
+/// One process's handle to its machine's archive index.
 pub struct SimIndex {
     disk: IndexDisk,
     memory: MemoryIndex,

@@ -1,7 +1,7 @@
-//! The in-memory store below a machine's ledger or archive. Writes are ordered, so a crash loses a suffix of the unflushed ones.
+//! Simulated block storage for a machine's ledger or archive. Writes are ordered, so a crash loses a suffix of the unflushed ones.
 //!
-//! A corrupt block is noticed when it is read. As with segment files, the store then reports it for repair. As with sled, it can
-//! instead refuse to open again.
+//! Corruption is detected when a block is read. The store then either reports the block for repair, like the segment-file backend, or
+//! refuses to open again, like the sled backend.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -17,7 +17,7 @@ use crate::coverage::{ARCHIVE_GAP_FILLED, Fault};
 use crate::process::Process;
 use crate::world::World;
 
-/// Which of a machine's two stores this is.
+/// Whether a block store holds a machine's ledger or its archive.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum StoreKind {
     Ledger,
@@ -25,7 +25,7 @@ pub enum StoreKind {
 }
 
 impl StoreKind {
-    /// Selects the fault to count.
+    /// Returns the fault counter for this kind of store: `of_ledger` or `of_archive`.
     pub const fn fault(self, of_ledger: Fault, of_archive: Fault) -> Fault {
         match self {
             Self::Ledger => of_ledger,
@@ -66,7 +66,7 @@ impl Content {
 #[derive(Clone, Copy)]
 struct Corruption {
     first: Seq,
-    /// Whether the store reports it through [`Store::damaged`]. Otherwise it breaks the whole store.
+    /// Whether the block is reported for repair through [`Store::damaged`]. Otherwise the corruption makes the whole store unusable.
     is_repairable: bool,
     is_noticed: bool,
 }
@@ -131,7 +131,7 @@ impl BlockDisk {
         (inner.is_broken, inner.was_damaged) = (true, true);
     }
 
-    /// Corrupts the block that has `later` blocks after it. Returns false if there is none.
+    /// Corrupts the block `later` positions before the newest one. Returns false if there is no such block.
     pub fn corrupt(&self, later: usize, is_repairable: bool) -> bool {
         let mut inner = self.inner.lock();
         let Some(&first) = inner.now.blocks.keys().rev().nth(later) else { return false };
@@ -140,7 +140,8 @@ impl BlockDisk {
         true
     }
 
-    /// Reads a repairable corrupt block, as a backup would. No request ever reads a superseded version of an archived record.
+    /// Detects a repairable corrupt block, as a backup's full scan would. Requests alone may never read it, because it may hold only
+    /// superseded versions of archived records.
     pub fn scrub(&self) {
         if let Some(corruption) = self.inner.lock().corruption.as_mut().filter(|it| it.is_repairable) {
             corruption.is_noticed = true;
@@ -214,7 +215,7 @@ impl Inner {
     }
 }
 
-/// A store as one process sees it.
+/// One process's handle to a simulated block store.
 #[derive(Clone)]
 pub struct SimStore {
     pub disk: BlockDisk,
@@ -339,7 +340,8 @@ impl Store for SimStore {
 
     fn remove_before(&self, start: Seq) -> Option<io::Result<()>> {
         let inner = self.disk.inner.lock();
-        // A ledger simulates sled, which lacks this operation. Only a ledger with repairable corruption simulates segment files.
+        // The sled backend lacks this operation. A ledger simulates sled unless it has repairable corruption, which implies segment
+        // files.
         if self.disk.store_kind == StoreKind::Ledger && !inner.corruption.is_some_and(|it| it.is_repairable) {
             return None;
         }

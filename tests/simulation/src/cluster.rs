@@ -111,7 +111,7 @@ fn member(id: NodeId) -> Member {
     Member { id, peer: format!("n{id}:peer"), http: format!("n{id}:http") }
 }
 
-/// The wall clock for a new process: simulated time plus the machine's offset. It counts the jumps that the process observes.
+/// Creates the wall clock of a new process: simulated time plus the machine's offset. Each observed jump is counted for coverage.
 fn wall_clock(world: World, offset_ms: Arc<AtomicI64>) -> impl Fn() -> UtcMillis {
     let seen = AtomicI64::new(offset_ms.load(Ordering::Relaxed));
     move || {
@@ -378,7 +378,7 @@ impl Cluster {
         [self.disks(place).1, self.archive(place).0]
     }
 
-    /// Whether the member on a machine has every retained record that it has archived, intact.
+    /// Whether a machine's archive is complete and free of corruption.
     pub fn has_whole_archive(&self, place: usize) -> bool {
         !self.archive(place).0.is_damaged()
             && self.replica(place).is_some_and(|(_, replica)| replica.archive_status().gap.is_none())

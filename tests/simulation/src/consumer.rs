@@ -24,23 +24,23 @@ use crate::world::World;
 /// The timeout for a member to open a subscription or pass a read barrier.
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(1500);
 
-/// The consumer's receive timeout. It is longer than the interval between bookmarks.
+/// The consumer's receive timeout. It is longer than the interval between the feed's keep-alive messages (bookmarks).
 const RECEIVE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The time by which a slow consumer exceeds the feed's stall limit.
 const TOO_SLOW: Duration = Duration::from_millis(500);
 
-/// A cursor this many records past the end of the ledger is still ahead when the member responds.
+/// An offset past the end of the ledger, so large that the ledger cannot grow to it before the member responds.
 const FAR_AHEAD: u64 = 1_000_000;
 
 struct Consumer {
     context: ClientContext,
     filter: Arc<Filter>,
-    /// The epoch of its cursors, known once it has received one.
+    /// The ledger epoch in the consumer's cursors. `None` until it has received its first cursor.
     epoch: Option<Epoch>,
-    /// The last record that it has processed.
+    /// The sequence number of the last record that the consumer has processed.
     processed: Seq,
-    /// The position from which it resumes after a crash.
+    /// The sequence number from which the consumer resumes after a crash.
     checkpoint: Seq,
 }
 

@@ -103,9 +103,9 @@ pub enum Fault {
     SyncFailed,
     /// An fsync stalled for up to several seconds.
     SyncStalled,
-    /// A member read its wall clock after that had jumped ahead by an hour.
+    /// A member read its wall clock after the clock had jumped ahead by an hour.
     ClockJumpedAhead,
-    /// A member read its wall clock after that had jumped back by an hour.
+    /// A member read its wall clock after the clock had jumped back by an hour.
     ClockJumpedBack,
     /// A member started with a monotonic clock that runs fast or slow.
     ClockDrifts,
@@ -209,7 +209,7 @@ pub const ROLE_CHANGES: [&str; 8] = [
     "Leader>Stopped",
 ];
 
-/// The commands that a run must have applied, in addition to [`STOREFRONT_COMMANDS`].
+/// The commands that a run must apply at least once, in addition to [`STOREFRONT_COMMANDS`].
 pub const COMMANDS: [&str; 33] = [
     "Adjust",
     "ApiKey Create",
@@ -246,7 +246,7 @@ pub const COMMANDS: [&str; 33] = [
     "TrimLedger",
 ];
 
-/// Commands that a run must have seen both accepted and refused: all that model version 5 adds.
+/// The commands that model version 5 adds. A run must see each of them both accepted and refused.
 const STOREFRONT_COMMANDS: [&str; 18] = [
     "Atomic",
     "Block",
@@ -272,20 +272,20 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters with read leases"];
 
-/// Counts the archived records that leaders attached to entries.
+/// Counts the records that leaders fetched from the archive and attached to log entries.
 pub const ARCHIVE_ATTACHED: &str = "archive: records attached to entries";
-/// Counts the archive blocks that were stored in front of later ones.
+/// Counts the archive blocks that a member fetched to fill a gap before blocks that it already had.
 pub const ARCHIVE_GAP_FILLED: &str = "archive: blocks fetched into a gap";
-/// Counts the requests and reads that timed out because the member's index was behind.
+/// Counts the requests and reads that timed out because the member's archive index was behind.
 pub const ARCHIVE_CATCHING_UP: &str = "archive: look-ups refused while catching up";
-/// Counts the leadership transfers that followed a check of the target's archive.
+/// Counts the leadership transfers that followed a check that the new leader's archive was complete.
 pub const ARCHIVE_HANDOVERS: &str = "archive: leadership handovers";
-/// Counts the entries that moved the start of the archive.
+/// Counts the log entries that trimmed old records from the archive.
 pub const ARCHIVE_TRIMS: &str = "archive: trims";
 /// Counts the linearizable reads of holds, orders and transfers.
 pub const RECORD_READS: &str = "archive: record reads checked";
 
-/// The counters of the archive that a run must have raised, besides [`RETRIES`].
+/// The archive's coverage counters that must be non-zero after a run, in addition to [`RETRIES`].
 const ARCHIVE: [&str; 6] = [
     ARCHIVE_ATTACHED,
     ARCHIVE_GAP_FILLED,
@@ -373,7 +373,7 @@ pub struct Coverage {
     pub commands: BTreeMap<String, u64>,
     /// How often each refusal was returned.
     pub refusals: BTreeMap<String, u64>,
-    /// How often each storefront command was accepted, replayed and refused.
+    /// How often each command of the online-shop workload was accepted, replayed and refused.
     pub verdicts: BTreeMap<String, u64>,
     /// How often each Raft role transition was observed.
     pub roles: BTreeMap<String, u64>,
@@ -415,7 +415,7 @@ impl Coverage {
         sum(&mut self.counts, &other.counts);
     }
 
-    /// The names of the required cases that never occurred.
+    /// The names of the required coverage cases that never occurred.
     pub fn missing(&self) -> Vec<String> {
         let faults = Fault::ALL.iter().filter(|fault| !self.faults.contains_key(fault));
         let roles = ROLE_CHANGES.iter().filter(|change| !self.roles.contains_key(**change));

@@ -37,7 +37,7 @@ pub struct DiskFaults {
 pub struct Machine {
     /// The disk's contents.
     pub files: MemoryDisk,
-    /// The faults that are scheduled for it.
+    /// The faults that are scheduled for this disk.
     pub injected: Arc<Mutex<DiskFaults>>,
 }
 
@@ -54,7 +54,7 @@ impl Machine {
     }
 }
 
-/// A machine's disk as one process sees it.
+/// One process's handle to its machine's simulated disk.
 #[derive(Clone)]
 pub struct SimDisk {
     machine: Machine,
@@ -63,7 +63,7 @@ pub struct SimDisk {
 }
 
 impl SimDisk {
-    /// The disk of `machine` as `process` sees it.
+    /// Creates the handle through which `process` accesses the disk of `machine`.
     pub fn new(machine: Machine, process: Arc<Process>, world: World) -> Self {
         Self { machine, process, world }
     }
@@ -224,7 +224,7 @@ impl DiskFile for SimFile {
     }
 }
 
-/// Runs disk jobs in order, each after a simulated latency.
+/// A simulated disk job queue. It runs the jobs in order, each after a simulated latency.
 pub struct SimLane(Arc<Queue>);
 
 #[derive(Default)]

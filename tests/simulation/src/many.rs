@@ -51,7 +51,7 @@ pub struct Summary {
     pub reruns: u64,
     /// The seeds whose second run gave a different trace.
     pub nondeterministic: Vec<u64>,
-    /// The required cases that never occurred.
+    /// The required coverage cases that never occurred.
     pub missing: Vec<String>,
 }
 
@@ -72,7 +72,7 @@ pub fn run_many(plan: &Plan) -> Summary {
         }
         let mut summary = summary.lock();
         summary.add(outcome, again);
-        // Someone who interrupts a long run can see how far it got.
+        // Print progress, so that an interrupted run still shows how far it got.
         if summary.seeds.is_multiple_of(PROGRESS_EVERY) && summary.seeds < plan.seeds {
             println!("{} of {} seeds, {} failed", summary.seeds, plan.seeds, summary.failures.len());
         }

@@ -39,8 +39,8 @@ pub struct Nemesis {
     lost: BTreeSet<usize>,
     /// Machines whose corruption is recoverable, so their members must restart without an operator.
     must_start: BTreeSet<usize>,
-    /// For each machine, the index up to which its log may be missing despite an older snapshot, because earlier corruption or a crash
-    /// removed the entries in between.
+    /// For each machine, the log index up to which entries may be missing because of earlier corruption or a crash. A snapshot older
+    /// than this index cannot be used for recovery.
     begins_after: BTreeMap<usize, u64>,
     /// The kinds of faults that this seed injects.
     kinds: Vec<Kind>,

@@ -111,13 +111,13 @@ impl Process {
         })
     }
 
-    /// The reading of its monotonic clock after `nanos` of virtual time.
+    /// The reading of this process's monotonic clock after `nanos` of virtual time.
     fn local(&self, nanos: u64) -> u64 {
         let gained = i128::from(nanos) * i128::from(self.drift_ppm) / MILLION;
         EPOCH_NANOS + u64::try_from(i128::from(nanos) + gained).expect("drift is below 100%")
     }
 
-    /// The virtual time that must pass for its clock to advance by at least `nanos`.
+    /// The virtual time that must pass for this process's clock to advance by at least `nanos`.
     fn global(&self, nanos: u64) -> u64 {
         let whole = i128::from(nanos) * MILLION;
         u64::try_from(whole / (MILLION + i128::from(self.drift_ppm)) + 2).unwrap_or(u64::MAX)

@@ -1,4 +1,4 @@
-//! The retention settings of a seed, and the epilogue in which some seeds wait for the archive to be trimmed.
+//! Chooses each seed's retention settings, and runs the final phase in which some seeds wait for the archive to be trimmed.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::client::{ClientContext, write};
 use crate::process::sim_nanos;
 use crate::world::World;
 
-/// One seed in this many waits for a trim of the archive. That takes over a minute, because no window may be shorter.
+/// One seed in this many waits for the archive to be trimmed. That takes over a minute of virtual time, the minimum retention window.
 const TRIMMING_SEEDS: u64 = 32;
 
 /// Whether a seed ends with [`await_archive_trim`].
@@ -16,7 +16,7 @@ pub const fn trims_archive(seed: u64) -> bool {
     seed % TRIMMING_SEEDS == 5
 }
 
-/// Makes most seeds archive almost everything at once, and has the leader trim the ledger in some.
+/// Sets the retention limits. In most seeds, ended records are archived almost immediately. In some, the leader also trims the ledger.
 pub async fn configure(context: &ClientContext) {
     let (recent, ledger) = context.world.draw(|rng| {
         let recent = match rng.u8(0..10) {
@@ -51,7 +51,7 @@ pub async fn await_archive_trim(context: &ClientContext, until_nanos: u64) -> bo
     false
 }
 
-/// Submits the settings, unless all of them are in force.
+/// Submits a configuration change, unless all of `settings` already have the given values.
 async fn set(context: &ClientContext, name: &str, settings: &[(Setting, u64)]) {
     let config = context.oracle.look(|inventory, _| inventory.config().clone());
     if settings.iter().any(|&(setting, value)| config.get(setting) != value) {

@@ -18,7 +18,8 @@ use crate::world::World;
 /// The timeout of a read.
 const READ_TIMEOUT: Duration = Duration::from_millis(1000);
 
-/// Runs until the clients stop. Without `creates_records` it moves no goods, which the shelves of a storefront rely on.
+/// Runs this client until the clients are told to stop. With `creates_records` false it changes no stock, as the simulated-shelf oracle
+/// requires.
 pub async fn run(context: ClientContext, creates_records: bool) {
     let mut place = 0;
     for operation in 0_u64.. {
@@ -60,7 +61,7 @@ async fn read_record(context: &ClientContext) {
     }
 }
 
-/// A delivery of one unit, and a hold, order or transfer that takes it and ends in the same entry.
+/// Builds requests that receive one unit, take it with a hold, order or transfer, and end that record, all in one log entry.
 fn short_lived(context: &ClientContext, name: &str) -> Vec<Request> {
     let (world, rows) = (&context.world, rows());
     let Some(RowKey { store, item }) = world.pick(&rows) else { return Vec::new() };

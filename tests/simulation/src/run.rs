@@ -38,7 +38,7 @@ pub struct Outcome {
     pub trace: u64,
     /// The virtual time that the simulation covered.
     pub virtual_time: Duration,
-    /// The real time that it took.
+    /// The real time that the simulation took.
     pub took: Duration,
     /// The seed's coverage counters.
     pub coverage: Coverage,
@@ -85,7 +85,7 @@ fn sizes(world: &World) -> Sizes {
         log: Limits { segment_bytes: rng.u64(1_500..12_000), cache_bytes: rng.usize(500..20_000) },
         snapshot_part_bytes: rng.usize(200..2_000),
         max_queue: rng.usize(3..20),
-        // Nine tenths of the lease is the longest read lease that is safe with the simulated clock drift.
+        // 90% of Raft's leader lease is the longest read lease that is safe with the simulated clock drift.
         read_lease: if rng.bool() { TIMING.lease() * 9 / 10 } else { Duration::ZERO },
     })
 }

@@ -1,5 +1,5 @@
-//! The workload of a storefront seed: carts, deferred orders, returns, blocks and shipments on simulated shelves, with counts in
-//! between. Clients act on the committed state, which has often changed by the time that their requests are applied.
+//! The online-shop workload: carts, deferred orders, returns, stock blocks, shipments and stock counts on simulated shelves. Clients
+//! build requests from the committed state, which has often changed by the time that the requests are applied.
 
 use fastrand::Rng;
 use holdfast_model::{
@@ -14,13 +14,13 @@ use uuid::Uuid;
 
 use crate::oracle::Shelves;
 
-/// One seed in this many has a storefront. The others keep the mix of commands that finds rare consensus and expiry bugs.
+/// One seed in this many runs the online-shop workload. The others run the default one, which finds rare consensus and expiry bugs.
 const STOREFRONT_SEEDS: u64 = 8;
 
-/// A fulfillment can be in flight while another client's request is applied, so the units that it picks must stay intact.
+/// Goods on shelves are never damaged, because an in-flight fulfillment may already have picked those units.
 const HABITS: Habits = Habits { ttl_seconds: Some(2), damages_shelves: false };
 
-/// The opening shelves of a seed, or `None` if it has no storefront. They are the rows that clients read in every seed.
+/// The initial shelves, or `None` if the seed does not run the online-shop workload. They use the same stock rows as all other seeds.
 pub fn shelves(seed: u64) -> Option<Vec<Shelf>> {
     let mut rng = Rng::with_seed(seed);
     let shelves =
@@ -28,7 +28,7 @@ pub fn shelves(seed: u64) -> Option<Vec<Shelf>> {
     (seed % STOREFRONT_SEEDS == 3).then(|| shelves.collect())
 }
 
-/// Draws the requests of all clients.
+/// Generates the online-shop requests of all clients.
 pub struct Trade {
     rng: Rng,
     traffic: Traffic,
@@ -40,7 +40,7 @@ impl Trade {
         Self { rng: Rng::with_seed(!seed), traffic: Traffic::new(seed, HABITS), previous: Vec::new() }
     }
 
-    /// The next submission of a client who has seen `inventory` and `ledger`.
+    /// Generates the next requests of a client that has read `inventory` and `ledger`.
     pub fn next(&mut self, goods: &mut Shelves, inventory: &Inventory, ledger: &[Record]) -> Vec<Request> {
         if ledger.is_empty() {
             return opening(&goods.shelves);
@@ -136,7 +136,7 @@ fn request(command: Command) -> Request {
     Request { command, key: None, actor: None }
 }
 
-/// A new cluster normally starts at the newest model version, and raising it again changes nothing.
+/// The requests that set up the stock rows. They also raise the model version, which is a no-op on a cluster that starts at the newest.
 fn opening(shelves: &[Shelf]) -> Vec<Request> {
     let creates = shelves.iter().map(|shelf| {
         let Line { store, item, .. } = line(shelf, 1);
@@ -150,7 +150,7 @@ fn opening(shelves: &[Shelf]) -> Vec<Request> {
         .collect()
 }
 
-/// Reports the units on a shelf as of the last committed record, including those that are paid for or quarantined.
+/// Builds a stock count of a shelf as of the last committed record. It includes units that are paid for or quarantined.
 fn count(shelf: &Shelf, inventory: &Inventory, ledger: &[Record]) -> Command {
     let Line { store, item, .. } = line(shelf, 1);
     let kind = FactKind::Count { counted: shelf.units, as_of_seq: Some(inventory.last_seq()) };

@@ -1,5 +1,5 @@
-//! Generates client requests from the committed state, with the command generator of the model's property tests. A seed with a
-//! storefront uses `storefront` instead.
+//! Generates client requests from the committed state, with the command generator of the model's property tests. Seeds that run the
+//! online-shop workload use the `storefront` module instead.
 
 use std::collections::VecDeque;
 
@@ -17,7 +17,7 @@ use crate::storefront::Trade;
 
 /// The longest TTL that [`shorten_ttl`] shortens, in milliseconds.
 const LONGEST_HOLD_MS: u64 = 30_000;
-/// The factor by which it shortens them.
+/// The factor by which [`shorten_ttl`] divides a TTL.
 const TTL_DIVISOR: u64 = 8;
 
 /// The maximum number of steps that are generated at a time.
@@ -27,7 +27,7 @@ const STEPS: usize = 100;
 const FLASH_SALE_SEEDS: u64 = 16;
 /// In a seed with flash sales, the number of calls to the workload between two sales.
 const FLASH_SALE_CALLS: u128 = 10;
-/// The holds of one flash sale. They fall due together, so expiring them takes several entries.
+/// The number of holds in one flash sale. They share a deadline, so expiring them takes several log entries.
 const FLASH_SALE_HOLDS: u128 = 6;
 
 /// The source of requests that all clients share.
@@ -41,7 +41,7 @@ struct Inner {
     trade: Trade,
 }
 
-/// Abandoned holds on one row, followed by a reservation that needs their stock before they have all expired.
+/// Generates flash sales: several abandoned holds on one row, then a reservation that needs their stock before they have all expired.
 #[derive(Default)]
 struct FlashSales {
     calls: u128,
@@ -51,7 +51,7 @@ struct FlashSales {
 impl FlashSales {
     fn next(&mut self, inventory: &Inventory) -> Option<Vec<Request>> {
         self.calls += 1;
-        // Far above the IDs that the writer assigns.
+        // Start far above the ids that the random command generator assigns, to avoid collisions.
         let first_id = self.calls << 64;
         let reserve = |number: u128, row: &RowKey, qty: u64| {
             let qty = Quantity::new(qty).expect("a valid quantity");

@@ -40,7 +40,7 @@ struct Trace {
 }
 
 impl World {
-    /// A simulation; its trace is printed when `is_shown`.
+    /// Creates the shared state of one simulation. The trace is printed if `is_shown` is true.
     pub fn new(seed: u64, is_shown: bool) -> Self {
         let trace = Trace { hasher: DefaultHasher::new(), is_shown };
         Self(Arc::new(Inner {

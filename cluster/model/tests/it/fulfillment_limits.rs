@@ -7,7 +7,7 @@ use holdfast_model::{
 };
 use uuid::Uuid;
 
-/// The number of sales with a stated time that the model's window of recent changes holds.
+/// The capacity of the model's in-memory window of recent stock changes, in timestamped sales.
 const WINDOW_CHANGES: u64 = 1 << 15;
 
 fn entry(commands: impl IntoIterator<Item = Command>) -> Entry {
@@ -71,7 +71,7 @@ fn a_rollback_across_pages_and_a_full_window_of_changes_restores_every_byte() {
         inventory
     };
     let (mut live, mut twin) = (build(), build());
-    // 1,200 new rows, stores, items, holds, keys and events fill more than a group of pages in every table.
+    // Adding 1,200 rows, stores, items, holds, idempotency keys and events makes every paged table grow past one group of pages.
     let new = 1..=1200;
     let commands = new.flat_map(|n| {
         [

@@ -1,4 +1,5 @@
-//! The limits of a late count: how far its look-up reads, and how long that look-up stays valid.
+//! Tests the limits on a stock count that is reported late: how far back the leader reads the ledger for it, and how long the result
+//! stays valid.
 
 use holdfast_model::{
     ClusterTime, Command, Entry, Fact, FactKind, Inventory, MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, Occurred,
@@ -8,7 +9,7 @@ use holdfast_model::{
 const OPENING: u64 = 1_000_000;
 const NOW_MS: i64 = 10_000;
 
-/// More stated changes than the model's window of recent changes holds.
+/// Enough timestamped stock changes to overflow the model's in-memory window of recent changes.
 const BEYOND_WINDOW: u64 = 40_000;
 
 struct Shop {
@@ -50,7 +51,7 @@ impl Shop {
         }
     }
 
-    /// The count with its look-up, and the number of records that the look-up read.
+    /// Performs the leader's ledger look-up for a stock count. Returns the completed command and the number of ledger records read.
     fn look_up(&self, mut count: Command) -> (Command, u64) {
         let mut reads = 0;
         let read = |seq: Seq| {

@@ -173,7 +173,7 @@ fn the_transfer_shortfall_of_an_item_cannot_exceed_max_total() {
     assert_eq!(is_ok, [true, true, true, false]);
 }
 
-/// A state of several pages and chunks: rows, open and ended holds, transfers, keys.
+/// Builds a state large enough to span several table pages and snapshot chunks, with rows, holds, transfers and idempotency keys.
 fn large() -> Inventory {
     let mut inventory = Inventory::new();
     let rows = 3000;
@@ -243,7 +243,7 @@ fn a_large_state_is_restored_from_snapshot_chunks_of_bounded_size() {
         Inventory::restore(chunks.iter().cloned()).expect("a complete snapshot can be restored");
     assert_eq!(restored.digest(), live.digest());
 
-    // Overdue holds on many pages expire identically in both states, and the frozen snapshot does not change.
+    // Overdue holds on many pages must expire identically in the live and restored states, without altering the earlier snapshot.
     let settings = [configure(Setting::ExpiriesPerEntry, 5000)];
     assert_eq!(apply(&mut live, 8, settings.clone()), apply(&mut restored, 8, settings));
     assert_eq!(apply(&mut live, 70_000, []), apply(&mut restored, 70_000, []));

@@ -22,7 +22,7 @@ const MAX_STEPS: usize = 100;
 /// An upper bound on the number of replies to one entry in these tests.
 const MAX_REPLIES: usize = 1000;
 
-/// The number of sequences per scale that the coverage test generates.
+/// The number of sequences that the coverage test generates for each `Scale` of quantities.
 const SEQUENCES: usize = 400;
 
 /// A proptest configuration that multiplies the default number of cases, or `PROPTEST_CASES`, by `times`.
@@ -169,7 +169,7 @@ fn in_pages<T>(page: impl Fn(Option<u64>) -> Page<T>) -> Vec<T> {
     }
 }
 
-/// The state after a snapshot was written and read.
+/// Returns a copy of the state, made by writing a snapshot and restoring it.
 fn through_snapshot(inventory: &Inventory) -> Inventory {
     Inventory::restore(inventory.freeze().chunks()).expect("a complete snapshot can be restored")
 }
@@ -315,7 +315,7 @@ fn kind_of_record(record: &Record) -> String {
     }
 }
 
-/// The coverage label of a reply, such as `refused NoLines`. That of a replay starts with `again`.
+/// The coverage label of a reply, such as `refused NoLines`. The label of a replayed reply starts with `again`.
 fn name_of(reply: &Reply) -> String {
     let (is, kind) = match &reply.result {
         Ok(outcome) => ("ok", kind_of(outcome)),

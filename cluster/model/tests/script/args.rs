@@ -138,12 +138,12 @@ impl Args {
         lines.into_iter().map(|(key, value): (String, String)| line(&key, &value)).collect()
     }
 
-    /// Whether a line names a group.
+    /// Whether any `store/item=quantity` argument has a store group (`any.GROUP` or `split.GROUP`) in place of the store.
     pub fn has_group_lines(&self) -> bool {
         self.pairs.iter().any(|(key, _)| key.starts_with("any.") || key.starts_with("split."))
     }
 
-    /// Like `lines`, where the store may be `any.GROUP`, or `split.GROUP` for a line that may be split.
+    /// Like `lines`, but also accepts a store group in place of the store: `any.GROUP`, or `split.GROUP` to allow several stores.
     pub fn sourced_lines(&mut self) -> Result<Vec<SourcedLine>, Failure> {
         let sourced = |Line { store, item, qty }| {
             let source = match store.as_str().split_once('.') {
@@ -157,12 +157,12 @@ impl Args {
         self.lines()?.into_iter().map(sourced).collect()
     }
 
-    /// All remaining words, parsed.
+    /// Consumes and parses all remaining positional arguments.
     pub fn rest<T: FromStr<Err: Error + 'static>>(&mut self) -> Result<Vec<T>, Failure> {
         self.words.drain(..).map(|word| Ok(word.parse()?)).collect()
     }
 
-    /// The values of every `key=`, parsed.
+    /// Consumes and parses the value of every `key=` argument.
     pub fn all<T: FromStr<Err: Error + 'static>>(&mut self, key: &str) -> Result<Vec<T>, Failure> {
         std::iter::from_fn(|| self.parse(key).transpose()).collect()
     }

@@ -62,7 +62,7 @@ fn order_action(name: &str, args: &mut Args) -> Result<OrderAction, Failure> {
     })
 }
 
-/// The checkout for a `place` with `deferred`, `cart=` or a group line. `None` if it has none of them.
+/// Parses the checkout options of a `place` command: `deferred`, `cart=` and lines from a store group. `None` if it has none of them.
 pub fn checkout(hold: HoldId, args: &mut Args) -> Result<Option<Checkout>, Failure> {
     let is_deferred = args.flag("deferred");
     let goods = match args.parse("cart")? {

@@ -205,7 +205,7 @@ impl Shop {
         Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
     }
 
-    /// A row's movements, newest first, found from the row's last one by following the links.
+    /// Formats a row's stock movements, newest first, by following each movement's link to the previous one.
     fn history(&self, key: &RowKey) -> String {
         let mut output = String::new();
         let mut seq = self.live.row(&key.store, &key.item).map_or(Seq(0), |row| row.last_seq);

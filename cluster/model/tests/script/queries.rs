@@ -30,7 +30,7 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
     Ok(if lines.is_empty() { nothing() } else { lines.join("\n") })
 }
 
-/// The idempotency keys of an order's refunds. They are storage format: a change would pay refunds twice after an upgrade.
+/// The idempotency keys of an order's refunds. They must never change between releases, or an upgrade would pay refunds twice.
 fn refund_keys(order: &OrderView) -> Vec<String> {
     let refunds = order.detail.iter().flat_map(|detail| &detail.refunds);
     let partial = refunds.map(|refund| (refund.id.to_string(), Owed::Refund(refund.id.clone())));
@@ -107,7 +107,7 @@ fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String
     })
 }
 
-/// The variant whose name is among the arguments.
+/// Returns the enum variant whose name appears among the script command's arguments.
 fn variant<T: Debug>(args: &mut Args, variants: impl IntoIterator<Item = T>) -> Option<T> {
     variants.into_iter().find(|variant| args.flag(&format!("{variant:?}")))
 }

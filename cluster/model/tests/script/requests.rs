@@ -20,7 +20,7 @@ impl Shop {
         if name == "crowd" {
             return crowd(args).map(Some);
         }
-        // An id that the leader would generate is not part of the fingerprint.
+        // A server-generated id is not part of the request fingerprint, which is used to recognise a retry.
         let generated = args.take("generated").map(|id| number(&id)).transpose()?;
         let Some(mut command) = self.command(name, generated.is_some(), args)? else { return Ok(None) };
         if matches!(command, Command::RecordSale { .. } | Command::Receive { .. } | Command::Count { .. })
@@ -135,7 +135,7 @@ impl Shop {
         })
     }
 
-    /// Performs the leader's ledger look-up for a late count, a reversal or a void, before the entry that it is in.
+    /// Attaches the ledger data that a late stock count, a reversal or a voided event needs, as the leader does before proposing it.
     fn look_up(&self, command: &mut Command) -> Result<(), Failure> {
         let offset = self.utc_offset_ms.or(self.live.utc_offset_ms()).unwrap_or_default();
         let kept = || self.ledger.iter().filter(|record| record.seq() >= self.live.ledger_start());
@@ -149,7 +149,8 @@ impl Shop {
         Ok(())
     }
 
-    /// The basis of a count: the sequence number `as_of=` and the on-hand quantity at that point, which `said=` overrides.
+    /// Parses the point at which a stock count was taken: the sequence number `as_of=` and the on-hand quantity then. `said=` overrides
+    /// that quantity.
     fn basis(&self, row: &RowKey, args: &mut Args) -> Result<Option<CountBasis>, Failure> {
         let Some(seq) = args.parse("as_of")?.map(Seq) else { return Ok(None) };
         let on_hand = match args.parse("said")? {
@@ -160,7 +161,7 @@ impl Shop {
     }
 }
 
-/// Converts a sale, receipt or count that has `occurred=` but no `event=` into a dated fact.
+/// Converts a sale, receipt or stock count that has `occurred=` but no `event=` into a `Fact` command with that timestamp.
 fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
     let (store, item, kind) = match command {
         Command::RecordSale { store, item, qty, .. } => (store, item, FactKind::Sale(qty)),
@@ -173,7 +174,7 @@ fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
     Ok(Fact::new(store, item, kind, Occurred::At(at)).into_command())
 }
 
-/// The command as the client sent it, without the leader's look-up.
+/// The command as the client sent it, without the ledger data that the leader attaches.
 fn as_sent(command: &Command) -> Command {
     let mut original = command.clone();
     if let Command::Count { as_of: Some(basis), .. } = &mut original {
@@ -246,7 +247,8 @@ fn subscription_command(name: &str, args: &mut Args) -> Result<Command, Failure>
     Ok(Command::Subscription { subscription, action })
 }
 
-/// Parses `keep`, `requeue` or `drop`. `keep` takes `to=` or `from=` a store, and as its body a text or a length in `bytes=`.
+/// Parses the dead-letter commands `keep`, `requeue` and `drop`. `keep` takes a store in `to=` or `from=`, and either a body text or a
+/// body length in `bytes=`.
 fn letter_command(name: &str, args: &mut Args) -> Result<Command, Failure> {
     let letter = args.letter()?;
     let action = match name {

@@ -1,4 +1,4 @@
-//! Parses the script commands, options and guards that model version 7 adds.
+//! Parses the script commands, command options and scope checks that model version 7 adds.
 
 use std::sync::Arc;
 
@@ -50,7 +50,7 @@ fn one_line(args: &mut Args) -> Result<Line, Failure> {
     Ok(line)
 }
 
-/// `occurred=`, `force`, `from_block=`, `if_hold=` and `if_open=`.
+/// Parses the command options `occurred=`, `force`, `from_block=`, `if_hold=` and `if_open=`.
 pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     let mut options = CommandOptions::default();
     options.occurred_at = args.parse("occurred")?.map(UtcMillis);
@@ -61,7 +61,8 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     Ok(options)
 }
 
-/// `scope=` for each store of the caller's API key, and `only_row=` for the row in the request's URL.
+/// Parses the restrictions on a command: one `scope=` per store that the caller's API key may access, and `only_row=` for the stock row
+/// in the request's URL.
 pub fn add_guards(command: &mut Command, args: &mut Args) -> Result<(), Failure> {
     let stores: Arc<[StoreId]> = args.all("scope")?.into();
     if !stores.is_empty() {

@@ -1,12 +1,12 @@
-//! Compares the refusals, balances and signals of the centre (the system under test) with the physical goods. The units of a shelf
-//! with unreported changes are not compared, because the centre cannot know them.
+//! Compares the errors, balances and stock signals of the system under test with the simulated physical goods. A shelf's quantity is
+//! not compared while its store has changes that it has not reported yet.
 
 use super::operation::{Action, Alert, Books, Supply, Wanted};
 use super::storefront::{Alerts, Stage, Storefront, covers, has_totals};
 use super::{ITEMS, Shelf};
 
 impl Storefront {
-    /// Compares the centre's balances and availability for a shelf with the shelf.
+    /// Checks that the balances and availability which Holdfast reports for a shelf match the simulated shelf.
     pub fn check_books(&self, shelves: &[Shelf], index: usize, books: Books) -> Result<(), String> {
         let shelf = &shelves[index];
         let mut physical = Books {
@@ -26,7 +26,7 @@ impl Storefront {
         Err(format!("{}/{}: the centre has {books:?}, the shelf {physical:?}", shelf.store, shelf.item))
     }
 
-    /// Follows a signal from the feed. Each must change the state of its alert.
+    /// Records a stock-level signal from the feed, such as "out of stock". A signal that repeats the current state is an error.
     pub fn signal(&mut self, shelf: usize, alert: Alert) -> Result<(), String> {
         self.note_if(true, "signal");
         let (state, is_on) = match alert {
@@ -39,7 +39,7 @@ impl Storefront {
         Ok(())
     }
 
-    /// Checks that the signals so far describe the shelf.
+    /// Checks that the stock-level signals received so far match the shelf's actual stock.
     pub fn check_alerts(&self, shelves: &[Shelf], index: usize) -> Result<(), String> {
         let free = self.unpromised(shelves, index);
         let is_low = self.levels.get(&index).is_some_and(|level| free <= level.cast_signed());
@@ -54,7 +54,7 @@ impl Storefront {
         shelves[index].intact().cast_signed() - self.promised(index, |_, _| true).cast_signed()
     }
 
-    /// Whether the centre has no reason to refuse an action.
+    /// Whether `action` is certain to be valid, so that refusing it would be a bug.
     pub(super) fn must_accept(&self, shelves: &[Shelf], action: &Action) -> bool {
         // A hold with a deadline may be overdue before its expiry appears in the feed.
         let customer = |id: &u64, stages: &[Stage]| {
@@ -96,7 +96,7 @@ impl Storefront {
             Action::Return { order, units, .. } => {
                 self.customers.get(order).is_some_and(|it| covers(&it.at_home, &[*units]))
             }
-            // Without the shelf's undelivered receipts, the centre may have fewer units on hand than the write-off takes.
+            // If the store has not reported its receipts yet, Holdfast may have fewer units on hand than the write-off removes.
             Action::Unblock { units, write_off: true, .. } if shelves[units.shelf].has_unreported_changes => {
                 false
             }
@@ -110,7 +110,7 @@ impl Storefront {
         }
     }
 
-    /// Whether the shelves without unreported changes can supply the lines from units that are not promised to other customers.
+    /// Whether `lines` can be filled from units that no other customer has reserved, using only shelves whose changes are all reported.
     fn can_supply(&self, shelves: &[Shelf], lines: &[Wanted], customer: Option<u64>) -> bool {
         lines.iter().all(|line| {
             let known =

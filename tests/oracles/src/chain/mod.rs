@@ -32,11 +32,11 @@ pub struct Shelf {
     quarantined: u64,
     /// The units on lorries that are bound for the shelf.
     incoming: u64,
-    /// Whether the shelf has changes that may not have been reported to the centre yet.
+    /// Whether the shelf has changes that the store may not have reported to Holdfast yet.
     has_unreported_changes: bool,
-    /// Units have disappeared since the last count, so nobody can know the balance.
+    /// Whether units have gone missing since the last stock count, so that the recorded balance cannot be expected to match.
     shrunk: bool,
-    /// The sequence of the last operation that the centre committed on this shelf.
+    /// The ledger sequence number of the last operation that Holdfast committed on this shelf.
     last_central_seq: u64,
 }
 
@@ -50,7 +50,7 @@ impl Shelf {
         self.units - self.quarantined
     }
 
-    /// Whether the centre may believe that only quarantined units are left, because the others have not been reported yet.
+    /// Whether Holdfast may see only quarantined units on this shelf, because the store has not reported the others yet.
     fn may_seem_blocked(&self) -> bool {
         self.has_unreported_changes && self.quarantined > 0
     }
@@ -73,18 +73,18 @@ pub enum Observed {
     Count { units: u64, as_of_seq: Option<u64> },
 }
 
-/// A store's report. It reaches the centre late, and possibly several times.
+/// A store's report of a sale, receipt or stock count. It reaches Holdfast late, and possibly several times.
 #[derive(Debug, Clone, Copy)]
 pub struct Report {
     pub id: u64,
     /// An index into [`Chain::shelves`].
     pub shelf: usize,
     pub observed: Observed,
-    /// When it happened. None for a count that is dated by its sequence alone.
+    /// When the reported event happened. `None` for a stock count that is ordered only by a ledger sequence number.
     pub at_ms: Option<i64>,
 }
 
-/// An operation of the centre. Its goods move when it is committed, and not at all if it is refused.
+/// An operation that Holdfast decides on, unlike a store's report. Its goods move when it commits, and not at all if it is refused.
 #[derive(Debug, Clone, Copy)]
 pub enum Central {
     Order { id: u64, shelf: usize, qty: u64 },
@@ -93,7 +93,7 @@ pub enum Central {
     Adjust { id: u64, shelf: usize, delta: i64 },
 }
 
-/// What the driver must do next.
+/// The next action that the test driver must perform against the system under test.
 #[derive(Debug)]
 pub enum Step {
     /// Send these reports, all from one store, as one batch.
@@ -105,16 +105,16 @@ pub enum Step {
     Trade(Vec<Operation>),
 }
 
-/// The shape of a simulated day.
+/// The parameters of a simulated trading day.
 #[derive(Clone, Copy)]
 pub struct Day {
     /// The number of random events in the day.
     pub happenings: u32,
     /// The longest time between two events.
     pub max_gap_ms: i64,
-    /// Whether some counts give a sequence and no time. The sync service does not accept those.
+    /// Whether some stock counts carry a ledger sequence number instead of a timestamp. The sync service does not accept such counts.
     pub undated_counts: bool,
-    /// The habits of online customers, if there are any.
+    /// How online customers behave, or `None` for a day without online trade.
     pub online: Option<Habits>,
 }
 
@@ -129,7 +129,7 @@ pub struct Chain {
     in_transit: Vec<Central>,
     storefront: Storefront,
     traffic: Option<Traffic>,
-    /// Every store is emptying its outbox before the next online operation.
+    /// Whether the stores are delivering all their pending reports, as they must before the next online operation.
     is_catching_up: bool,
 }
 
@@ -175,7 +175,8 @@ impl Chain {
         self.now_ms = self.now_ms.max(at_ms);
     }
 
-    /// The next step. None once the day is over, every shelf has been counted since its last shrinkage, and every report is in.
+    /// Returns the next step, or `None` once the day is over, every shelf that lost units has been recounted, and every report is
+    /// delivered.
     pub fn next_step(&mut self) -> Option<Step> {
         if self.is_catching_up {
             return self.trade();
@@ -216,7 +217,7 @@ impl Chain {
         }
     }
 
-    /// Checks the centre's verdict on an online operation and moves its goods. `seq` and `at_ms` are as for [`Chain::committed`].
+    /// Checks Holdfast's response to an online operation and moves its goods. `seq` and `at_ms` are as for [`Chain::committed`].
     pub fn settle(
         &mut self,
         operation: &Operation,
@@ -233,7 +234,7 @@ impl Chain {
         Ok(())
     }
 
-    /// Moves the goods of an operation that the centre committed at `at_ms`, with `seq` as its last record.
+    /// Moves the goods of an operation that Holdfast committed at `at_ms`. `seq` is the operation's last ledger sequence number.
     pub fn committed(&mut self, operation: Central, seq: u64, at_ms: i64) {
         self.wait_until(at_ms);
         let index = match operation {
@@ -321,7 +322,7 @@ impl Chain {
     fn report_count(&mut self, index: usize, as_of_seq: Option<u64>, at_ms: Option<i64>) {
         self.shelves[index].shrunk = false;
         self.report(index, Observed::Count { units: self.shelves[index].units, as_of_seq }, at_ms);
-        // A change in the same millisecond would look as if the count had seen it.
+        // Advance the clock, because a stock change with the same timestamp as the count would be treated as included in the count.
         self.now_ms += 1;
     }
 

@@ -1,4 +1,4 @@
-//! The vocabulary that the storefront shares with its drivers. Shelves, stores and items are indexes.
+//! The types that the simulated online shop shares with its test drivers. Shelves, stores and items are identified by index.
 
 use super::ITEMS;
 
@@ -27,8 +27,8 @@ pub const fn shelf_of(store: usize, item: usize) -> usize {
     store * ITEMS + item
 }
 
-/// A request to the centre. Whatever it creates has its `id`: a hold, order, payment, fulfillment, refund, return or shipment.
-/// The exception is a cart that is checked out, whose order has the cart's id.
+/// A request to the system under test. `id` becomes the id of the hold, order, payment, fulfillment, refund, return or shipment that it
+/// creates. The exception is a checkout, whose order takes the cart's id.
 #[derive(Debug, Clone)]
 pub struct Operation {
     pub id: u64,
@@ -58,12 +58,12 @@ pub enum Action {
     Close { shipment: u64 },
 }
 
-/// The centre's response to an operation.
+/// The response of the system under test to an operation.
 #[derive(Debug)]
 pub enum Verdict {
-    /// It took effect. For a cart or an order, these are the units that it reserves afterwards.
+    /// The operation took effect. For a cart or an order, this lists the units that are now reserved for it.
     Applied(Vec<Units>),
-    /// It had no effect of its own: it was a retry, or its atomic batch was aborted.
+    /// The operation had no effect, because it was a retry or its atomic batch was aborted.
     Skipped,
     Refused,
 }
@@ -75,7 +75,7 @@ pub enum Alert {
     LowStock(bool),
 }
 
-/// A shelf according to the centre.
+/// The balances that the system under test reports for one shelf.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Books {
     pub on_hand: i64,

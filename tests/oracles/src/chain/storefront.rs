@@ -1,12 +1,12 @@
-//! The physical side of online trade: the units promised to each customer, the units at their homes, the quarantine bins and the
-//! lorries. Goods move when the centre accepts an operation, and an operation that they make impossible is a violation.
+//! Tracks where the goods of online trade physically are: reserved for a customer, at a customer's home, in quarantine or in transit.
+//! Goods move when Holdfast accepts an operation. Accepting one that is physically impossible is a violation.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::operation::{Action, Operation, Supply, Units, Verdict, Wanted, shelf_of};
 use super::{ITEMS, Shelf};
 
-/// The situations that a run of many seeds must reach.
+/// The coverage cases that a run of many seeds must reach.
 pub const SITUATIONS: [&str; 14] = [
     "promise checked against the shelf",
     "line split between stores",
@@ -24,7 +24,7 @@ pub const SITUATIONS: [&str; 14] = [
     "signal",
 ];
 
-/// Units by shelf. No entry is 0.
+/// The number of units for each shelf index. Shelves with zero units are omitted.
 pub(super) type Goods = BTreeMap<usize, u64>;
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -41,7 +41,7 @@ pub(super) struct Customer {
     pub stage: Stage,
     pub is_immediate: bool,
     pub may_expire: bool,
-    /// Whether the promise has expired, and the customer has not cancelled since.
+    /// Whether the customer's reservation has expired, and the customer has not cancelled since.
     has_expired: bool,
     pub hold: u64,
     pub promised: Goods,
@@ -51,7 +51,7 @@ pub(super) struct Customer {
     pub refunds: Vec<u64>,
 }
 
-/// The state of a shelf's alerts, as the feed's signals have left them.
+/// A shelf's out-of-stock and low-stock flags, according to the signals received from the feed.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) struct Alerts {
     pub is_out: bool,
@@ -67,7 +67,7 @@ pub struct Storefront {
     pub(super) levels: BTreeMap<usize, u64>,
     pub(super) alerts: Vec<Alerts>,
     applied: BTreeSet<u64>,
-    /// How often each of [`SITUATIONS`] occurred.
+    /// How often each coverage case in [`SITUATIONS`] occurred.
     pub situations: BTreeMap<&'static str, u64>,
 }
 
@@ -83,7 +83,7 @@ impl Storefront {
         Self { alerts, ..Self::default() }
     }
 
-    /// Moves the goods of an operation, or returns why the centre's verdict on it is wrong.
+    /// Checks Holdfast's response to an operation, and moves the goods if it was accepted. Returns an error if the response is wrong.
     pub fn settle(
         &mut self,
         shelves: &mut [Shelf],
@@ -110,7 +110,7 @@ impl Storefront {
         settled.map_err(|why| format!("{why}: {operation:?}, {verdict:?}"))
     }
 
-    /// Ends the promise of a hold that the centre has reported as expired.
+    /// Releases a customer's reserved units when Holdfast reports that their hold has expired.
     pub fn expire(&mut self, hold: u64) -> Result<(), String> {
         let Some(customer) = self.customers.values_mut().find(|it| it.hold == hold && it.may_expire) else {
             return Err(format!("hold {hold} expired although it was paid for or had no deadline"));
@@ -256,7 +256,7 @@ impl Storefront {
         }
     }
 
-    /// A payment buys the goods only if they are still promised, and are those that the buyer saw.
+    /// A payment buys the goods only if they are still reserved, and the order's lines have not been replaced since the buyer saw them.
     fn pay(&mut self, shelves: &mut [Shelf], order: u64, hold: u64) -> Result<(), String> {
         let customer = self.customer(order, &[Stage::Placed, Stage::Paid, Stage::Ended])?;
         let (is_open, is_outdated) = (customer.stage == Stage::Placed, customer.hold != hold);
@@ -275,7 +275,7 @@ impl Storefront {
         self.blocks.insert(block, units);
     }
 
-    /// Replaces a customer's promise with the units that the centre chose for `lines`.
+    /// Replaces a customer's reservation with the units that Holdfast chose for `lines`.
     fn promise(
         &mut self,
         shelves: &[Shelf],
@@ -299,7 +299,8 @@ impl Storefront {
         }
         let customer = self.customers.get_mut(&id).expect("the caller found the customer");
         let before = std::mem::replace(&mut customer.promised, promised);
-        // A customer may keep units on a shelf that has since run short.
+        // Check for overselling only where the reservation grew: a customer may keep existing units on a shelf that has since run
+        // short.
         let mut grown = reserved.iter().filter(|units| !covers(&before, &[**units]));
         grown.try_for_each(|units| self.check_promises(shelves, units.shelf))
     }
@@ -313,7 +314,7 @@ impl Storefront {
         Err(format!("a unit is promised twice: {promised} are promised from {shelf:?}"))
     }
 
-    /// The units of a shelf that are promised to the selected customers.
+    /// The number of units on a shelf that are reserved for the customers who match `is_selected`.
     pub(super) fn promised(&self, shelf: usize, is_selected: impl Fn(u64, &Customer) -> bool) -> u64 {
         let selected = self.customers.iter().filter(|(id, customer)| is_selected(**id, customer));
         selected.filter_map(|(_, customer)| customer.promised.get(&shelf)).sum()
@@ -340,7 +341,7 @@ impl Customer {
         Ok(())
     }
 
-    /// Ends the promise of some units, or of all.
+    /// Releases the given units from the customer's reservation, or all of them if `lines` is `None`.
     fn give_up(&mut self, lines: Option<&[Units]>) -> Result<(), String> {
         for units in lines.map_or_else(|| lines_of(&self.promised), <[Units]>::to_vec) {
             take(&mut self.promised, units).ok_or("more was fulfilled or cancelled than was promised")?;

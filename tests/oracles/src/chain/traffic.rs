@@ -7,9 +7,9 @@ use super::operation::{Action, Operation, Supply, Units, Wanted, shelf_of};
 use super::storefront::{Customer, Stage, Storefront, lines_of, total_of};
 use super::{ITEMS, STORES, Shelf};
 
-/// Each group has at least two of the three stores, so any two overlap.
+/// The number of store groups. Each contains at least two of the three stores, so the groups overlap.
 const GROUPS: usize = 2;
-/// Above the ids of the chain's other operations.
+/// The first id of an online operation. It is above all ids that the simulated chain gives to its other operations.
 const FIRST_ID: u64 = 1_000_000;
 /// An id that no operation ever gets.
 const UNKNOWN_ID: u64 = FIRST_ID - 1;
@@ -20,8 +20,8 @@ const TOO_MANY: u64 = 100_000;
 pub struct Habits {
     /// The time to live of some carts and orders. The driver must report their expiry.
     pub ttl_seconds: Option<u64>,
-    /// Whether units are found damaged on the shelf, promised or not. Otherwise only arriving goods are damaged, and no promise
-    /// ever has to be broken.
+    /// Whether units already on a shelf can be found damaged, even reserved ones. If false, only arriving goods are damaged, so every
+    /// reservation can be fulfilled.
     pub damages_shelves: bool,
 }
 
@@ -45,7 +45,7 @@ impl Traffic {
                 break actions;
             }
         };
-        // Any batch must leave no trace if its last command is refused.
+        // Sometimes append a command that must be refused, to check that the whole atomic batch is rolled back.
         if !matches!(actions[0], Action::SetGroup { .. }) && self.one_in(10) {
             let lines = vec![Wanted { item: 0, from: Supply::Store(0), qty: TOO_MANY }];
             actions.push(Action::Cart { lines, ttl_seconds: None });
@@ -87,7 +87,7 @@ impl Traffic {
                 Action::Refund { order, refund: refund.unwrap_or(UNKNOWN_ID) }
             }
             71..80 => {
-                // The customer has the receipt for everything, including units that are back already.
+                // The customer may try to return anything that they collected, including units that they have already returned.
                 let (order, customer) = self.customer(front, |it| !it.collected.is_empty())?;
                 let bought = self.rng.choice(lines_of(&customer.collected)).unwrap_or(units);
                 let units = Units { qty: self.up_to(bought.qty), ..bought };

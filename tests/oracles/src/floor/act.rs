@@ -1,4 +1,5 @@
-//! The vocabulary that the shop floor shares with its driver. Shelves are indexes, and documents are numbers.
+//! The types that the simulated stores share with their test driver. Shelves are identified by index, and holds, orders and transfers
+//! by number.
 
 /// A physical movement of goods, a count, or the retraction of a mistaken report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -9,7 +10,7 @@ pub enum Act {
     Waste,
     Found,
     Lost,
-    /// The report's quantity is what was on the shelf.
+    /// A stock count. The report's quantity is the number of units found on the shelf.
     Count,
     /// A customer collects a reservation.
     Pickup {
@@ -18,7 +19,7 @@ pub enum Act {
     Handover {
         order: u64,
     },
-    /// `origin` is the shelf that the units left from.
+    /// A customer returns units of an order. `origin` is the shelf that they were taken from.
     OrderReturn {
         order: u64,
         origin: usize,
@@ -40,7 +41,7 @@ pub enum Act {
 }
 
 impl Act {
-    /// The name under which the act is counted.
+    /// The name of this action in the coverage counters.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Sale => "sale",
@@ -59,13 +60,13 @@ impl Act {
         }
     }
 
-    /// Whether a store event can report the act. Waste has no other form.
+    /// Whether this action can be reported as a store event, rather than only as a command. Waste can be reported only as an event.
     pub const fn has_event(self) -> bool {
         !matches!(self, Self::Found | Self::Lost | Self::Pickup { .. } | Self::Shipment { .. })
     }
 }
 
-/// A store's report of an act. It reaches the centre late, in any order, and possibly several times.
+/// A store's report of an action, such as a sale. Reports reach Holdfast late, in any order, and possibly several times.
 #[derive(Debug, Clone, Copy)]
 pub struct Report {
     pub id: u64,
@@ -73,19 +74,20 @@ pub struct Report {
     pub act: Act,
     pub qty: u64,
     pub at_ms: i64,
-    /// Whether it is a store event. Otherwise it is a command with `occurredAt`, which its document may refuse.
+    /// Whether the report is sent as a store event. Otherwise it is sent as a command with `occurredAt`, which can be refused if it
+    /// conflicts with the state of its hold, order or transfer.
     pub is_event: bool,
-    /// Whether the act never happened.
+    /// Whether the report is a mistake: the reported action never happened.
     pub is_mistake: bool,
-    /// The order, block or transfer whose open units it needs.
+    /// The hold, order, stock block or transfer whose outstanding units the action uses.
     pub document: Option<u64>,
-    /// The number of times that it was refused. Each attempt has its own idempotency key.
+    /// The number of times that the report was refused. Each attempt has its own idempotency key.
     pub attempt: u32,
-    /// The sequence number in the response, once it is booked.
+    /// The ledger sequence number that Holdfast returned, once it has accepted the report.
     pub booked: Option<u64>,
 }
 
-/// A request to the centre that takes effect at once, or not at all. What it creates has the id `id`.
+/// A request from a customer or head office, which takes effect at once or is refused. `id` is the id of the record that it creates.
 #[derive(Debug, Clone, Copy)]
 pub enum Decision {
     Reserve {
@@ -109,8 +111,8 @@ pub enum Decision {
         shelf: usize,
         qty: u64,
     },
-    /// Head office moves the open units of an order. With `racing`, that shelf's store has passed the node's scope check for a
-    /// fulfillment without lines, which is applied right after the move.
+    /// Head office moves an order's unfulfilled units to another store. `racing` simulates a race: that shelf's store has already been
+    /// authorized to fulfill the whole order, and its request is applied right after the move.
     Move {
         id: u64,
         order: u64,
@@ -133,12 +135,12 @@ pub enum Decision {
     },
 }
 
-/// The centre's response to a [`Decision`].
+/// Holdfast's response to a [`Decision`].
 #[derive(Debug, Clone, Copy)]
 pub enum Verdict {
     Refused,
     Accepted,
-    /// `is_total` says that none of the order's units is open or fulfilled now.
+    /// `qty` units were cancelled. `is_total` means that the order now has no outstanding or fulfilled units.
     Cancelled {
         qty: u64,
         is_total: bool,
@@ -149,7 +151,7 @@ pub enum Verdict {
     },
 }
 
-/// What the driver must do next.
+/// The next action that the test driver must perform against the system under test.
 #[derive(Debug)]
 pub enum Step {
     /// Send these reports, all from one store, as one batch.

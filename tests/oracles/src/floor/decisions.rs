@@ -36,7 +36,8 @@ impl Floor {
         })
     }
 
-    /// Whether the centre and the store agree on a document: it is undisputed, has no mistaken report, and all its reports are booked.
+    /// Whether Holdfast and the store must agree on this hold, order or transfer: it is not disputed, none of its reports is a mistake,
+    /// and all of them have been accepted.
     fn is_settled(&self, id: u64) -> bool {
         let has_mistake = self.reports.values().any(|it| it.is_mistake && it.document == Some(id));
         !has_mistake && !self.documents[&id].is_disputed && self.unbooked().all(|it| it.document != Some(id))
@@ -68,7 +69,7 @@ impl Floor {
             (Decision::Move { order, to, .. }, Verdict::Raced { has_moved, has_fulfilled }) => {
                 return self.settle_race(order, has_moved.then_some(to), has_fulfilled);
             }
-            // The store is not told, and keeps handing over from its own shelf.
+            // The store does not learn that the order has moved, and keeps fulfilling it from its own shelf.
             (Decision::Move { order, .. }, _) => self.dispute(order),
             (Decision::Cancel { order, amount, .. }, Verdict::Cancelled { qty, is_total }) => {
                 self.provider.cancel(order, qty, amount, is_total);

@@ -1,5 +1,5 @@
-//! Drives a simulated shop floor against the model, in the roles of the leader and the order service, and compares the books with the
-//! goods and the money at the end of each day.
+//! Runs the simulated stores against the state machine, acting as both the Raft leader and the order service. At the end of each day it
+//! compares the recorded balances and refunds with the simulated goods and money.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -17,7 +17,7 @@ use crate::leader::{Leader, MIDNIGHT_MS};
 /// The number of random events in a day.
 const EVENTS_PER_DAY: u32 = 300;
 
-/// The acts that a run of many seeds must report twice, after a later count, and by mistake.
+/// The store actions to cover. A run of many seeds must report each one twice, after a later stock count, and by mistake.
 const ACTS: [&str; 11] = [
     "sale",
     "delivery",
@@ -32,7 +32,7 @@ const ACTS: [&str; 11] = [
     "arrival",
 ];
 
-/// The other situations that a run of many seeds must reach.
+/// The other coverage cases that a run of many seeds must reach.
 const SITUATIONS: [&str; 10] = [
     "count after a later count",
     "undo twice",
@@ -46,7 +46,7 @@ const SITUATIONS: [&str; 10] = [
     "document compared",
 ];
 
-/// What a run covered and found.
+/// The coverage counters and the failures of a run.
 #[derive(Debug, Default)]
 pub struct Findings {
     pub reports: u64,
@@ -56,7 +56,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    /// The situations that never occurred.
+    /// The required coverage cases that never occurred.
     pub fn missing(&self) -> Vec<String> {
         let ways = ["twice", "after a later count", "undone after a later count"];
         let of_acts = ACTS.into_iter().flat_map(|act| ways.map(|way| format!("{act} {way}")));
@@ -67,7 +67,7 @@ impl Findings {
     }
 }
 
-/// Simulates one day for each seed. A day lasts about two hours, or every fourth time less than a second.
+/// Simulates one trading day per seed. Most days last about two hours; one in four is compressed into less than a second.
 pub fn run(seeds: impl Iterator<Item = u64>) -> Findings {
     let mut findings = Findings::default();
     for seed in seeds {
@@ -87,7 +87,7 @@ pub fn run(seeds: impl Iterator<Item = u64>) -> Findings {
 struct Day {
     floor: Floor,
     leader: Leader,
-    /// Batches that were looked up and are not applied yet.
+    /// Report batches whose ledger look-up is done, but which are not applied yet.
     in_flight: VecDeque<(Vec<Report>, Vec<Request>)>,
 }
 
@@ -147,14 +147,14 @@ impl Day {
             };
             self.floor.handle_response(&report, response).map_err(|why| format!("{why}, {reply:?}"))?;
         }
-        // The leader repeats a look-up that another entry has overtaken.
+        // Resend the reports whose ledger look-up was made stale by another entry, as the leader would.
         if !outdated.is_empty() {
             self.send(outdated);
         }
         Ok(())
     }
 
-    /// Delivers reports until all are booked. A command can be refused until another report has arrived.
+    /// Delivers reports until all are accepted. This takes several rounds, because a report can be refused until another has arrived.
     fn empty_outboxes(&mut self) -> Result<(), String> {
         let mut idle_rounds = 0;
         while idle_rounds < 3 {
@@ -176,7 +176,7 @@ impl Day {
         self.leader.inventory.order(requests::order(id))
     }
 
-    /// Commits a decision, sometimes twice as after a lost response.
+    /// Commits a request from a customer or head office. Sometimes it retries the request, as if the response was lost.
     fn decide(&mut self, decision: Decision) -> Result<(), String> {
         let open = match decision {
             Decision::Move { order, .. } | Decision::Cancel { order, .. } => {
@@ -200,7 +200,7 @@ impl Day {
             .map_err(|why| format!("{why}, {replies:?}"))
     }
 
-    /// Announces each due refund to the provider, and records it as paid unless the service crashes in between.
+    /// Sends each due refund to the payment provider and records it as paid. With `may_crash`, the second step is sometimes skipped.
     fn pay_refunds(&mut self, may_crash: bool) {
         for view in self.leader.inventory.orders_with_refund_due(None, usize::MAX - 1).items {
             let payments = view.payments.iter().filter(|it| it.state == PaymentState::RefundDue);
@@ -248,7 +248,7 @@ impl Day {
         Ok(())
     }
 
-    /// Compares the open units of each undisputed order, block and transfer with the store's figure.
+    /// Checks that Holdfast and the store agree on the outstanding units of each undisputed order, stock block and transfer.
     fn check_documents(&mut self) -> Result<(), String> {
         let (inventory, mut compared) = (&self.leader.inventory, 0);
         for (&id, document) in self.floor.documents.iter().filter(|(_, it)| !it.is_disputed) {
@@ -284,7 +284,7 @@ fn open_lines(order: &OrderView) -> Vec<Line> {
     order.hold.lines.iter().filter_map(open).collect()
 }
 
-/// `open` has the units that the decision's order had open before.
+/// Converts the replies for `decision` to a `Verdict`. `open` lists the order's unfulfilled units before the request.
 fn verdict(decision: Decision, open: &[Line], replies: &[Reply]) -> Verdict {
     let is_applied = |reply: &Reply| reply.result.is_ok() && !reply.replayed;
     match (decision, replies) {

@@ -1,4 +1,4 @@
-//! Generates the events in the stores: goods move, and staff mistakenly report acts that never happened.
+//! Generates random activity in the stores: real movements of goods, and mistaken reports of movements that never happened.
 
 use super::act::Act;
 use super::{Document, Floor, Kind};
@@ -25,11 +25,12 @@ impl Floor {
         self.shrunk.retain(|other| *other != shelf);
         let is_event = self.rng.bool();
         self.report(shelf, Act::Count, self.shelves[shelf].units.cast_unsigned(), is_event);
-        // A change in the same millisecond would look as if the count had seen it.
+        // Advance the clock, because a stock change with the same timestamp as the count would be treated as included in the count.
         self.now_ms += 1;
     }
 
-    /// An act, with its shelf and quantity. `shelf` and `qty` serve for an act without a document.
+    /// Picks a random store action, with its shelf and quantity. The arguments `shelf` and `qty` are the defaults for an action that
+    /// involves no hold, order or transfer.
     fn draw_act(&mut self, shelf: usize, qty: u64, is_mistake: bool) -> Option<(usize, Act, u64)> {
         let choice = self.rng.u8(0..24);
         let kinds: &[Kind] = match choice {
@@ -69,7 +70,8 @@ impl Floor {
         Some((shelf, Act::OrderReturn { order, origin }, self.rng.u64(1..=qty)))
     }
 
-    /// Reports an act, and moves its goods unless it is a mistake. Does nothing if the goods are not there.
+    /// Queues the report of a store action, and moves its goods unless the report is a mistake. Does nothing if the goods are not
+    /// there.
     fn perform(&mut self, shelf: usize, act: Act, qty: u64, is_mistake: bool) {
         let document = match act {
             Act::Pickup { hold: id }
@@ -84,10 +86,11 @@ impl Floor {
         if is_mistake {
             if let Some(known) = document.map(|id| self.document(id)) {
                 known.may_conflict = true;
-                // A reversal is refused if the units have come back, whereas a void is not.
+                // Once units have been returned, a handover command can no longer be reversed, but a handover event can still be
+                // voided.
                 is_event |= known.has_return && matches!(act, Act::Handover { .. });
                 known.refuses_returns |= !is_event && matches!(act, Act::Handover { .. });
-                // A reversal does not reopen a reservation.
+                // Reversing a mistaken pickup does not reopen the reservation.
                 known.open *= u64::from(known.kind != Kind::Reservation);
             }
         } else if !self.move_goods(shelf, act, qty) {
@@ -99,7 +102,7 @@ impl Floor {
         self.unnoticed.extend(is_mistake.then_some(id));
     }
 
-    /// Applies an act to a shelf. Returns false, and changes nothing, if the shelf lacks the goods.
+    /// Applies a store action to a shelf. Returns false, and changes nothing, if the shelf lacks the goods.
     pub(super) fn move_goods(&mut self, index: usize, act: Act, qty: u64) -> bool {
         let (units, mut shelf) = (qty.cast_signed(), self.shelves[index]);
         match act {
@@ -142,7 +145,7 @@ impl Floor {
                 let order = self.document(order);
                 *order.at_home.entry(origin).or_default() -= qty;
                 (order.has_return, order.may_conflict) = (true, true);
-                // An event does not say where the units came from.
+                // A return event does not identify the source shelf, which is ambiguous if the order came from several shelves.
                 order.is_disputed |= order.at_home.len() > 1;
             }
             // The arrival may be reported before the shipment.

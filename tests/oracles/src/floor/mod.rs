@@ -52,7 +52,7 @@ enum Kind {
     BlockedTransfer,
 }
 
-/// A hold, order or transfer, as the store knows it.
+/// A hold, order or transfer, as recorded by the store.
 #[derive(Debug, Default)]
 struct Document {
     kind: Kind,
@@ -62,13 +62,13 @@ struct Document {
     /// The units that the customer has, by the shelf that they came from.
     at_home: BTreeMap<usize, u64>,
     has_return: bool,
-    /// Whether a mistaken handover must stay reversible, which a return could prevent.
+    /// Whether returns are disallowed, because a return would block the reversal of a mistakenly reported handover.
     refuses_returns: bool,
     cancellations: u64,
     has_surplus_payment: bool,
-    /// Whether a report may find the document in a state that contradicts it.
+    /// Whether a report may contradict the state of this hold, order or transfer at the time that it reaches Holdfast.
     may_conflict: bool,
-    /// Whether the centre's document and the store's may differ permanently, until a person reconciles them.
+    /// Whether Holdfast's record and the store's may differ permanently, until a person reconciles them.
     is_disputed: bool,
 }
 
@@ -82,12 +82,12 @@ struct Floor {
     reports: BTreeMap<u64, Report>,
     /// The reports that each store has yet to deliver, or will deliver again.
     outboxes: [Vec<u64>; STORES],
-    /// The mistakes that nobody has noticed yet.
+    /// The ids of the mistaken reports that staff have not noticed yet.
     unnoticed: Vec<u64>,
     /// The shelves that have lost units since their last count.
     shrunk: Vec<usize>,
     provider: Provider,
-    /// How often each situation occurred.
+    /// How often each coverage case occurred.
     situations: BTreeMap<String, u64>,
 }
 
@@ -129,7 +129,7 @@ impl Floor {
         None
     }
 
-    /// Ends the day: reports an undo for every remaining mistake, and counts the shelves that have lost units.
+    /// Ends the day: retracts every remaining mistaken report, and takes a stock count of each shelf that has lost units.
     fn close(&mut self) {
         while !self.unnoticed.is_empty() {
             self.notice_mistake();
@@ -148,7 +148,7 @@ impl Floor {
         self.documents.get_mut(&id).expect("the document was chosen from the map")
     }
 
-    /// The id of a random document that matches `fits`.
+    /// The id of a random hold, order or transfer that matches `fits`.
     fn choose(&mut self, fits: impl Fn(&Document) -> bool) -> Option<u64> {
         let ids: Vec<u64> = self.documents.iter().filter(|(_, it)| fits(it)).map(|(id, _)| *id).collect();
         self.rng.choice(ids)

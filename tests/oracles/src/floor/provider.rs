@@ -1,4 +1,4 @@
-//! The payment provider, which pays each idempotency key once, and what every customer is owed.
+//! A simulated payment provider. It pays at most one refund per idempotency key, and tracks what every customer is owed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ struct Account {
     /// The payment that bought the goods, and the part of it that is owed for cancelled units.
     paid: u64,
     cancelled: u64,
-    /// The payments that bought nothing.
+    /// The total of duplicate or late payments, which bought nothing and must be refunded.
     surplus: u64,
     refunded: u64,
 }
@@ -30,7 +30,7 @@ impl Provider {
         self.accounts.entry(order).or_default().surplus += amount;
     }
 
-    /// Notes a cancellation that the centre accepted. A customer who is left with nothing gets all of the payment back.
+    /// Records a cancellation that Holdfast accepted. If the whole order is now cancelled, the customer is owed the whole payment.
     pub fn cancel(&mut self, order: u64, qty: u64, amount: Option<u64>, is_total: bool) {
         let account = self.accounts.entry(order).or_default();
         let rest = account.paid.saturating_sub(account.cancelled);

@@ -1,9 +1,9 @@
-//! Delivers reports from a store's outbox to the centre, and handles the responses as the store would.
+//! Delivers reports from a store's outbox to Holdfast, and handles the responses as the store would.
 
 use super::act::{Act, Report};
 use super::{Floor, ITEMS};
 
-/// The centre's response to a report.
+/// Holdfast's response to a store's report.
 #[derive(Debug, Clone, Copy)]
 pub enum Response {
     Booked { seq: u64, has_conflict: bool },
@@ -35,7 +35,7 @@ impl Floor {
         let chosen = outbox.split_off(if is_whole { 0 } else { self.rng.usize(0..=outbox.len()) });
         let mut batch = Vec::new();
         for report in chosen.into_iter().map(|id| self.reports[&id]).collect::<Vec<_>>() {
-            // A reversal names the sequence number of its original, whereas a void may overtake it.
+            // A reversal needs the sequence number of the report that it undoes, so it waits for that. Voiding an event need not wait.
             let must_wait = !report.is_event && self.undone(&report).is_some_and(|it| it.booked.is_none());
             if must_wait || self.one_in(5) {
                 outbox.push(report.id);
@@ -46,7 +46,7 @@ impl Floor {
         batch
     }
 
-    /// The mistake that a report undoes.
+    /// If `report` is a retraction, returns the mistaken report that it retracts.
     pub(super) fn undone(&self, report: &Report) -> Option<&Report> {
         if let Act::Undo { report } = report.act { self.reports.get(&report) } else { None }
     }
@@ -97,7 +97,7 @@ impl Floor {
         }
     }
 
-    /// The reports that the centre has yet to book. A mistake that it refused needs no undo.
+    /// The reports that Holdfast has yet to accept. A mistaken command that it has not accepted is excluded, as is its reversal.
     pub(super) fn unbooked(&self) -> impl Iterator<Item = &Report> {
         let is_moot = |report: &Report| {
             !report.is_event
@@ -106,7 +106,8 @@ impl Floor {
         self.reports.values().filter(move |report| report.booked.is_none() && !is_moot(report))
     }
 
-    /// Turns the commands that disputed documents keep refusing into events. Returns whether there were any.
+    /// Switches to store events for the reports that keep being refused as commands because their order or transfer is disputed.
+    /// Returns whether there were any.
     pub(super) fn fall_back_to_events(&mut self) -> bool {
         let is_disputed =
             |report: &&Report| report.document.is_some_and(|id| self.documents[&id].is_disputed);

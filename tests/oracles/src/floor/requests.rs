@@ -1,4 +1,4 @@
-//! Translates the shop floor's reports and decisions into requests to the model.
+//! Translates the reports of the simulated stores, and the requests of customers and head office, into requests to the model.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use super::ITEMS;
 use super::act::{Act, Decision, Report};
 use super::provider::PRICE;
 
-/// Many reservations and unpaid orders expire before the centre hears of them again.
+/// The TTL of reservations and unpaid orders. It is short enough that many expire before their next report or request arrives.
 const TTL_MS: u64 = 600_000;
 
 pub fn line(shelf: usize, qty: u64) -> Line {
@@ -53,8 +53,8 @@ fn euros(minor_units: u64) -> Amount {
     Amount::new(minor_units, parsed("EUR")).expect("a small amount")
 }
 
-/// `undone_seq` is the sequence number of the mistake that the report reverses. A command with an id of its own relies on that id
-/// half of the time.
+/// Builds the request for a store's report. For a reversal, `undone_seq` is the sequence number of the mistaken record. Half of the
+/// commands that are idempotent by their own id are sent without an idempotency key.
 pub fn of_report(report: &Report, undone_seq: Option<u64>) -> Request {
     if report.is_event {
         return keyless(event(report));
@@ -151,7 +151,7 @@ fn dated_command(report: &Report, undone_seq: Option<u64>) -> Command {
     command.with_options(options)
 }
 
-/// The requests for a decision. `open` has the open units of the order that it names.
+/// Builds the requests for `decision`. If it concerns an order, `open` lists that order's unfulfilled units.
 pub fn of_decision(decision: Decision, open: &[Line]) -> Vec<Request> {
     let on_order = |id, action| Command::Order { order: order(id), action };
     let pay = |id, payment: &str, amount| {
@@ -199,7 +199,7 @@ pub fn of_decision(decision: Decision, open: &[Line]) -> Vec<Request> {
             let action = OrderAction::CancelLines { refund, lines, amount: amount.map(euros), reason: None };
             return vec![keyed(&id.to_string(), on_order(order, action))];
         }
-        // All orders use the same payment id, which a refund's key must therefore not rely on.
+        // All orders use the same payment id, to check that a refund's idempotency key is not derived from the payment id alone.
         Decision::SurplusPayment { order, amount, cancels_first } => {
             let cancel = cancels_first.then(|| on_order(order, OrderAction::Cancel { reason: None }));
             cancel.into_iter().chain([pay(order, "surplus", amount)]).collect()

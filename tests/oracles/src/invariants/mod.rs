@@ -19,7 +19,7 @@ use holdfast_model::{
 #[derive(Default)]
 pub struct Witness {
     records: Vec<Record>,
-    /// The movements among the records.
+    /// The stock movements in `records`.
     ledger: Vec<Movement>,
     rows: BTreeSet<RowKey>,
     holds: BTreeSet<HoldId>,

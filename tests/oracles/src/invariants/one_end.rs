@@ -14,7 +14,8 @@ pub struct Ends {
 
 impl Ends {
     pub fn check(&mut self, observed: &ObservedState<'_>) {
-        // A hold that reserved units in this entry is new or has reacquired expired units, so it is not compared with its past.
+        // A hold that reserved units in this entry is new or has reacquired expired units, so it is not compared with its earlier
+        // state.
         let taken: BTreeSet<HoldId> = observed
             .new_movements
             .iter()

@@ -42,7 +42,7 @@ impl Orders {
         let replayed = self.replayed.entry(event.order).or_default();
         let (status, state) = match event.kind {
             OrderEventKind::Placed => {
-                // An id can be reused once its earlier order has been forgotten.
+                // An order id can be reused once the earlier order has passed its retention window and been deleted.
                 *replayed = ReplayedOrder::default();
                 (Some(OrderStatus::Placed), None)
             }
@@ -85,7 +85,7 @@ impl Orders {
         assert_eq!(accepted, usize::from(order.status == OrderStatus::Paid), "sixth invariant: {order:?}");
     }
 
-    /// Checks that no order is forgotten while it can still be paid or has a refund due.
+    /// Checks that no order is deleted while it can still be paid or has a refund due.
     fn check_owed(&self, orders: &[OrderView]) {
         let known: BTreeSet<OrderId> = orders.iter().map(|order| order.order).collect();
         for (id, replayed) in &self.replayed {

@@ -8,7 +8,8 @@ use holdfast_model::{Cause, Incoming, Movement, Record, RowKey, Seq, Signal, Utc
 use super::{Naive, row_of};
 
 impl Naive {
-    /// Completes the movements after `before`, which one command or one expiry wrote.
+    /// Adds stock signals and incoming quantities to the movements after sequence number `before`, all written by one command or
+    /// expiry.
     pub(super) fn add_details(&mut self, before: Seq) {
         if self.model_version < 5 {
             return;
@@ -17,13 +18,13 @@ impl Naive {
             self.ledger.iter().filter_map(Record::movement).filter(|movement| movement.seq > before);
         let written: Vec<Movement> = written.cloned().collect();
         for row in written.iter().map(row_of).collect::<BTreeSet<RowKey>>() {
-            // A `Created` movement has no predecessor, and so crosses nothing.
+            // Find the movements that took the row into or out of stock. A `Created` movement has no predecessor, so it never does.
             let crosses = |movement: &&Movement| {
                 self.in_stock.get(&movement.prev_seq).is_some_and(|was| *was != self.in_stock[&movement.seq])
             };
             let crossings: Vec<&Movement> =
                 written.iter().filter(|movement| row_of(movement) == row).filter(crosses).collect();
-            // An even number of crossings ends on the side where it began.
+            // After an even number of transitions into and out of stock, the row is back in its original state and needs no signal.
             if let Some(last) = crossings.last().filter(|_| crossings.len() % 2 == 1) {
                 let signal = if self.in_stock[&last.seq] { Signal::BackInStock } else { Signal::OutOfStock };
                 self.movement_mut(last.seq).detail.get_or_insert_default().signals =

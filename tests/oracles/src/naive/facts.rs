@@ -1,7 +1,8 @@
-//! Sales, receipts and counts from model version 3 on.
+//! The reference implementation of sales, receipts and stock counts, from model version 3 on.
 //!
-//! A count is placed by classifying each of the row's movements in the ledger. From the leader's look-up this takes the count's
-//! time and any refusal, but not the sum, so it checks the look-up and the window of recent changes too.
+//! To apply a late count, it scans the row's whole ledger and classifies each movement as before or after the count. It takes the
+//! count's time and any error from the leader's look-up, but computes the sum itself. That checks both the look-up and the real model's
+//! window of recent changes.
 
 use holdfast_model::{
     Cause, Command, CountLookup, CountTime, Fact, FactCause, FactKind, Movement, MovementKind, Occurred,
@@ -10,7 +11,7 @@ use holdfast_model::{
 
 use super::{Attribution, Decision, Naive, fits, key, row_of};
 
-/// The fact in a command that reports one.
+/// Extracts the sale, receipt or stock count that `command` reports, if any.
 pub fn fact_of(command: &Command) -> Option<Fact> {
     let (store, item, kind, reason, reference, event) = match command.clone() {
         Command::Fact(fact) => return Some(*fact),
@@ -178,7 +179,7 @@ impl Naive {
         })
     }
 
-    /// The net units that moved after a count. None if the row has a later count.
+    /// The net change in a row's stock since a count was taken. `None` if a newer count supersedes that one.
     fn moved_since(
         &self,
         row: &RowKey,
@@ -219,7 +220,8 @@ impl Naive {
         let sum = |keep: &dyn Fn(&Movement) -> bool| -> i128 {
             history.iter().filter(|movement| keep(movement)).map(|movement| units_moved(movement)).sum()
         };
-        // Where UTC has stepped back, the leader can only bound the times of trimmed movements.
+        // If the UTC clock has stepped back, the leader cannot tell which trimmed movements followed the count, so use the leader's
+        // sum.
         if let RowHistory::SeenByCount(seen) = past.history
             && was_looked_up
             && history.iter().any(|movement| movement.seq < self.ledger_start && is_after(movement))

@@ -171,7 +171,8 @@ impl Naive {
         }
     }
 
-    /// Expires the overdue holds whose stock `parts` needs, and then applies `change`. Rolls both back if a total overflows.
+    /// Expires the overdue holds that reserve stock needed for `parts`, and then applies `change`. Rolls both back if a total
+    /// overflows.
     pub(super) fn claim(
         &mut self,
         parts: &[(RowKey, u64)],
@@ -217,7 +218,7 @@ impl Naive {
         open.map(|line| (line.row.clone(), line.reserved)).collect()
     }
 
-    /// Changes lines of a hold, ends it if nothing is left reserved, and books a movement for each line.
+    /// Updates a hold's lines, ends the hold if nothing is left reserved, and appends a ledger movement for each line.
     pub(super) fn change(
         &mut self,
         id: HoldId,
@@ -455,7 +456,7 @@ impl Naive {
         }
     }
 
-    /// The requested lines, or all of the hold's if none are given. Refuses with every line that exceeds the hold.
+    /// Returns the requested lines, or all of the hold's lines if none are given. The error lists every line that exceeds the hold.
     fn parts(
         &self,
         hold: &Hold,

@@ -9,11 +9,11 @@ use holdfast_model::{
 use super::Naive;
 use super::facts::fact_of;
 
-/// The size that each key or event counts towards its table's cap.
+/// The bytes that each idempotency key or event id counts towards the size limit of its dedup table.
 const RECORD_BYTES: u64 = 64;
-/// The most rows that a stored refusal lists.
+/// The maximum number of stock rows in an error that is stored for replay.
 const KEPT_ROWS: usize = 13;
-/// The most short lines that a stored refusal lists.
+/// The maximum number of out-of-stock lines in an error that is stored for replay.
 const KEPT_LINES: usize = 3;
 
 #[derive(Clone)]
@@ -32,7 +32,7 @@ pub struct EventMemory {
     reply: Reply,
 }
 
-/// What the store reported, without the leader's look-up.
+/// The command as the store sent it, without the ledger data that the leader attaches.
 fn reported(command: &Command) -> Command {
     fact_of(command).map_or_else(|| command.clone(), Fact::into_command)
 }
@@ -42,7 +42,7 @@ fn refused(refusal: Refusal) -> Reply {
 }
 
 impl Naive {
-    /// The replay or refusal that a request's idempotency key calls for. `None` if the request should be executed.
+    /// Checks the request's idempotency key. Returns the replayed reply or an error, or `None` if the request should be executed.
     pub(super) fn reply_for_key(&self, request: &Request) -> Option<Reply> {
         let key = request.key?;
         if let Some(known) = self.keys.iter().find(|known| known.id == key.id) {
@@ -98,13 +98,14 @@ impl Naive {
         }
     }
 
-    /// Whether a record that ended at `at` can be forgotten: its window has passed, and no stored key can refer to it.
+    /// Whether a record that ended at `at` can be deleted: its retention window has passed, and no stored idempotency key can refer to
+    /// it.
     pub(super) fn is_past_retention(&self, at: ClusterTime) -> bool {
         let key_is_left = self.keys.iter().any(|known| known.at <= at);
         self.now.since(at) > self.config.ended_window_ms && !key_is_left
     }
 
-    /// The replay or refusal that a request's event id calls for. `None` if the request should be executed.
+    /// Checks the request's event id. Returns the replayed reply or an error, or `None` if the request should be executed.
     pub(super) fn reply_for_event(&self, request: &Request) -> Option<Reply> {
         let (store, event) = request.command.event()?;
         let id = (store.clone(), event.id.clone());
@@ -133,7 +134,7 @@ impl Naive {
         }
     }
 
-    /// Forgets records whose window has passed. The limit per kind of record grows with the entry's number of `requests`.
+    /// Deletes records whose retention window has passed. The limit per kind of record grows with the entry's number of `requests`.
     pub(super) fn forget(&mut self, requests: usize) {
         let limit = 64 + 2 * requests;
         let (now, window) = (self.now, self.config.key_window_ms);
@@ -206,7 +207,7 @@ fn replayed_refusal(refusal: &Refusal, command: &Command) -> Refusal {
             Refusal::ItemRetired { rows, omitted }
         }
         Refusal::InsufficientStock { lines, .. } => {
-            // Confirming a whole hold names no lines in the command, so the packed refusal has space for only one.
+            // The real model's compact encoding of this error has space for only one line when the command confirms a whole hold.
             let is_whole = matches!(command, Command::Confirm { lines: None, .. });
             let (lines, omitted) = kept(lines, if is_whole { 1 } else { KEPT_LINES });
             Refusal::InsufficientStock { lines, omitted }

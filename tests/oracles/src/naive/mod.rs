@@ -102,7 +102,7 @@ impl Naive {
     }
 
     fn decide(&mut self, request: &Request) -> Reply {
-        // Every Unicode id that the generator uses has an "ö", and nothing else in its commands does.
+        // Non-ASCII ids need model version 4. The generator puts "ö" in every such id and nowhere else, so searching for it finds them.
         if self.model_version < 4 && format!("{:?}", request.command).contains('ö') {
             let refusal = Refusal::ModelVersion { current: self.model_version, supported: 4 };
             return Reply { result: Err(refusal), seq: Seq(0), replayed: false };

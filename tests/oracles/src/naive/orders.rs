@@ -404,7 +404,7 @@ impl Naive {
         }
     }
 
-    /// Stores a payment together with the sequence number of the latest record, which is its event.
+    /// Stores a payment together with the latest sequence number, which belongs to the payment's order event.
     fn keep_payment(&mut self, id: OrderId, payment: Payment) {
         let seq = self.last_seq();
         self.change_order(id, |order| {

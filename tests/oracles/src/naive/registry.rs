@@ -8,7 +8,7 @@ use holdfast_model::{
 
 use super::{Decision, Naive};
 
-/// The overhead that each dead letter counts towards the cap, in addition to its body.
+/// The bytes that each dead letter counts towards the storage limit, in addition to its body.
 const LETTER_BYTES: u64 = 512;
 
 impl Naive {

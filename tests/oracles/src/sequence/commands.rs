@@ -279,7 +279,7 @@ fn row_command(scale: Scale) -> BoxedStrategy<Command> {
             as_of_seq: basis.map(|basis| basis.seq)
         }),
     ];
-    // Times are whole seconds, like the steps between entries, so that facts and counts often have equal times.
+    // Timestamps are whole seconds, like the intervals between log entries, so that store events and stock counts often tie.
     let timed = (store(), item(), kind, -40..=2_i64).prop_map(|(store, item, kind, seconds)| {
         Fact::new(store, item, kind, Occurred::At(UtcMillis(seconds * 1000))).into_command()
     });

@@ -14,7 +14,7 @@ use uuid::Uuid;
 pub use steps::{Scale, steps};
 pub use writer::Writer;
 
-/// The draft of one log entry.
+/// A template for one log entry, whose relative ids and times are resolved against the state later.
 #[derive(Debug, Clone)]
 pub struct Step {
     /// The time since the previous entry. It may be negative.
@@ -58,7 +58,7 @@ pub const STORES: [&str; 3] = ["S1", "S2", "Köln Süd/3"];
 /// The names of the items that sequences use.
 pub const ITEMS: [&str; 2] = ["A", "B"];
 
-/// Stands for the sequence number after the last record, where drafts otherwise count backwards.
+/// A sentinel for the sequence number just past the end of the ledger. Other values in a [`Draft`] count back from the last record.
 pub const AHEAD: u64 = u64::MAX;
 
 /// Every row that a sequence can name.

@@ -75,7 +75,7 @@ fn step(scale: Scale) -> impl Strategy<Value = Step> {
     })
 }
 
-/// The time between two entries. It is whole seconds at the small scale, so that entries land exactly on deadlines.
+/// The time between two entries. With `Scale::Small` it is whole seconds, so that entries land exactly on hold deadlines.
 fn passes(scale: Scale) -> BoxedStrategy<i64> {
     let usual = prop_oneof![
         9 => Just(0),

@@ -1,4 +1,4 @@
-//! Turns drafts into log entries by resolving their relative references against the current state and ledger.
+//! Turns generated request templates into log entries, by resolving references such as "the latest hold" against the current state.
 
 use holdfast_model::{
     Cause, ClusterTime, Command, CountBasis, Entry, FactKind, HoldId, Inventory, Key, Line, Movement,
@@ -23,7 +23,7 @@ pub struct Writer {
     new_keys: u64,
 }
 
-/// The state against which drafts are resolved.
+/// The state against which relative references, such as "the latest hold", are resolved.
 struct CurrentState<'a> {
     inventory: &'a Inventory,
     ledger: &'a [Movement],
@@ -38,7 +38,8 @@ struct CreatedIds<T> {
     remembered: Vec<T>,
 }
 
-/// References to the nth latest record, up to this n, cycle through the remembered records. Larger ones index all records.
+/// A reference to the nth latest record picks among the records that the model still retains if n is at most this value. With a larger
+/// n it picks among all records ever created.
 const NEAR: usize = 4;
 
 impl<T: Copy> CreatedIds<T> {
@@ -270,7 +271,7 @@ fn distinct<T: PartialEq>(all: impl Iterator<Item = T>) -> Vec<T> {
     seen
 }
 
-/// Fills in the values that a client would have read, and those that the leader looks up.
+/// Fills in the values that a client would have read beforehand, such as row versions, and the ledger data that the leader attaches.
 fn look_up(command: &mut Command, state: &CurrentState<'_>) {
     let inventory = state.inventory;
     let last = inventory.last_seq();
@@ -309,7 +310,7 @@ fn look_up(command: &mut Command, state: &CurrentState<'_>) {
         event.occurred_at.0 = event.occurred_at.0.saturating_add(utc_now(inventory).0);
     }
     if let Some(query) = inventory.count_query(command, utc_now(inventory)) {
-        // This ledger has only movements. A look-up uses just the time of an order event, so the preceding movement stands in.
+        // This ledger omits order events. The look-up needs only their timestamps, so return the preceding stock movement instead.
         let read = |seq: Seq| {
             let position = state.ledger.partition_point(|movement| movement.seq <= seq);
             state.ledger[..position].last().cloned().map(Record::Movement).ok_or(seq)
@@ -318,8 +319,9 @@ fn look_up(command: &mut Command, state: &CurrentState<'_>) {
     }
 }
 
-/// Rewrites the lines of a partial confirm or release so that most are valid. Lines drawn for the last store stay unchanged, the
-/// others get a row of the hold, and those drawn for the first store are also capped at the hold's quantity.
+/// Rewrites the lines of a partial confirm or release so that most are valid. A line's generated store selects how: lines for the last
+/// store stay unchanged, all others are pointed at a row of the hold, and lines for the first store are also capped at the held
+/// quantity.
 fn take_rows_of(id: HoldId, lines: &mut [Line], inventory: &Inventory) {
     let Some(view) = inventory.hold(id) else { return };
     for (place, line) in lines.iter_mut().enumerate().filter(|(_, line)| line.store.as_str() != STORES[2]) {

@@ -1,4 +1,4 @@
-//! Runs the shelf oracles against the state machine.
+//! Tests the state machine against oracles that simulate the physical goods on store shelves.
 
 #[cfg(feature = "planted-bugs")]
 mod planted;

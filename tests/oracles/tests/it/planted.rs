@@ -1,4 +1,4 @@
-//! The shelf oracle catches the planted bugs that concern physical goods.
+//! Checks that the simulated-shelf oracles detect deliberately injected bugs in the handling of physical goods.
 
 use holdfast_model::planted::{Bug, plant};
 use holdfast_oracles::{chain_driver as driver, floor};

@@ -1,5 +1,5 @@
-//! Faults that corrupt a member's stored data. Each stays within what the cluster must survive, and records what the member is then
-//! required to do.
+//! Faults that corrupt a member's stored data. Each stays within the cluster's fault tolerance, and records the expected behaviour: for
+//! example, that the member must restart unaided, or must not vote.
 
 use std::collections::BTreeSet;
 
@@ -21,7 +21,8 @@ const MAX_ZEROED_BYTES: usize = 600;
 const SNAPSHOT: &str = "snapshot-";
 
 impl Nemesis {
-    /// Picks a machine and cuts its power, so that its files hold only durable data. Returns `None` if it may not lose data now.
+    /// Picks a machine and cuts its power, so that its files hold only durable data. Returns `None` if losing that machine's data would
+    /// exceed the cluster's fault tolerance.
     fn power_off_victim(&mut self) -> Option<usize> {
         let place = self.pick_machine();
         if self.lost.contains(&place) || !self.may_lose_data(place) {
@@ -50,7 +51,8 @@ impl Nemesis {
                 let name = self.world.pick(&segments[..segments.len() - 1]).unwrap_or_default();
                 self.world.fault(Fault::LogTruncated);
                 self.cut(place, &name);
-                // The next segment's header names only the last entry, so the loss of other records is undetectable.
+                // The member can detect the truncation only if it changed the replayed log, because the next segment's header records
+                // only the last entry.
                 self.cluster.log(place) != before
             }
             1 => self.zero(place, &self.world.pick(&segments).unwrap_or_default()),
@@ -111,8 +113,8 @@ impl Nemesis {
         having * 2 > self.cluster.len()
     }
 
-    /// Records that a log has lost entries. If it now ends before the newest snapshot, it will start after that snapshot at the next
-    /// restart, and an older snapshot can no longer replace that one.
+    /// Records that a member's log has lost entries. If the log now ends before the newest snapshot, it restarts from that snapshot, so
+    /// the member can no longer fall back to an older one.
     fn note_loss(&mut self, place: usize) {
         self.must_start.insert(place);
         let newest = self.files(place, SNAPSHOT).last().and_then(|name| index_of(name)).unwrap_or(0);
@@ -138,7 +140,7 @@ impl Nemesis {
     fn zero(&self, place: usize, name: &str) -> bool {
         let (machine, _) = self.cluster.disks(place);
         let mut bytes = machine.files.get(name);
-        // A torn record at the end was never acknowledged, so leave it out.
+        // Exclude a torn record at the end of the segment, because it was never acknowledged.
         let most = intact_bytes(&bytes).saturating_sub(1);
         if most == 0 {
             return false;
@@ -221,17 +223,18 @@ impl Nemesis {
         let left = snapshots.iter().rev().find(|other| **other != name);
         let base = left.and_then(|name| index_of(name)).unwrap_or(0);
         let begins_after = self.cluster.log(place).purged.map_or(0, |purged| purged.index);
-        // Use the earlier of where the log must start and where it does, so that compacting too far does not excuse the member.
+        // The member must recover if the remaining snapshot reaches the start of the log. Use the permitted start if it is earlier than
+        // the actual one, so that compacting too far is caught as a bug.
         if base >= floor.min(begins_after) {
             self.must_start.insert(place);
         }
-        // Remember this bound, because it cannot be derived again once only one snapshot remains.
+        // Remember the compaction limit, because it cannot be derived again once only one snapshot remains.
         self.begins_after.insert(place, floor);
         self.mark_degraded(place, true);
     }
 
-    /// The highest index up to which a machine may have compacted its log: that of the older of its two snapshots, of a snapshot from
-    /// the leader, or of a gap left by earlier corruption.
+    /// The highest index up to which a machine may have compacted its log. It is the maximum of three indexes: the older of its two
+    /// snapshots, the last snapshot received from the leader, and the end of any gap left by earlier corruption.
     fn promised_floor(&self, place: usize, snapshots: &[String]) -> u64 {
         let id = self.cluster.id(place);
         let older = snapshots.iter().rev().nth(1).and_then(|name| index_of(name)).unwrap_or(0);
@@ -258,7 +261,8 @@ impl Nemesis {
         self.mark_degraded(place, true);
     }
 
-    /// Corrupts one of the newest blocks while it is in use. Only a ledger can be in sled, which cannot repair a single block.
+    /// Corrupts one of the newest blocks of a running member's store. For a ledger, this may simulate the sled backend, which cannot
+    /// repair a single block.
     fn corrupt_block(&mut self, store_kind: StoreKind) {
         let place = self.pick_machine();
         if self.lost.contains(&place) || !self.may_lose_data(place) {
@@ -277,8 +281,8 @@ impl Nemesis {
         }
     }
 
-    /// Corrupts the leader's index and delays its rebuild. Sometimes it hits every member, so that none can take over. An index is
-    /// derived from the blocks, so this loses no data.
+    /// Corrupts the leader's archive index and delays its rebuild. Sometimes it corrupts every member's index, so that none can take
+    /// over. No data is lost, because the index is derived from the archive's blocks.
     pub(super) fn damage_index(&self) {
         let (leader, hits_all) =
             (self.cluster.leader().unwrap_or_else(|| self.pick_machine()), self.world.chance(25));

@@ -88,7 +88,7 @@ pub const KINDS: [Kind; 26] = [
 ];
 
 impl Kind {
-    /// Whether it corrupts stored data.
+    /// Whether this fault corrupts stored data.
     pub fn is_damage(self) -> bool {
         matches!(
             self,

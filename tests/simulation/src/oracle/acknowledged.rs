@@ -1,4 +1,4 @@
-//! Checks that each acknowledged write is in the committed order exactly once, with the replies that the client received.
+//! Checks that each acknowledged write is in the committed log exactly once, with the replies that the client received.
 
 use std::collections::BTreeMap;
 
@@ -9,11 +9,11 @@ use crate::process::sim_nanos;
 
 /// One attempt of a client to write.
 struct Attempt {
-    /// When the client invoked it, in nanoseconds of virtual time.
+    /// When the client started the attempt, in nanoseconds of virtual time.
     began: u64,
-    /// The last entry that a client had observed when the attempt began.
+    /// The highest log index that any client had observed when the attempt began.
     floor: u64,
-    /// The index of the entry that contains it, and the replies that applying it produced.
+    /// The index of the log entry that contains the write, and the replies that applying it produced.
     place: Option<(u64, Vec<Reply>)>,
     /// Whether the client was told that the write was not applied.
     is_refused: bool,
@@ -23,7 +23,7 @@ struct Attempt {
 #[derive(Default)]
 pub struct Attempts {
     all: BTreeMap<String, Attempt>,
-    /// The last entry whose effect any client has observed.
+    /// The index of the last log entry whose effect any client has observed.
     pub floor: u64,
 }
 
@@ -40,8 +40,8 @@ impl Attempts {
         actors.filter_map(|actor| self.all.get(actor.as_str())).map(|attempt| attempt.began).max()
     }
 
-    /// Checks a committed entry. Each attempt in it must have been sent, not rejected, and ordered after all that preceded it in real
-    /// time.
+    /// Checks a committed entry. Each write in it must have been sent by a client, must not have been reported as rejected, and must
+    /// come after every entry that clients had observed before the write began.
     pub fn committed(&mut self, index: u64, entry: &Entry, applied: &Applied) -> Result<(), String> {
         let mut replies = applied.replies.iter();
         for request in &entry.requests {
@@ -68,7 +68,7 @@ impl Attempts {
         Ok(())
     }
 
-    /// Checks that an attempt which was reported as not applied is not in the committed order.
+    /// Checks that a write which was reported as not applied is absent from the committed log.
     pub fn not_applied(&mut self, actor: &str) -> Result<(), String> {
         let attempt = self.all.get_mut(actor).ok_or_else(|| format!("{actor} was never sent"))?;
         attempt.is_refused = true;
@@ -78,7 +78,7 @@ impl Attempts {
         }
     }
 
-    /// Checks the replies that a client received against those of the committed order.
+    /// Checks the replies that a client received against those from the oracle's replay of the committed log.
     pub fn acknowledged(
         &mut self,
         committed: &Committed,

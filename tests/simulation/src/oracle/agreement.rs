@@ -6,7 +6,7 @@ use holdfast_replica::types::LogIdRecord;
 
 use super::committed::Committed;
 
-/// Checks the first member to apply an entry against the oracle's own replay.
+/// Compares the result of the first member that applies an entry with the oracle's own replay of that entry.
 pub fn first(
     committed: &Committed,
     member: NodeId,
@@ -23,7 +23,7 @@ pub fn first(
     same_digest(member, index, digest, state)
 }
 
-/// Checks a member that applies an entry against the first member that applied it.
+/// Compares a member's result for an entry with that of the first member that applied the same entry.
 pub fn again(
     committed: &Committed,
     member: NodeId,
@@ -58,7 +58,7 @@ pub fn replaced(committed: &Committed, member: NodeId, index: u64, state: &Inven
     same_digest(member, last, digest, state)
 }
 
-/// Checks that a member has the final digest after healing.
+/// Checks that a member's state digest matches that of the last committed entry, after all faults have been healed.
 pub fn at_end(committed: &Committed, member: NodeId, digest: Digest) -> Result<(), String> {
     let (index, expected) = committed.last();
     if digest == expected {

@@ -1,5 +1,5 @@
-//! The archive loses nothing: a linearizable read finds every acknowledged record, and in the end all members have the same blocks
-//! with every record that was evicted and not trimmed.
+//! Checks that the archive loses nothing. A linearizable read must find every acknowledged record. At the end of a run, all members
+//! must have identical archive blocks, which contain every record that was evicted and not trimmed.
 
 use bytes::Bytes;
 use holdfast_model::{Digest, History, HoldView, OrderView, Seq, TransferView};
@@ -9,11 +9,11 @@ use holdfast_replica::storage::archive::block;
 use super::committed::Committed;
 use super::one_effect::RecordId;
 
-/// A read that is in progress.
+/// An in-flight linearizable read of a hold, order or transfer.
 pub struct RecordRead {
     /// A record whose creation was acknowledged before the read began.
     pub id: RecordId,
-    /// The digest of the committed state when it began.
+    /// The digest of the committed state when the read began.
     pub(super) digest: Digest,
 }
 
@@ -37,7 +37,8 @@ impl RecordView {
     }
 }
 
-/// Checks a read that saw `view` in a state with `digest`. Its content is known only if nothing was committed meanwhile.
+/// Checks a read that returned `view` from a state with `digest`. The exact value is checked only if the state did not change during
+/// the read.
 pub fn read(
     committed: &Committed,
     read: &RecordRead,
@@ -57,7 +58,7 @@ pub fn read(
     Ok(())
 }
 
-/// Checks the retained blocks of every member after healing.
+/// Checks every member's retained archive blocks, after all faults have been healed.
 pub fn at_end(committed: &Committed, members: &[(NodeId, Vec<Bytes>)]) -> Result<(), String> {
     let Some(((first, blocks), others)) = members.split_first() else { return Ok(()) };
     if let Some((other, _)) = others.iter().find(|(_, theirs)| theirs != blocks) {

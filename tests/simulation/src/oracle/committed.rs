@@ -1,4 +1,5 @@
-//! The committed order: each entry as it was first applied on any member, replayed on a separate model. The checks compare with it.
+//! The oracle's copy of the committed log. Each entry is recorded when the first member applies it, and is replayed on a separate state
+//! machine. The checks use that replay as their reference.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +16,7 @@ pub struct Step {
     pub digest: Digest,
 }
 
-/// The committed order.
+/// The committed log entries, and the state that results from replaying them.
 #[derive(Default)]
 pub struct Committed {
     pub inventory: Inventory,
@@ -26,7 +27,7 @@ pub struct Committed {
     /// The newest version of each evicted record.
     newest: Fetched,
     pub steps: BTreeMap<u64, Step>,
-    /// For each digest, the first and the last index at which the state had it.
+    /// For each state digest, the first and the last log index at which the state had that digest.
     pub by_digest: BTreeMap<Vec<u8>, (u64, u64)>,
     /// The versions of each row, with the index from which each was current.
     rows: BTreeMap<RowKey, Vec<(u64, Option<RowView>)>>,
@@ -38,17 +39,17 @@ pub fn key_of(digest: Digest) -> Vec<u8> {
 }
 
 impl Committed {
-    /// Whether the committed order has reached `index`.
+    /// Whether the log is committed up to `index`.
     pub fn has(&self, index: u64) -> bool {
         self.steps.keys().next_back().is_some_and(|last| index <= *last)
     }
 
-    /// The last entry and the digest after it.
+    /// The index of the last committed entry, and the state digest after it.
     pub fn last(&self) -> (u64, Digest) {
         self.upto(u64::MAX)
     }
 
-    /// The last entry of commands up to `index`, and the digest after it.
+    /// The index of the last entry with commands at or before `index`, and the state digest after it.
     pub fn upto(&self, index: u64) -> (u64, Digest) {
         let last = self.steps.range(..=index).next_back();
         last.map_or_else(|| (0, Inventory::new().digest()), |(index, step)| (*index, step.digest))
@@ -82,7 +83,7 @@ impl Committed {
         applied
     }
 
-    /// The state together with the whole archive.
+    /// A read view of the committed state that includes all archived records.
     pub fn history(&self) -> History<'_> {
         self.inventory.history(&self.newest)
     }

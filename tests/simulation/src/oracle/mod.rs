@@ -49,7 +49,7 @@ use storefront_ledger::StorefrontLedger;
 use time::Time;
 use votes::Votes;
 
-/// A leadership transfer this soon after a check of the target's archive counts as a handover.
+/// A leadership transfer within this time of a check of the target's archive is counted in `ARCHIVE_HANDOVERS`.
 const HANDOVER_NANOS: u64 = 200_000_000;
 
 /// A cheaply cloneable handle to the checks of one simulation.
@@ -82,7 +82,7 @@ pub struct RowRead {
 }
 
 impl Oracle {
-    /// Creates the checks for a new simulation. Only a seed with a storefront has `shelves`.
+    /// Creates the checks for a new simulation. `shelves` is given only for seeds that run the online-shop workload.
     pub fn new(world: World, shelves: Option<Vec<Shelf>>) -> Self {
         Self(Arc::new(Inner {
             world,
@@ -110,13 +110,14 @@ impl Oracle {
         look(&committed.inventory, &committed.movements)
     }
 
-    /// Passes the goods, the committed state and its records to `look`, if the seed has a storefront.
+    /// Passes the simulated shelves, the committed state and its ledger to `look`. Returns `None` unless the seed runs the online-shop
+    /// workload.
     pub fn with_shelves<T>(&self, look: impl FnOnce(&mut Shelves, &Inventory, &[Record]) -> T) -> Option<T> {
         let committed = self.0.committed.lock();
         Some(look(&mut self.0.shelves.as_ref()?.lock(), &committed.inventory, &committed.records))
     }
 
-    /// The index of the last entry of commands that was applied anywhere, and the digest after it.
+    /// The index of the last entry with commands that any member has applied, and the state digest after it.
     pub fn last(&self) -> (u64, Digest) {
         self.0.committed.lock().last()
     }
@@ -143,7 +144,7 @@ impl Oracle {
         self.report_if_failed("acknowledged", self.0.attempts.lock().not_applied(actor));
     }
 
-    /// A member could not look up an id. The nemesis always leaves a copy of each record, so that must be temporary.
+    /// Checks a failed archive look-up. The failure must be temporary, because fault injection always leaves a copy of each record.
     pub fn archive_unavailable(&self, error: &ArchiveError) {
         if let ArchiveError::CatchingUp { .. } = error {
             self.0.world.cover(|coverage| coverage.count(ARCHIVE_CATCHING_UP, 1));
@@ -152,7 +153,7 @@ impl Oracle {
         }
     }
 
-    /// Any request that has taken effect and is safe to retry.
+    /// Picks a random request that has already taken effect and is safe to retry.
     pub fn old_request(&self) -> Option<Request> {
         self.0.world.draw(|rng| self.0.one_effect.lock().any_request(rng))
     }
@@ -180,7 +181,7 @@ impl Oracle {
         self.0.attempts.lock().floor
     }
 
-    /// Checks a read. For a linearizable read, `floor` is the result of [`Self::read_began`]. Without it the read may be stale.
+    /// Checks a read. For a linearizable read, `floor` is the result of [`Self::read_began`]. If it is `None`, the read may be stale.
     pub fn read(&self, floor: Option<u64>, row_read: &RowRead) {
         self.0.world.cover(|coverage| coverage.count("reads checked", 1));
         let committed = self.0.committed.lock();
@@ -216,7 +217,7 @@ impl Oracle {
         self.report_if_failed("votes", checked);
     }
 
-    /// The highest term in which a member has voted or followed.
+    /// The highest Raft term in which a member has voted or accepted a leader.
     pub fn promised(&self, member: NodeId) -> u64 {
         self.0.votes.lock().promised(member)
     }
@@ -293,7 +294,7 @@ impl Oracle {
         });
         self.report_if_failed("one_effect", retried.map(drop));
         if let Some(shelves) = &self.0.shelves {
-            // The naive model has no storefront commands, so the shelf oracle checks the replies instead.
+            // The reference model lacks the online-shop commands, so check the replies against the simulated shelves instead.
             let mut shelves = shelves.lock();
             self.report_if_failed("shelf", shelves.check(&committed.inventory, entry, applied));
             let situations = std::mem::take(&mut shelves.front.situations);
@@ -337,7 +338,8 @@ impl Oracle {
     }
 }
 
-/// The outcome of a storefront command, unless it was only rolled back with its batch.
+/// The coverage label for the outcome of a model version 5 command. `None` for other commands, and for those rolled back with their
+/// batch.
 fn verdict_on(command: &Command, reply: &Reply) -> Option<&'static str> {
     match reply.result {
         _ if command.model_version() != FULFILLMENT_VERSION => None,
@@ -362,7 +364,7 @@ fn name_of(value: &impl std::fmt::Debug) -> String {
     }
 }
 
-/// Reports the entries and snapshots that one member applies to the oracle.
+/// Reports to the oracle each entry and snapshot that one member applies.
 pub struct Observer {
     oracle: Oracle,
     member: NodeId,

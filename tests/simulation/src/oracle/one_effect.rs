@@ -1,6 +1,6 @@
-//! Each id and idempotency key has one effect in the committed order, and a retry is answered as a replay.
+//! Checks that each id and idempotency key takes effect only once in the committed log, and that a retry gets a replayed response.
 //!
-//! It sees only requests and replies, so it cannot tell whether a record was in memory or archived.
+//! The check sees only requests and replies, so it cannot tell whether a record was in memory or archived.
 
 use std::collections::BTreeMap;
 
@@ -22,7 +22,7 @@ pub enum RecordId {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Id {
     Record(RecordId),
-    /// A payment that failed may succeed later.
+    /// The outcome is part of the id, because a payment that failed may succeed later.
     Payment(OrderId, String, PaymentOutcome),
     Fulfillment(OrderId, String),
     Refund(OrderId, String),
@@ -45,7 +45,7 @@ impl Id {
     }
 }
 
-/// The coverage counters of retries in entries with archived records, by the kind of their id.
+/// The coverage counters for retries in log entries that carry records fetched from the archive, one per kind of id.
 pub const RETRIES: [&str; 7] = [
     "archive: hold retried",
     "archive: order retried",
@@ -56,10 +56,10 @@ pub const RETRIES: [&str; 7] = [
     "archive: key retried",
 ];
 
-/// The effects so far.
+/// Tracks the ids and idempotency keys that have taken effect so far.
 #[derive(Default)]
 pub struct OneEffect {
-    /// For each id, the time of its effect and its request's place in `requests`.
+    /// For each id, the time when it took effect and the index of its request in `requests`.
     effects: BTreeMap<Id, (ClusterTime, usize)>,
     requests: Vec<Request>,
     /// The records that were created, each with the index of its entry, in order.
@@ -103,26 +103,27 @@ impl OneEffect {
         Ok(retried)
     }
 
-    /// The request with which an id took effect. A key is ignored after the shortest possible window; `replies` knows the exact one.
+    /// The request with which `id` first took effect. An idempotency key is ignored once it is older than the minimum dedup window; the
+    /// `replies` check covers the configured window.
     fn first_request(&self, id: &Id, now: ClusterTime) -> Option<&Request> {
         let &(at, place) = self.effects.get(id)?;
         let is_expired = matches!(id, Id::Key(_)) && now.since(at) > Setting::KeyWindowMs.range().0;
         (!is_expired).then(|| &self.requests[place])
     }
 
-    /// Any request that took effect and is safe to retry.
+    /// Picks a random request that took effect and is safe to retry.
     pub fn any_request(&self, rng: &mut Rng) -> Option<Request> {
         rng.choice(&self.requests).cloned()
     }
 
-    /// Any record that was created by the entries up to `index`.
+    /// Picks a random record among those created by the log entries up to `index`.
     pub fn any_record(&self, index: u64, rng: &mut Rng) -> Option<RecordId> {
         let count = self.created.partition_point(|(at, _)| *at <= index);
         rng.choice(&self.created[..count]).map(|(_, id)| *id)
     }
 }
 
-/// A retry is replayed, unless its batch is aborted or it reports the failure of a payment that has succeeded since.
+/// A retry must get a replayed reply, unless its batch is aborted or it reports the failure of a payment that has since succeeded.
 fn is_valid_for_retry(id: &Id, reply: &Reply) -> bool {
     reply.replayed
         || matches!(

@@ -5,7 +5,8 @@ use super::RowRead;
 use super::acknowledged::Attempts;
 use super::committed::{Committed, key_of};
 
-/// Checks one read. A read without a `floor` may be stale, but must still show a committed state.
+/// Checks one read. `floor` is the lowest log index that a linearizable read may reflect. If it is `None`, the read may be stale, but
+/// must still return a committed state.
 pub fn read(
     committed: &Committed,
     attempts: &mut Attempts,

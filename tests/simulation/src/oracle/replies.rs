@@ -8,7 +8,7 @@ use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Out
 
 use holdfast_oracles::naive::Naive;
 
-/// The naive model.
+/// Checks replies against the reference model that it wraps.
 pub struct Replies(Naive);
 
 impl Default for Replies {
@@ -18,7 +18,7 @@ impl Default for Replies {
 }
 
 impl Replies {
-    /// Checks the next entry of the committed order.
+    /// Applies the next committed entry to the reference model, and compares the outcome with `applied`.
     pub fn check(&mut self, entry: &Entry, applied: &Applied) -> Result<(), String> {
         let mut translated = entry.clone();
         translated.requests.iter_mut().for_each(|request| to_naive(&mut request.command));
@@ -37,7 +37,7 @@ impl Replies {
     }
 }
 
-/// Leaves out the settings that only decide where records are kept.
+/// Removes the settings that only control where records are stored, because the reference model has no archive.
 fn to_naive(command: &mut Command) {
     if let Command::Configure { changes } = command {
         changes.retain(|&ConfigChange { setting, value }| {
@@ -49,10 +49,11 @@ fn to_naive(command: &mut Command) {
     }
 }
 
-/// Undoes [`to_naive`] in a reply. The settings that it left out are taken from the `actual` reply.
+/// Copies the fields that the reference model does not track, such as the settings removed by [`to_naive`], from `actual` to
+/// `expected`.
 fn from_naive(expected: &mut Reply, actual: &Reply) {
     match (&mut expected.result, &actual.result) {
-        // The naive model has no refund keys, which are all that such a detail holds. The shelf oracle checks them.
+        // The reference model has no refund idempotency keys, so copy the order detail that holds them. The shelf oracle checks them.
         (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual)))
             if actual
                 .payments

@@ -1,5 +1,5 @@
-//! The physical-shelf oracle of the model's tests, applied to the committed order: no unit is promised twice, no more comes back
-//! than left, nothing possible is refused, and balances, availability and signals describe the shelves after every entry.
+//! Checks the committed log against simulated physical shelves. No unit may be reserved twice, returns may not exceed sales, and no
+//! valid request may be refused. Balances, availability and stock signals must match the shelves after every entry.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use holdfast_oracles::chain::operation::Operation;
 use holdfast_oracles::chain::{Shelf, Storefront};
 use holdfast_oracles::chain_adapter as adapter;
 
-/// The goods of a storefront seed.
+/// The simulated physical goods, for seeds that run the online-shop workload.
 pub struct Shelves {
     pub shelves: Vec<Shelf>,
     pub front: Storefront,
@@ -34,9 +34,9 @@ impl Shelves {
         requests
     }
 
-    /// Checks the next entry of the committed order, and the state after it.
+    /// Checks the next committed entry, and the state after it.
     pub fn check(&mut self, inventory: &Inventory, entry: &Entry, applied: &Applied) -> Result<(), String> {
-        // One atomic batch creates all rows.
+        // Skip the check until the stock rows exist. One atomic batch creates all of them.
         if inventory.last_seq().0 == 0 {
             return Ok(());
         }

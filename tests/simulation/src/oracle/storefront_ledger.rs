@@ -1,5 +1,6 @@
-//! The invariants of a storefront seed. It rebuilds every row's balances (including committed, blocked and incoming stock) and every
-//! order's status from the ledger, and compares them with the state. The model's own replay and audit must agree.
+//! Checks the ledger invariants for seeds that run the online-shop workload. It rebuilds every row's balances (including committed,
+//! blocked and incoming stock) and every order's status from the ledger, and compares them with the state. The model's own replay and
+//! audit must agree.
 
 use std::collections::BTreeMap;
 
@@ -66,7 +67,7 @@ impl StorefrontLedger {
                 return Err(format!("the last event of {id} says {status:?}, and the state has {order:?}"));
             }
         }
-        // An archived order cannot change without another event.
+        // Stop tracking archived orders, because they cannot change without writing another order event.
         self.orders.retain(|&id, _| inventory.order(id).is_some());
         if self.replay.stock_digest() != inventory.digest().stock {
             return Err("the model's replay gives another digest of the stock".to_owned());

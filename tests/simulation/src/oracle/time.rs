@@ -12,10 +12,10 @@ const MILLION: i128 = 1_000_000;
 /// clocks round to whole nanoseconds.
 const ROUNDING_NANOS: i128 = 1_001_000;
 
-/// The upper bound on cluster time.
+/// Checks that cluster time advances no faster than a clock with the maximum drift.
 #[derive(Default)]
 pub struct Time {
-    /// The smallest lead of cluster time over the fastest possible clock so far, in nanoseconds. Both start at zero.
+    /// The minimum so far of cluster time minus the reading of the fastest possible clock, in nanoseconds. Both clocks start at zero.
     least_ahead: i128,
 }
 

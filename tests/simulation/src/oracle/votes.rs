@@ -11,7 +11,7 @@ use holdfast_replica::transport::message::{AppendResponse, Envelope, PeerRequest
 pub struct Votes {
     /// The candidate that each member voted for in each term.
     given: BTreeMap<(NodeId, u64), NodeId>,
-    /// The highest term in which a member voted or followed.
+    /// For each member, the highest Raft term in which it has voted or accepted a leader.
     promised: BTreeMap<NodeId, u64>,
     /// The members that have lost data, each with the index that it must apply before it may vote.
     damaged: BTreeMap<NodeId, u64>,
@@ -26,7 +26,7 @@ impl Votes {
         *known = (*known).max(floor);
     }
 
-    /// Lets a member that lost data vote again once `index` has reached its floor.
+    /// Lets a member that lost data vote again, once its applied `index` has reached the one recorded by [`Self::damaged`].
     pub fn caught_up(&mut self, member: NodeId, index: u64) {
         if self.damaged.get(&member).is_some_and(|floor| index >= *floor) {
             self.damaged.remove(&member);
@@ -46,13 +46,13 @@ impl Votes {
         }
     }
 
-    /// The highest term in which a member has voted or followed.
+    /// The highest Raft term in which a member has voted or accepted a leader.
     pub fn promised(&self, member: NodeId) -> u64 {
         self.promised.get(&member).copied().unwrap_or_default()
     }
 
-    /// Checks a member's response. `before` is the highest term that it had promised when the request arrived. The current term would
-    /// be too strict, because responses can be reordered: a heartbeat's overtakes that of an append that waits for the disk.
+    /// Checks a member's response. `before` is the highest term that it had promised when the request arrived. Its current term would
+    /// be too strict, because responses can be reordered: a heartbeat response can overtake an append response that waits for the disk.
     pub fn response_sent(
         &mut self,
         to: NodeId,

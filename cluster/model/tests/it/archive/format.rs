@@ -1,4 +1,4 @@
-//! The encoding of archived records, which is a storage format, and the handling of corrupt ones.
+//! Tests that the on-disk encoding of archived records is stable, and that the model handles corrupt records.
 
 use std::fmt::Write as _;
 
@@ -71,7 +71,7 @@ fn samples() -> Vec<(&'static str, Vec<Request>)> {
     ]
 }
 
-/// A shop whose archive has the record of each sample, in the same order.
+/// Builds a fixture whose archive holds one record for each of `samples()`, in the same order.
 fn archived_samples() -> Shop {
     let mut shop = Shop::without_memory();
     for (name, requests) in samples() {
@@ -84,7 +84,7 @@ fn archived_samples() -> Shop {
     shop
 }
 
-/// Retries every sample, and sends the commands that change an ended record.
+/// A retry of every sample request, and the commands that modify a record after it has ended, such as a late confirmation.
 fn late_requests() -> Vec<Request> {
     let mut commands =
         vec![Command::Confirm { hold: hold(1), lines: None, reacquire: true }, reserve(hold(3))];
@@ -108,7 +108,7 @@ fn hex(bytes: &[u8]) -> String {
     })
 }
 
-/// Archives on disk have these bytes. A new encoding needs a new variant, and the old lines must stay.
+/// Existing archives contain these bytes. A new encoding needs a new enum variant, and the golden file must keep its old lines.
 #[test]
 fn each_kind_of_archived_record_keeps_its_encoding() {
     let mut actual = String::new();
@@ -156,7 +156,7 @@ fn an_unreadable_attached_record_refuses_the_entry_instead_of_making_its_id_new(
     }
 }
 
-/// Applies an entry that may be corrupt. The state must still evict, and survive a snapshot.
+/// Applies an entry that may carry a corrupt archived record. Eviction and a snapshot round trip must still work afterwards.
 fn apply_corrupt(shop: &Shop, entry: &Entry) {
     let mut inventory = copy(&shop.inventory);
     assert_eq!(inventory.apply(entry).replies.len(), entry.requests.len());
@@ -206,7 +206,7 @@ proptest! {
         shop.send_all(late_requests());
         shop.run([Command::Tick]);
         prop_assert!(shop.inventory.archived_after(Seq(0)).count() > 0);
-        // The archive's counters and its tail are the last two chunks.
+        // The last two snapshot chunks hold the archive's counters and its tail (evicted records that are still in memory).
         let mut chunks: Vec<Vec<u8>> = shop.inventory.freeze().chunks().collect();
         let chunk = chunks.len() - from_end;
         chunks[chunk] = damaged(&chunks[chunk], &edits);

@@ -38,7 +38,7 @@ impl Archive {
         self.indexed = position;
     }
 
-    /// The look-up of a leader whose state is `inventory`.
+    /// Searches the archive for the records that `requests` refer to, as a leader with state `inventory` does before it proposes them.
     pub fn look_up(&self, inventory: &Inventory, requests: &[Request], covered: Seq) -> ArchiveLookup {
         let (mut ids, mut found) = (Vec::new(), Vec::new());
         requests.iter().for_each(|request| inventory.ids_to_look_up(request, covered, &mut ids));
@@ -51,7 +51,7 @@ impl Archive {
         ArchiveLookup::new(covered, found)
     }
 
-    /// Runs `read`, and runs it again with the archived records that it missed.
+    /// Runs `read` against memory, and then again with the archived records that the first run did not find there.
     pub fn read<T>(&self, inventory: &Inventory, read: impl Fn(&History<'_>) -> T) -> T {
         let none = Fetched::new();
         let history = inventory.history(&none);

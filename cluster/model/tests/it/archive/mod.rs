@@ -1,4 +1,4 @@
-//! Model version 6, in which old records move to an archive that the leader reads.
+//! Tests of the archive, added in model version 6: old records are evicted from memory, and the leader fetches them on demand.
 
 mod format;
 mod leader;

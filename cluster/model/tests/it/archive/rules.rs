@@ -1,4 +1,4 @@
-//! The rules of eviction, look-ups and trimming, one at a time.
+//! Tests each rule for evicting records to the archive, looking them up there and trimming the archive.
 
 use holdfast_model::{
     ARCHIVE_VERSION, ArchiveId, ArchiveLookup, Command, FULFILLMENT_VERSION, Fetched, HoldId, OrderAction,
@@ -15,7 +15,7 @@ use crate::mixed::{copy, keyless};
 
 const MINUTE_MS: u64 = 60_000;
 
-/// The memory that an ended hold with one line accounts for.
+/// The bytes that an ended hold with one line counts towards the memory budget.
 const HOLD_BYTES: u64 = 176;
 
 fn key_id(request: &Request) -> ArchiveId {
@@ -214,7 +214,7 @@ fn the_backlog_after_an_upgrade_drains_through_ticks_of_bounded_size() {
         shop.run([Command::Tick]);
         evicted.push(shop.archive.last().0 - before.0);
     }
-    // An entry evicts 256 records and 5 more per request. All ticks but the first carry a look-up.
+    // An entry evicts up to 256 records plus 5 per request. From the second tick on, the archive look-up counts as one more request.
     assert_eq!(evicted, [261, 266, 266, 197]);
     assert!(shop.send(keyless(reserve(hold(1)))).replayed);
 }

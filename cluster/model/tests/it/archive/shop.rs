@@ -20,7 +20,7 @@ pub struct Shop {
 }
 
 impl Shop {
-    /// Item A in the stores S1 and S2.
+    /// Creates a fixture at model version `to`, with item A in the stores S1 and S2.
     pub fn at_version(to: u32, settings: &[(Setting, u64)]) -> Self {
         let mut shop = Self { inventory: Inventory::new(), archive: Archive::default(), now_ms: 0 };
         let create =
@@ -46,7 +46,7 @@ impl Shop {
         self.archive.look_up(&self.inventory, requests, self.archive.last())
     }
 
-    /// Applies one entry with a current look-up, and returns the replies to `requests`.
+    /// Applies `requests` as one log entry, with an up-to-date archive look-up attached, and returns their replies.
     pub fn send_all(&mut self, requests: Vec<Request>) -> Vec<Reply> {
         let lookup = (!self.archive.records.is_empty()).then(|| self.look_up(&requests));
         let count = requests.len();
@@ -69,7 +69,7 @@ impl Shop {
         }
     }
 
-    /// Applies two ticks. The first evicts the records that are due, and the second drops them from the archive tail.
+    /// Applies two ticks. The first evicts the records that are due, and the second drops the in-memory copies of the evicted records.
     pub fn settle(&mut self) {
         self.run([Command::Tick]);
         self.run([Command::Tick]);
@@ -80,7 +80,7 @@ impl Shop {
         self.archive.records.iter().flat_map(ArchivedRecord::ids).collect()
     }
 
-    /// The units that S1 has sold or sent, less those that came back.
+    /// The net decrease of item A's on-hand stock in store S1 since the fixture was created.
     pub fn units_gone(&self) -> i64 {
         OPENING - self.inventory.row(&parsed("S1"), &parsed("A")).unwrap().on_hand()
     }
@@ -134,7 +134,7 @@ pub fn transfer_at_once(number: u128) -> Command {
     Command::Transfer { transfer, item, from, to, qty: one(), at_once: true, reason, reference }
 }
 
-/// A sale of one unit, with an event that occurred at time 0 if it has an id.
+/// A sale of one unit. If `event` is given, the sale carries that event id and an event time of 0.
 pub fn sale(event: Option<&str>) -> Command {
     let event = event.map(|id| Event { id: parsed(id), occurred_at: UtcMillis(0) });
     Command::RecordSale {

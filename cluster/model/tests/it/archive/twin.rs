@@ -1,5 +1,5 @@
-//! Random sequences on two states that must be indistinguishable: a twin that keeps everything in memory, and a live state that
-//! keeps little or nothing and depends on the look-ups of a lagging leader.
+//! Differential test of the archive. Random commands must give the same results on two state machines: `twin` keeps all records in
+//! memory, while `live` evicts most of them and relies on a lagging leader to fetch them from the archive.
 
 use std::collections::VecDeque;
 
@@ -18,14 +18,14 @@ use crate::mixed::generator::{Generator, ITEMS, STORES, parsed};
 use crate::mixed::views::Views;
 use crate::mixed::{check_encodings, copy, keyless};
 
-/// The most entries by which the leader's state lags, and the most records by which its index lags behind that.
+/// The maximum lag of the leader's state, in log entries, and the maximum further lag of its archive index, in records.
 const MAX_IN_FLIGHT: usize = 4;
 const MAX_INDEX_LAG: u64 = 6;
 
-/// The most records that one entry of these sequences can evict, including those that it brought back.
+/// An upper bound on the records that one log entry evicts in these tests, including records that it restored from the archive.
 const MAX_EVICTED_PER_ENTRY: u64 = 30;
 
-/// The most memory that the hold of an order accounts for, with a line on each of the 12 rows.
+/// An upper bound on the bytes that an order's hold counts towards the memory budget: one with a line on each of the 12 stock rows.
 const MAX_HOLD_BYTES: u64 = 160 + 16 * 12;
 
 /// Counts how often the runs reached each case that the tests must cover.
@@ -33,14 +33,14 @@ const MAX_HOLD_BYTES: u64 = 160 + 16 * 12;
 struct Coverage {
     retries: u64,
     retries_from_attached: u64,
-    /// The other retries that name a record of the archive tail. The rest name only rows, or records that are open or recent.
+    /// Retries served from the archive tail (evicted records still in memory), rather than from a record attached by the leader.
     retries_from_tail: u64,
-    /// Commands that changed an attached record, such as late payments and returns.
+    /// Commands that modified a record fetched from the archive, such as late payments and returns.
     changes_of_attached: u64,
     /// Ids that the leader did not look up, and that were evicted before the entry was applied.
     evicted_in_flight: u64,
     stale_lookups: u64,
-    /// Attached holds, orders, transfers, keys and events.
+    /// The numbers of holds, orders, transfers, idempotency keys and store events that the leader fetched from the archive.
     attached: [u64; 5],
 }
 
@@ -94,7 +94,7 @@ impl<'a> Run<'a> {
 
     fn old_request(&mut self) -> Option<Request> {
         let mut request = self.rng.choice(&self.sent)?.clone();
-        // Without its key, only the ids in the command identify the retry.
+        // Sometimes drop the idempotency key, so that only the ids in the command identify the request as a retry.
         request.key.take_if(|_| self.rng.u8(..3) == 0);
         Some(request)
     }
@@ -111,7 +111,8 @@ impl<'a> Run<'a> {
             .index_up_to(self.archive.indexed.max(Seq(self.archive.last().0.saturating_sub(index_lag))));
     }
 
-    /// Applies `entry` with `lookup` to the live state. The twin, which gets `twins`, must write the same records.
+    /// Applies `entry` with the archive look-up to `self.live`, and the entry `twins` to `self.twin`. Both must write the same ledger
+    /// records.
     fn apply(&mut self, mut entry: Entry, lookup: ArchiveLookup, twins: &Entry) -> (Vec<Reply>, Vec<Reply>) {
         entry.requests.push(keyless(Command::ArchiveLookup(lookup)));
         let (applied, expected) = (self.live.apply(&entry), self.twin.apply(twins));
@@ -137,7 +138,7 @@ impl<'a> Run<'a> {
             self.coverage.stale_lookups += 1;
         }
 
-        // The index may advance between the choice of a position and the search.
+        // The archive index may advance while the leader searches it, so the look-up may report a slightly older position.
         let covered = dropped.max(Seq(self.archive.indexed.0.saturating_sub(self.rng.u64(..2))));
         let lookup = self.archive.look_up(&self.leader, &entry.requests, covered);
         let needs_attached = self.note_lookup(&entry.requests, &lookup);
@@ -165,7 +166,8 @@ impl<'a> Run<'a> {
         }
     }
 
-    /// Returns for each request whether it needs an attached record that the live state will not have.
+    /// Updates the coverage counters, and returns for each request whether it depends on a record that `lookup` fetched from the
+    /// archive.
     fn note_lookup(&mut self, requests: &[Request], lookup: &ArchiveLookup) -> Vec<bool> {
         let attached: Vec<ArchiveId> = lookup.found.iter().flat_map(ArchivedRecord::ids).collect();
         attached.iter().for_each(|id| self.coverage.attached[usize::from(id.to_bytes()[0]) - 1] += 1);
@@ -175,7 +177,8 @@ impl<'a> Run<'a> {
             self.live.ids_to_look_up(request, lookup.covered, &mut needed);
             needs_attached.push(needed.iter().any(|id| attached.contains(id)));
 
-            // A look-up that covers everything lists the ids that are not in the tables.
+            // With `Seq(u64::MAX)`, `ids_to_look_up` ignores the archive tail and lists the ids that are missing from the in-memory
+            // tables.
             self.leader.ids_to_look_up(request, Seq(u64::MAX), &mut on_leader);
             self.live.ids_to_look_up(request, Seq(u64::MAX), &mut on_live);
             let is_in_tail = |id| {
@@ -259,7 +262,7 @@ fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
     for _ in 0..250 {
         let mut views = Views::of(&run.twin);
         if generator.chance(3) {
-            // The generator prefers the last orders, so this makes it pay and return old ones.
+            // The generator prefers recent orders. Hiding them makes it generate payments and returns for old ones.
             views.orders.truncate(generator.rng.usize(..=views.orders.len()));
         }
         if generator.chance(8) {
@@ -273,7 +276,7 @@ fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
         if !requests.is_empty() && generator.chance(6) {
             requests.insert(0, keyless(Command::Atomic { commands: requests.len() as u32 }));
         }
-        // A retry in a batch is often aborted with it, so one more follows the batch.
+        // A retry inside an atomic batch is often rolled back with the batch, so add another retry after it.
         if !requests.is_empty() {
             requests.extend(run.old_request());
         }
@@ -302,7 +305,7 @@ fn evicting_everything_changes_no_reply_record_or_read_of_reversals_and_store_ev
     assert!(coverage.changes_of_attached >= 50 && coverage.retries_from_attached >= 50, "{coverage:?}");
 }
 
-/// These sequences retry under the same key with newly generated ids, so only the key leads to the archived record.
+/// These sequences retry with the same idempotency key but new server-generated ids, so only the key can find the archived record.
 #[test]
 fn evicting_everything_changes_no_reply_record_or_read_of_sequences_with_generated_ids() {
     let (mut runner, mut coverage) = (TestRunner::deterministic(), Coverage::default());
@@ -312,7 +315,8 @@ fn evicting_everything_changes_no_reply_record_or_read_of_sequences_with_generat
         for step in strategy.new_tree(&mut runner).unwrap().current() {
             let movements: Vec<Movement> = run.ledger.iter().filter_map(Record::movement).cloned().collect();
             let mut entry = writer.entry(&step, &run.twin, &movements);
-            // The two states differ in their settings, and the audit replays the whole ledger.
+            // Drop `Configure`, because the two states need different settings, and `TrimLedger`, because the audit replays the whole
+            // ledger.
             entry.requests.retain(|request| {
                 !matches!(request.command, Command::Configure { .. } | Command::TrimLedger { .. })
             });

@@ -1,4 +1,4 @@
-//! Draws commands of every model version. It reads the state, so that most commands name a record that exists.
+//! Generates random commands of every model version. It reads the state, so that most commands refer to a record that exists.
 
 mod shop_floor;
 
@@ -41,7 +41,7 @@ impl Generator {
         }
     }
 
-    /// A request on a row, hold, order or transfer. It carries the leader's look-up if it needs one.
+    /// A random request on a stock row, hold, order or transfer, including any ledger data that the leader would attach to it.
     pub fn request(&mut self, views: &Views, inventory: &Inventory, ledger: &[Record]) -> Request {
         let mut command = match self.rng.u8(..20) {
             0..5 => self.row_command(views, inventory),
@@ -148,7 +148,7 @@ impl Generator {
             .collect()
     }
 
-    /// `lines`, some of them from a group instead of their store.
+    /// Converts `lines` to sourced lines, some of which request stock from a store group instead of a specific store.
     fn sourced(&mut self, lines: Vec<Line>) -> Vec<SourcedLine> {
         let sourced = |line: Line| {
             let group = Source::Group { group: self.name("G", 3), allow_split: self.rng.bool() };
@@ -166,7 +166,7 @@ impl Generator {
         self.sourced(lines)
     }
 
-    /// Part of a line of a hold, which usually does not exceed `limit`.
+    /// Picks a random quantity from one line of a hold, for a partial operation. The quantity usually does not exceed `limit`.
     fn part(&mut self, lines: &[HoldLineView], limit: fn(&HoldLineView) -> u64) -> Vec<Line> {
         let usable: Vec<&HoldLineView> = lines.iter().filter(|line| limit(line) > 0).collect();
         let Some(line) = self.rng.choice(usable).filter(|_| !self.chance(10)) else { return self.lines() };

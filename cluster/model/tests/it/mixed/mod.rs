@@ -21,11 +21,12 @@ use views::{Consumer, Views};
 
 const SEEDS: u64 = 80;
 const ENTRIES: usize = 250;
-/// The entry before which a sequence with an odd seed is raised to version 7.
+/// The index of the entry before which runs with an odd seed upgrade to model version 7.
 const RAISED_AT: usize = 40;
 const MAX_REPLIES: usize = 100;
 
-/// The refusals of model versions 5 and 7 that the sequences must reach. `fulfillment_limits` and the scripts cover the others.
+/// The errors added in model versions 5 and 7 that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
+/// the others.
 const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
     UnknownRefund RefundExceedsPayment BatchAborted OutOfScope StockBlocked WriteOffBelowZero HoldChanged OpenQtyChanged \
     NotReversible AlreadyReversed";
@@ -63,12 +64,12 @@ impl Run {
         Entry { stamp: self.now, utc_offset_ms: Some(0), requests }
     }
 
-    /// An entry of ticks that expires and evicts the same records as `entry` does before its commands run.
+    /// Builds an entry of no-op ticks that triggers the same expiries and evictions as `entry`, without running its commands.
     fn ticks_for(&self, entry: &Entry) -> Entry {
         self.entry(vec![keyless(Command::Tick); entry.requests.len()])
     }
 
-    /// Applies an entry to every state but the twin, and checks what must hold after any entry.
+    /// Applies an entry to every state machine except `twin`, and checks the properties that must hold after any entry.
     fn apply(&mut self, entry: &Entry) -> Applied {
         let applied = self.live.apply(entry);
         assert_eq!(applied.replies.len(), entry.requests.len());
@@ -128,7 +129,7 @@ impl Run {
         let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
         assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
 
-        // A refusal by a guard or for an outdated look-up is never stored.
+        // `OutOfScope` and `StaleLookup` errors are never stored under the idempotency key.
         let is_stored = !matches!(reply.result, Err(Refusal::OutOfScope { .. } | Refusal::StaleLookup));
         if request.key.is_some() && is_stored {
             let again = self.apply(&entry);
@@ -142,7 +143,8 @@ impl Run {
         requests.insert(0, keyless(Command::Atomic { commands }));
         let mut entry = self.entry(requests);
         if !keeps_keys {
-            // An aborted batch stores its refusals under their keys. Without those keys it must leave no trace at all.
+            // An aborted batch stores each error under its request's idempotency key. Remove those keys, so that it must change
+            // nothing.
             let replies = copy(&self.live).apply(&entry).replies;
             for (request, reply) in entry.requests.iter_mut().zip(replies) {
                 request.key.take_if(|_| reply.result.is_err_and(|refusal| refusal != Refusal::BatchAborted));
@@ -202,7 +204,7 @@ fn check_retry(request: &Request, first: &Reply, again: &Reply) {
     assert!(again.replayed && again.seq == first.seq, "{request:?} got {first:?}, then {again:?}");
     match (&first.result, &again.result) {
         (Ok(first), Ok(again)) => assert_eq!(std::mem::discriminant(first), std::mem::discriminant(again)),
-        // A stored refusal keeps only a few lines, and only rows that the command names.
+        // A replayed error may list fewer lines and rows than the original, so compare only its variant.
         (Err(first), Err(again)) if is_abridged(again) => assert_eq!(variant_of(first), variant_of(again)),
         (first, again) => assert_eq!(first, again, "{request:?}"),
     }
@@ -228,7 +230,7 @@ pub fn check_encodings(entry: &Entry, applied: &Applied) {
         assert_eq!(codec::encode_fast(record), bytes);
         assert_eq!(codec::decode::<Record>(&bytes).unwrap(), *record);
         assert_eq!(codec::decode_fast::<Record>(&bytes).unwrap(), *record);
-        // Earlier releases wrote the variant's number and then its fields.
+        // The encoding must match that of earlier releases: the enum variant's index followed by its fields.
         match record {
             Record::Movement(movement) => match &movement.detail {
                 None => assert_eq!(bytes, codec::encode(&(0_u32, movement))),
@@ -263,7 +265,7 @@ fn play(seed: u64) -> BTreeSet<String> {
     let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
     let mut setup =
         vec![Command::RaiseModelVersion { to: FULFILLMENT_VERSION }, Command::Configure { changes }];
-    // The last store starts without rows, so that a batch can be the first to name it.
+    // The last store starts without stock rows, so that an atomic batch can be the first to use that store.
     for store in &STORES[..STORES.len() - 1] {
         setup.extend(ITEMS.map(|item| Command::CreateSku {
             store: parsed(store),
@@ -276,7 +278,8 @@ fn play(seed: u64) -> BTreeSet<String> {
 
     for entry in 0..ENTRIES {
         if entry == RAISED_AT && seed % 2 == 1 {
-            // From here on records would be archived, and a refusal could bring one back.
+            // Version 7 archives old records, and even a refused request can restore one to memory. Long retention windows prevent
+            // that.
             let windows = [Setting::KeyWindowMs, Setting::EndedWindowMs];
             let changes = windows.map(|setting| ConfigChange { setting, value: 86_400_000 }).to_vec();
             run.apply_single(keyless(Command::Configure { changes }));

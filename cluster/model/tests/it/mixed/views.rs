@@ -1,4 +1,5 @@
-//! The results of every read of a state, and a feed consumer that must derive the same stock levels from the ledger alone.
+//! Collects the results of every query on a state, and defines a feed consumer that must derive the same stock levels from the ledger
+//! alone.
 
 use std::collections::BTreeMap;
 
@@ -87,7 +88,7 @@ impl Views {
     }
 }
 
-/// Follows the feed, and knows a row's stock level only from its opening stock and its signals.
+/// A change-feed consumer that tracks whether each row is low or out of stock, using only its opening stock and stock-level signals.
 #[derive(Default)]
 pub struct Consumer {
     /// Whether each row is out of stock, and whether it is low on stock.

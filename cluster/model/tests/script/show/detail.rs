@@ -146,7 +146,7 @@ impl Show for Reversal {
     }
 }
 
-/// The model derives the id of an arrival's block, so the id is not shown.
+/// When blocked goods arrive, the model generates the id of their new stock block, so only the source block is printed.
 impl Show for BlockedGoods {
     fn show(&self) -> String {
         format!("from block {}", self.from.uuid().as_u128())

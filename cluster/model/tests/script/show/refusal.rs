@@ -1,4 +1,4 @@
-//! Formats refusals.
+//! Formats the model's errors (`Refusal`) as script output.
 
 use holdfast_model::{ChangedTotal, Refusal, ShortLine, Source, UnsourcedLine};
 
@@ -27,7 +27,7 @@ impl Show for ShortLine {
     }
 }
 
-/// Formats the rows or lines of a refusal, followed by the number that it omits.
+/// Formats the stock rows or lines that an error lists, followed by the number of further ones that it omits.
 fn named<T: Show>(things: &[T], omitted: u32) -> String {
     let more = if omitted == 0 { String::new() } else { format!("{omitted} more") };
     joined(things.iter().map(Show::show).chain([more]), "; ")

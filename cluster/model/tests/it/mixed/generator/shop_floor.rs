@@ -1,4 +1,4 @@
-//! Draws the commands, options and guards of model version 7.
+//! Generates the commands, command options and scope checks that model version 7 adds.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use holdfast_model::{
 use super::{Generator, Views, parsed, quantity};
 
 impl Generator {
-    /// Sometimes replaces `command` with a reversal or a store event, and sometimes adds options or a scope to it.
+    /// Sometimes replaces `command` with a reversal or a store event, and sometimes adds options or a store restriction to it.
     pub(super) fn on_shop_floor(
         &mut self,
         command: Command,
@@ -28,7 +28,7 @@ impl Generator {
         }
     }
 
-    /// Blocks all units of a row that the latest order needs.
+    /// Simulates a product recall: blocks all stock of an item that the latest order needs.
     fn recall(&mut self, views: &Views) -> Option<Command> {
         let needed = &views.orders.last()?.hold.lines.first()?.row;
         let on_hand = views.rows.iter().find(|row| row.row == *needed)?.on_hand();
@@ -37,7 +37,7 @@ impl Generator {
         Some(Command::Block { hold: self.hold(), lines, reason: parsed("recalled"), reference: None })
     }
 
-    /// Reverses a recent record, which usually is one that moved goods.
+    /// Generates the reversal of a recent ledger record, usually of one that moved goods.
     fn reversal(&mut self, ledger: &[Record]) -> Option<Command> {
         let is_careless = self.chance(5);
         let fits =
