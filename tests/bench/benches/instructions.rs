@@ -45,7 +45,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Runs in the child process under valgrind: warms up a microbenchmark, and then runs it once for the count.
+/// Runs in the child process under valgrind: warms up a microbenchmark, and then runs it once while instructions are counted.
 fn counted(name: &str) {
     let benchmark =
         parts::all().into_iter().find(|part| part.name == name).expect("a microbenchmark has this name");

@@ -24,7 +24,7 @@ fn main() {
     divan::main();
 }
 
-/// Each sample is a single run, because a run changes the state from which the next one is prepared.
+/// Each sample times a single run, because every run changes the state and the next run's input must be prepared again.
 #[divan::bench(args = parts::all(), sample_size = 1, sample_count = 200)]
 fn part(bencher: Bencher<'_, '_>, benchmark: &Microbenchmark) {
     let part = RefCell::new((benchmark.make)());

@@ -54,7 +54,8 @@ impl Clients {
         Ok(Self { count, load, tasks })
     }
 
-    /// Waits for more new acknowledgements than there are clients, which responses already in flight cannot account for.
+    /// Waits until the cluster acknowledges writes again. Each client may have one old response in flight, so this waits for more
+    /// acknowledgements than there are clients.
     ///
     /// # Errors
     /// Fails if the cluster does not resume within [`TIMEOUT`].

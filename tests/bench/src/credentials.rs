@@ -15,7 +15,7 @@ use crate::failure::{During, Result, fail};
 use crate::issuer::{AUDIENCE, ISSUER, Issuer};
 use crate::room::RunConfig;
 
-/// The name of the API key that load generators use. Every command carries it as its actor.
+/// The name of the API key that load generators use. The cluster records this name as the actor of every command.
 const LOAD_KEY_NAME: &str = "storefront";
 
 /// How a cluster is secured.
@@ -26,7 +26,7 @@ pub enum Security {
     Plaintext,
     /// TLS for clients and mutual TLS between members, as `scripts/cluster` sets it up. Load generators present an API key.
     ApiKey,
-    /// The same, but load generators present a JWT.
+    /// Like `ApiKey`, but load generators present a JWT.
     Jwt,
 }
 
@@ -63,7 +63,7 @@ impl Credentials {
         if config.security == Security::Plaintext {
             return Ok(None);
         }
-        // An earlier cluster of this run may have had the same number.
+        // An earlier cluster of this benchmark run may have left its credentials in the same directory.
         if dir.exists() {
             fs::remove_dir_all(&dir).during(dir.display())?;
         }

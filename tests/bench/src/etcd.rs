@@ -16,7 +16,7 @@ use crate::process::Daemon;
 use crate::room::RunConfig;
 
 const MEMBERS: u8 = 3;
-/// The last byte of the first member's address. The other members follow it.
+/// The last byte of the first member's IP address. The other members have the next addresses.
 const FIRST_ADDRESS: u8 = 201;
 /// Rows created per transaction, which is etcd's limit on operations.
 const ROWS_PER_TRANSACTION: u64 = 128;

@@ -327,7 +327,8 @@ impl Holdfast {
         wrk.run().await?.checked(path)
     }
 
-    /// Adds a load's reservations to the expected totals. `unanswered` is how many may have been in flight when it stopped.
+    /// Adds a load's reservations to the totals that the final check expects. `unanswered` is the number of reservations that may have
+    /// been in flight when the load stopped.
     pub fn count(&mut self, result: &LoadResult, unanswered: u64) {
         self.acknowledged += result.ok;
         self.unanswered += result.failed() + unanswered;
@@ -457,7 +458,7 @@ impl Holdfast {
         self.http.clone()
     }
 
-    /// An SDK client. It has the admin key, because parts also use it for setup.
+    /// Returns an SDK client. It has the admin key, because benchmarks also use it for setup.
     pub fn client(&self) -> Result<Client> {
         let credentials = self.credentials.as_ref();
         let options = Options {

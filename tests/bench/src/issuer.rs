@@ -35,7 +35,7 @@ impl Issuer {
 
     /// The public key as a JWK set.
     pub fn jwks(&self) -> Value {
-        // An uncompressed point is a tag byte followed by both coordinates.
+        // One more address is allocated after the members' addresses, for the order service.
         let (x, y) = self.0.public_key().as_ref()[1..].split_at(32);
         json!({"keys": [
             {"kty": "EC", "crv": "P-256", "use": "sig", "alg": "ES256", "kid": KEY_ID, "x": encode(x), "y": encode(y)},

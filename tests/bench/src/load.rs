@@ -17,12 +17,12 @@ pub const SCRIPT: &str = include_str!("load.lua");
 /// wrk's OpenSSL settings, and the name of their file beside the script.
 pub const OPENSSL_CONF: (&str, &str) = ("openssl.cnf", include_str!("openssl.cnf"));
 
-/// A run needs more than this many successful requests per failed one. A few failures are tolerated, and reported with the result,
-/// because a busy machine can cause an election.
+/// A run is valid only with more than this many successful requests per failed one. A few failures are tolerated and reported, because
+/// a busy machine can cause an election.
 const MIN_OK_PER_FAILURE: u64 = 1000;
 
-/// wrk's duration includes its TLS handshakes, so a run gets one more second for each multiple of this many connections. The
-/// script leaves the time spent connecting out of the rate.
+/// The assumed rate of TLS handshakes. wrk counts them in its duration, so a run is extended by one second per this many connections.
+/// The script excludes the connection time from the measured rate.
 const HANDSHAKES_PER_SECOND: u64 = 1000;
 
 /// The result of one run of a load generator.
@@ -92,7 +92,7 @@ pub struct Wrk<'a> {
     pub rows: u64,
     /// Commands per batch.
     pub size: u64,
-    /// The revisions of the rows for `swap`, or the requests for `listed`.
+    /// An input file for the script: the rows' etcd revisions if `kind` is `swap`, or the request bodies if it is `listed`.
     pub file: Option<&'a Path>,
     pub connections: u64,
     /// The duration of the run.

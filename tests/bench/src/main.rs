@@ -89,7 +89,7 @@ struct Cli {
 }
 
 impl Cli {
-    /// The number of rounds of a part whose default is `usual`, after applying `--rounds` and `--quick`.
+    /// Returns the number of rounds of a benchmark whose default is `usual`, after applying `--rounds` and `--quick`.
     fn rounds(&self, usual: u16) -> usize {
         usize::from(self.rounds.unwrap_or(if self.quick { usual.min(QUICK_ROUNDS) } else { usual }))
     }
@@ -150,7 +150,7 @@ async fn run(cli: &Cli) -> Result<()> {
     let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
     parts.retain(|&part| part != Part::Ledger || !cli.parts.is_empty());
     parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
-    // `archive` takes over the cluster of `trading`, which must not run beside any other part.
+    // The `archive` benchmark reuses the cluster of `trading`. That cluster must not be running during any other benchmark.
     let is_shared = parts.contains(&Part::Trading) && parts.contains(&Part::Archive);
     if is_shared {
         parts.sort_by_key(|&part| (part == Part::Archive, part == Part::Trading));

@@ -77,7 +77,7 @@ impl Postgres {
             format!("host={} port={PORT} user=postgres application_name=s{number}", self.dir.display());
         self.run("pg_basebackup", ["-R", "-c", "fast", "-D", &data.display().to_string(), "-d", &source])?;
         self.configure(&data, &format!("port = {}\nprimary_conninfo = '{source}'\n", PORT + number))?;
-        // pg_basebackup writes its own `primary_conninfo` there, which would override the one above.
+        // pg_basebackup writes its own `primary_conninfo` to this file, which would override the setting above.
         self.overwrite(&data.join("postgresql.auto.conf"), "")?;
         self.serve(config, &data, &format!("standby-{number}"))?;
         self.wait_for(PORT + number).await

@@ -9,7 +9,7 @@ use crate::failure::{During, Result};
 use crate::load::{OPENSSL_CONF, SCRIPT};
 use crate::process::ProcessRegistry;
 
-/// The settings that all parts of a run share.
+/// The settings that all benchmarks of a run share.
 #[derive(Debug, Clone)]
 pub struct RunConfig {
     /// The directory for the data, logs and sockets of all servers.
@@ -20,19 +20,19 @@ pub struct RunConfig {
     pub node: PathBuf,
     /// The node program that `baseline` and `fulfillment` compare with.
     pub baseline_node: Option<PathBuf>,
-    /// Rounds of each part.
+    /// The number of rounds of each benchmark.
     pub rounds: usize,
     /// The duration of one measurement.
     pub seconds: u64,
     /// How Holdfast's clusters are secured.
     pub security: Security,
-    /// Rows of the larger cluster of `growth`, and of `backup`.
+    /// The number of stock rows in the `backup` benchmark, and in the larger cluster of the `growth` benchmark.
     pub growth_rows: u64,
-    /// The number of holds that `expiry` makes due at once.
+    /// The number of holds that expire at the same moment in the `expiry` benchmark.
     pub due_holds: u64,
-    /// Commands of `trading`, and archived records of `archive`.
+    /// The number of commands in the `trading` benchmark, and of archived records in the `archive` benchmark.
     pub commands: u64,
-    /// Size on disk of each store of `ledger`, in GB.
+    /// The size on disk to which the `ledger` benchmark grows each storage backend, in GB.
     pub ledger_gb: u64,
     /// Whether `--quick` was given.
     pub is_quick: bool,

@@ -13,7 +13,7 @@ use crate::failure::{During, Result, fail};
 const BUFFER_BYTES: usize = 256 << 10;
 /// An upper bound on the length of a cursor line.
 const LINE_BYTES: usize = 128;
-/// The start of the response. A subscriber that was refused would otherwise pass for an idle one.
+/// The expected start of the HTTP response. Without this check, a rejected subscriber would look like an idle one.
 const ACCEPTED: &str = "HTTP/1.1 200";
 
 /// Feed subscribers that keep reading until this is dropped.

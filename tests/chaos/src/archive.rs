@@ -1,5 +1,5 @@
-//! Makes a round's cluster archive ended records almost at once, counts the look-ups that found one, and checks that every node's
-//! archive is complete in the end.
+//! Configures the cluster to archive ended records (such as released holds) almost at once, counts archive hits, and checks at the end
+//! of the round that every node's archive is complete.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -13,13 +13,14 @@ use tokio::time::{Instant, sleep, timeout};
 use crate::web::ApiClient;
 use crate::wire::Request;
 
-/// The values of `recentHistoryBytes`, of which a round's seed picks one. The largest holds about a second of the default load.
+/// The values of `recentHistoryBytes`, the memory budget for ended records. A round's seed picks one. The largest is enough for about
+/// a second of the default load.
 const RECENT_HISTORY_BYTES: [u64; 3] = [0, 16 << 10, 128 << 10];
 
 /// The start of the line in `/metrics` that counts archive hits.
 const HITS: &str = "holdfast_archive_lookups_total{result=\"hit\"} ";
 
-/// The pause between two scrapes of a node. Its last hits before a kill are not counted.
+/// The interval between scrapes of a node's metrics. Archive hits between the last scrape and a kill are not counted.
 const SCRAPE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The timeout of one request.
@@ -28,7 +29,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(4);
 /// The pause between two attempts.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Sets a tiny `recentHistoryBytes`.
+/// Sets a tiny `recentHistoryBytes`, so that ended records move from memory to the archive almost at once.
 ///
 /// # Errors
 /// Fails if no node accepts the setting within `time_limit`.
@@ -102,7 +103,7 @@ impl HitCounter {
         Self { hits, _scrapers: scrapers }
     }
 
-    /// A lower bound on the hits of all nodes so far.
+    /// Returns a lower bound on the archive hits of all nodes so far.
     #[must_use]
     pub fn total(&self) -> u64 {
         self.hits.lock().expect("no scraper panics").values().sum()

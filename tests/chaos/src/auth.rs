@@ -70,7 +70,7 @@ async fn create_store_key(api: &ApiClient, store: usize, time_limit: Duration) -
         if Instant::now() > deadline {
             return Err(format!("cannot create the API key {name} within {time_limit:?}: {failure}"));
         }
-        // The key may exist now, but only the lost response had its secret.
+        // The API key may have been created, but its secret was lost with the response. Revoke the key before trying again.
         drop(api.send_request(0, revoke.clone(), REQUEST_TIMEOUT).await);
         sleep(RETRY_INTERVAL).await;
     }

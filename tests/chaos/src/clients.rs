@@ -1,5 +1,5 @@
-//! The main workload: clients that send operations on a few shelves at a time to random nodes, and retry uncertain outcomes. They also
-//! retry and read old operations, whose records have been archived by then.
+//! The main workload: clients that send operations to random nodes, and retry those with unknown outcomes. They work on a few shelves
+//! (independent groups of stock rows) at a time. They also retry and read old operations, whose records have been archived by then.
 
 use std::iter;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -12,16 +12,18 @@ use crate::history::{End, History};
 use crate::op::{Lines, Op, Reply};
 use crate::web::ApiClient;
 
-/// Clients per active shelf: more than one so that requests race, but few enough to keep the linearizability search fast.
+/// The number of clients per active shelf (group of stock rows): more than one so that requests race, but few enough to keep the
+/// linearizability search fast.
 const SHELF_CLIENTS: usize = 2;
 
 /// The most writes in one batch.
 const BATCH_OPERATIONS: usize = 8;
 
-/// The number of operations after which a shelf is replaced, which keeps the linearizability search fast.
+/// The number of operations after which clients move on to a new shelf (group of stock rows). Short histories keep the linearizability
+/// search fast.
 const SHELF_OPERATIONS: u64 = 36;
 
-/// Policies and retirements are sent only after this many operations on a shelf, because they cause many later refusals.
+/// Clients change a row's policy or retire it only after this many operations on its shelf, because both cause many later refusals.
 const LATE_OPERATIONS: u64 = 24;
 
 /// How many of a shelf's newest holds, orders and transfers the clients keep acting on.
@@ -36,10 +38,11 @@ const PAST_RECORDS: u64 = 500;
 /// The most attempts of one operation.
 const ATTEMPTS: u32 = 3;
 
-/// One step in this many goes back to an earlier operation.
+/// On average, one in this many client steps retries or reads an old operation.
 const STEPS_PER_LATE_RETRY: u32 = 12;
 
-/// A hold that clients act on. The flags limit some operations to one per hold, so that their ledger records are unambiguous.
+/// A hold that clients act on. The flags ensure that certain operations are sent only once per hold, so that each ledger record can be
+/// attributed to one operation.
 #[derive(Clone)]
 struct TrackedHold {
     hold: u64,
@@ -58,7 +61,7 @@ struct TrackedTransfer {
     is_partly_received: bool,
 }
 
-/// An active shelf.
+/// A shelf (an independent group of stock rows) that clients are currently using.
 struct Shelf {
     number: u64,
     used: AtomicU64,
@@ -140,7 +143,7 @@ impl Shelf {
         }
     }
 
-    /// A placeholder that the first client replaces with a real shelf.
+    /// Returns a placeholder shelf that has reached its operation limit, so that the first client to pick it creates a real one.
     fn used_up() -> Self {
         let shelf = Self::new(0);
         shelf.used.store(SHELF_OPERATIONS, Ordering::Relaxed);
@@ -175,8 +178,8 @@ fn lines() -> [u64; 2] {
     }
 }
 
-/// A random partial quantity of one line. It never empties a line of a two-line hold, so that the ledger distinguishes partial from
-/// full operations.
+/// Picks a random quantity of one line of a hold. It is never the whole line if the hold has two, so that a partial operation's ledger
+/// records differ from a full one's.
 fn part(lines: Lines, item: usize) -> Option<u64> {
     let most = if lines[1 - item] > 0 { lines[item].saturating_sub(1) } else { lines[item] };
     (most > 0).then(|| fastrand::u64(1..=most))
@@ -205,8 +208,8 @@ fn ttl_seconds() -> Option<u64> {
 }
 
 impl Shared {
-    /// Sends one request or batch, or replaces a used-up shelf unless another client is doing so. Returns how many ticks of the rate
-    /// limit that consumed.
+    /// Sends one request or batch. If the chosen shelf has reached its operation limit, replaces it instead, unless another client is
+    /// doing so. Returns the number of rate-limiter ticks consumed.
     async fn step(&self) -> usize {
         if fastrand::u32(..STEPS_PER_LATE_RETRY) == 0
             && let Some((shelf, op)) = self.late_retry()
@@ -240,8 +243,8 @@ impl Shared {
         3
     }
 
-    /// Picks a retry of an operation from the older half of the acknowledged ones, or sometimes a read of its record. Each is picked
-    /// only once, which bounds the length of a shelf's history.
+    /// Picks an operation from the older half of the acknowledged ones, and returns either a retry of it or a read of its record. Each
+    /// is picked only once, which bounds the length of the history per shelf.
     fn late_retry(&self) -> Option<(u64, Op)> {
         let mut done = self.done.lock().expect("no client panics");
         let place = fastrand::choice(0..done.len() / 2)?;
@@ -259,7 +262,7 @@ impl Shared {
         self.shelves[place].lock().expect("no client panics").clone()
     }
 
-    /// Counts one more operation on the shelf in this slot and returns it, unless it is used up.
+    /// Returns the shelf in slot `place` and counts one more operation on it, or returns `None` if it has reached its operation limit.
     fn use_shelf(&self, place: usize) -> Option<Arc<Shelf>> {
         let shelf = self.shelf(place);
         (shelf.used.fetch_add(1, Ordering::Relaxed) < SHELF_OPERATIONS).then_some(shelf)
@@ -384,8 +387,8 @@ impl Shared {
         fastrand::u64(last.saturating_sub(PAST_RECORDS)..=last)
     }
 
-    /// Sends a batch of writes on this shelf and others, and returns its size. The writes are never retried, because an idempotency
-    /// key is scoped to its route.
+    /// Sends a batch of writes on `first` and other shelves, and returns its size. The writes are not retried individually, because an
+    /// idempotency key is valid only for the HTTP route on which it was first used.
     async fn perform_many(&self, first: Arc<Shelf>, by_sdk: bool) -> usize {
         let others = (1..fastrand::usize(2..=BATCH_OPERATIONS))
             .filter_map(|_| self.use_shelf(fastrand::usize(..self.shelves.len())));

@@ -13,13 +13,14 @@ use serde_json::Value;
 use crate::history::{Event, History};
 use crate::web::ApiClient;
 
-/// A stream that is silent for this long is considered dead, because a live node sends a bookmark sooner.
+/// A stream that is silent for this long is considered dead. A live node sends a bookmark (a cursor without a record) sooner.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(7);
 
-/// One connection in this many lasts long enough to receive a bookmark. A filtered consumer needs those to advance its cursor.
+/// One in this many connections stays open long enough to receive a bookmark (a cursor without a record). A consumer with a filter
+/// needs bookmarks to advance past the records that it skips.
 const LONG_VISIT: u32 = 4;
 
-/// The hash that stands for a record in the history.
+/// Returns the hash that the history stores in place of a ledger record.
 #[must_use]
 pub fn hash(record: &Value) -> u64 {
     let mut hasher = DefaultHasher::new();
@@ -186,7 +187,7 @@ impl Consumer {
         last.map_or(0, |at| at + end.len())
     }
 
-    /// Consumes complete server-sent events, as [`Self::take`] does lines.
+    /// Like [`Self::take`], for complete server-sent events.
     fn take_events(&mut self, node: usize, events: &[u8]) -> Option<String> {
         let (mut records, mut refused) = (Vec::new(), None);
         let text = String::from_utf8_lossy(events);

@@ -30,7 +30,7 @@ pub enum Damage {
 }
 
 impl Damage {
-    /// Every kind.
+    /// All kinds of corruption.
     pub const ALL: [Self; 8] = [
         Self::LogMiddle,
         Self::LogTail,
@@ -107,8 +107,8 @@ pub fn corrupt(dir: &Path, damage: Damage) -> io::Result<Vec<Backup>> {
         backups.push(Backup { path, bytes: before });
     }
     if damage == Damage::Archive && !backups.is_empty() && dir.join(ARCHIVE_INDEX).exists() {
-        // Rebuilding the index reads the whole archive. Otherwise undetected corruption could pile up on every member's copy
-        // of a record, which nothing can repair.
+        // Deleting the index makes the node read its whole archive, and so detect the corruption. Otherwise repeated faults could
+        // corrupt every member's copy of a record unnoticed, which cannot be repaired.
         fs::remove_dir_all(dir.join(ARCHIVE_INDEX))?;
         fs::File::open(dir)?.sync_all()?;
     }

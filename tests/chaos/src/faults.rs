@@ -92,7 +92,7 @@ impl Fault {
         self.required_environment().map_or(has_links || !is_link_fault, |only| only == environment)
     }
 
-    /// Whether it is injected into a settled cluster, and its outage measured.
+    /// Whether this fault is injected alone, into a fully recovered cluster, so that the outage it causes can be measured.
     const fn is_isolated(self) -> bool {
         matches!(
             self,
@@ -164,8 +164,8 @@ impl<'a> Nemesis<'a> {
         self.cluster
     }
 
-    /// Injects faults for `length`, then heals the cluster. Before that time starts, it injects each isolated fault that the run has
-    /// not had yet, so that even the shortest run covers them.
+    /// Injects faults for `length`, then heals the cluster. Beforehand, it injects each fault that must run alone and that this run
+    /// has not had yet, so that even the shortest run covers those.
     ///
     /// # Errors
     /// Fails if a node reacts incorrectly to a fault.
@@ -195,8 +195,8 @@ impl<'a> Nemesis<'a> {
         self.cluster.heal().await
     }
 
-    /// Chooses the wanted fault that was injected least often in this round, and then in the whole run. A tie goes to a fault that
-    /// needs this environment.
+    /// Among the faults that satisfy `is_wanted`, chooses the one injected least often in this round, then in the whole run. Remaining
+    /// ties favour a fault that can run only in this round's environment.
     fn choose(&mut self, is_wanted: impl Fn(Fault) -> bool) -> Option<Fault> {
         self.random.shuffle(&mut self.faults);
         let times = |fault: Fault| {

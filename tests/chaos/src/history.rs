@@ -63,7 +63,7 @@ pub enum Event {
         at: u64,
         /// The call's unique number.
         call: u64,
-        /// The shelf that the operation works on.
+        /// The number of the shelf (an independent group of stock rows) that the operation works on.
         shelf: u64,
         /// The index of the node, from 0.
         node: usize,
@@ -110,11 +110,11 @@ pub enum Event {
         /// The error code.
         code: String,
     },
-    /// A probe's write was acknowledged, or the round ended before it was.
+    /// An availability probe's write was acknowledged, or was still pending when the round ended.
     ProbeWrite(ProbeWrite),
     /// The sync service returned a row.
     SyncRead(SyncRead),
-    /// An isolated fault is about to be healed.
+    /// A fault that was injected alone, to measure its outage, is about to be healed.
     IsolatedFault(IsolatedFault),
     /// The leader was asked to transfer leadership to a dead member.
     DeadTransfer(Vec<TransferAttempt>),

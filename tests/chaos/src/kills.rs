@@ -11,7 +11,7 @@ use crate::probes::{MAX_WAIT, Progress};
 use crate::site::{MEMBERS, TestCluster};
 use crate::write;
 
-/// The shelf that only this measurement uses.
+/// The number of the shelf (group of stock rows) that only this measurement uses.
 const SHELF: u64 = 0;
 
 /// Kills the leader `count` times. Returns, for each kill, the time until a surviving node responded to a new write. The killed node

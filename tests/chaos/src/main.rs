@@ -67,7 +67,7 @@ struct Run {
     keep: Option<PathBuf>,
 }
 
-/// How many findings of each failed round the final summary repeats.
+/// The number of errors or violations per failed round that the final summary repeats.
 const FINDINGS_AT_THE_END: usize = 5;
 
 /// The `--fault` value that selects all faults.
@@ -136,7 +136,7 @@ fn faults(names: &[String]) -> Vec<Fault> {
     Fault::value_variants().iter().filter(is_selected).copied().collect()
 }
 
-/// The environments that the faults need.
+/// Returns the environments (network and disk setups) that the faults need.
 fn environments(faults: &[Fault]) -> Vec<Environment> {
     let mut environments: Vec<Environment> = Vec::new();
     for environment in faults.iter().filter_map(|fault| fault.required_environment()) {
@@ -150,7 +150,8 @@ fn environments(faults: &[Fault]) -> Vec<Environment> {
     environments
 }
 
-/// The least used environment, for the next round. After the time is up, only an environment that has had no round is returned.
+/// Picks the least used environment (network and disk setup) for the next round. Once the run's time is up, it returns only an
+/// environment that has not been used yet.
 fn next_environment(faults: &[Fault], used: &[Environment], is_over: bool) -> Option<Environment> {
     let times = |environment: &Environment| used.iter().filter(|&other| other == environment).count();
     environments(faults)

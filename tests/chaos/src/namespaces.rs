@@ -11,7 +11,7 @@ use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
-/// The keeper's shell script: it prints `ready`, and then waits until its standard input closes.
+/// The shell script of the process that keeps a namespace alive. It prints `ready`, and then waits until its standard input closes.
 const KEEPER: &str = "ip link set lo up && echo ready && read -r _";
 
 /// A port on which nothing listens.
@@ -28,7 +28,7 @@ struct Keeper {
 
 /// A network of namespaces.
 pub struct Namespaces {
-    /// One keeper per node, in order, followed by the bridge's.
+    /// The processes that keep the namespaces alive: one per node, in order, and then one for the bridge.
     keepers: Vec<Keeper>,
     /// The second and third octets of the addresses. They derive from the process ID, so that concurrent runs do not collide.
     net: (u32, u32),
@@ -170,11 +170,11 @@ impl Namespaces {
         self.keepers[from].run(&format!("ip neigh del {entry}")).await.map(drop)
     }
 
-    /// Stops every keeper and waits for it to exit, which removes its namespace.
+    /// Stops the process that keeps each namespace alive and waits for it to exit, which removes the namespace.
     pub async fn remove(mut self) {
         for keeper in &mut self.keepers {
             drop(keeper.child.stdin.take());
-            // The keeper exits as soon as its standard input closes.
+            // The process exits as soon as its standard input closes.
             drop(keeper.child.wait().await);
         }
     }

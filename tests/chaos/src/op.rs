@@ -19,7 +19,8 @@ pub const HOME: usize = 0;
 /// A quantity for each line of a hold.
 pub type Lines = [u64; 2];
 
-/// An operation on one shelf. The numbers of holds, orders, transfers, keys and events are unique within a round.
+/// An operation on one shelf (an independent group of stock rows). The numbers of holds, orders, transfers, keys and events are unique
+/// within a round.
 #[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Op {
@@ -311,7 +312,7 @@ impl Op {
         matches!(self, Self::ReadRow { local: true, .. } | Self::ReadPast { .. })
     }
 
-    /// Whether a different operation can have made the same change, so that this one is acknowledged as a replay.
+    /// Whether this operation can be acknowledged as a replay because a different operation already made the same change.
     #[must_use]
     pub const fn may_repeat_another(&self) -> bool {
         matches!(
@@ -368,7 +369,7 @@ pub enum OrderStatus {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "SCREAMING_SNAKE_CASE")]
 pub enum PaymentStatus {
-    /// The payment paid for the order.
+    /// The payment was accepted for the order.
     Accepted,
     /// The payment must be refunded to the buyer.
     RefundDue,
@@ -482,7 +483,7 @@ pub enum Reply {
     Transfer(TransferView),
     /// The row as of the requested sequence number.
     Past(HistoricalRowView),
-    /// A probe's write succeeded. The body is not recorded, because each service has its own.
+    /// An availability probe's write succeeded. The body is not recorded, because its format differs between services.
     Acknowledged,
     /// A deterministic refusal, with its error code.
     Refused(String),

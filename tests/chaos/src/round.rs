@@ -34,10 +34,10 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// The number of records per ledger page.
 const PAGE_RECORDS: u64 = 5000;
 
-/// A round at least this long fails unless a look-up has found an archived record.
+/// A round at least this long fails unless at least one archive lookup found a record.
 const MIN_LENGTH_FOR_HITS: Duration = Duration::from_secs(10);
 
-/// A round at least this long fails unless the deferred workload has reached every required case.
+/// A round at least this long fails unless the deferred-order workload reached every required coverage case.
 const MIN_LENGTH_FOR_COVERAGE: Duration = Duration::from_secs(45);
 
 /// The name of the history file in a round's directory.

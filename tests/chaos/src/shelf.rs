@@ -1,4 +1,4 @@
-//! The sequential model of a shelf, with which the checkers compare the cluster.
+//! The sequential model of a shelf (an independent group of three stock rows), with which the checkers compare the cluster.
 //!
 //! It shares no code with the product. It has no clock: the expiry of a hold is an explicit operation.
 
@@ -81,8 +81,8 @@ impl Hold {
     }
 }
 
-/// The stored result of an idempotent operation. For a hold or a transfer it is only the number, because a replay returns the current
-/// state.
+/// The stored result of an idempotent operation. For a hold or a transfer only its number is stored, because a retry returns its
+/// current state.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 enum StoredResult {
     Reply(Reply),
@@ -90,7 +90,7 @@ enum StoredResult {
     Transfer(u64),
 }
 
-/// The state of a shelf.
+/// The model's state for one shelf (an independent group of three stock rows).
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Shelf {
     rows: [Option<Row>; 3],
@@ -220,7 +220,7 @@ impl Shelf {
         fresh(self.show_row(item))
     }
 
-    /// Runs `act` once per idempotency key, and replays its result afterwards. A refusal is stored as it is, and a success as
+    /// Runs `act` once per idempotency key, and replays the result for retries. It stores the refusal if `act` refuses, and otherwise
     /// `stored`.
     fn once(&mut self, key: u64, act: impl FnOnce(&mut Self) -> Reply, stored: StoredResult) -> OpResponse {
         match self.stored.get(&key) {
@@ -494,7 +494,8 @@ impl OpResponse {
     #[must_use]
     pub fn agrees(&self, expected: &Self, shelf: &Shelf) -> bool {
         match (&self.reply, &expected.reply) {
-            // A replay has the original balances but the current counters, so only the balances are compared.
+            // A replayed response has the row's original balances but its current totals, so only the balances and version are
+            // compared.
             (Reply::Row(seen), Reply::Row(row)) if expected.repeated => {
                 let balances = |row: &RowView| (row.available, row.reserved, row.version);
                 self.repeated && balances(seen) == balances(row)
@@ -502,13 +503,13 @@ impl OpResponse {
             (Reply::Row(seen), Reply::Row(row)) => {
                 !self.repeated && RowView { last_seq: 0, ..seen.clone() } == *row
             }
-            // The cluster counts the units of overdue holds as available, even before it has expired them.
+            // The cluster counts the units of holds past their TTL as available, even before it has recorded their expiry.
             (Reply::Short(seen), Reply::Short(short)) => (0..3).all(|item| match (seen[item], short[item]) {
                 (None, None) => true,
                 (Some(seen), Some(there)) => {
                     seen >= there.max(0) && seen <= (there + shelf.expirable_units(item)).max(0)
                 }
-                // The row is short in the model, but overdue holds may cover the difference.
+                // The model has too little stock in this row, but holds past their TTL may have freed enough in the cluster.
                 (None, Some(_)) => shelf.expirable_units(item) > 0,
                 (Some(_), None) => false,
             }),

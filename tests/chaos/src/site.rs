@@ -16,7 +16,7 @@ use crate::web::ApiClient;
 /// The number of nodes in the cluster.
 pub const MEMBERS: usize = 3;
 
-/// The index of the node that runs on the small disk, in the environment that has one.
+/// The index of the node whose disk can be filled, in [`Environment::SmallDisk`].
 pub const ON_SMALL_DISK: usize = 2;
 
 /// Size of the small disk, in MiB: more than a round writes.

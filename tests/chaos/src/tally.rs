@@ -28,7 +28,7 @@ pub struct Tally {
     linearizable: usize,
     undecided: usize,
     archive_hits: u64,
-    /// The outages of each probe, by the name of the isolated fault.
+    /// The outages that each availability probe saw, keyed by the name of the fault.
     outages: BTreeMap<String, BTreeMap<Probe, Vec<Duration>>>,
 }
 
@@ -60,7 +60,8 @@ impl Tally {
         }
     }
 
-    /// The run's coverage gaps: each of `faults` that was never injected, and an excess of abandoned searches.
+    /// Returns the run's coverage gaps: each of `faults` that was never injected, and whether too many linearizability searches were
+    /// abandoned.
     #[must_use]
     pub fn gaps(&self, faults: &[Fault]) -> Vec<String> {
         let never = faults.iter().filter(|&&fault| self.injected.times(fault) == 0);

@@ -28,13 +28,13 @@ pub struct Request {
     pub body: Option<Value>,
 }
 
-/// The store ID of a shelf's row.
+/// Returns the store ID of row `item` of a shelf (an independent group of stock rows).
 #[must_use]
 pub fn store(shelf: u64, item: usize) -> String {
     if item == AWAY { format!("T{shelf}") } else { format!("S{shelf}") }
 }
 
-/// The shelf that a store ID belongs to.
+/// Returns the number of the shelf (group of stock rows) that a store ID belongs to.
 #[must_use]
 pub fn shelf(store: &str) -> Option<u64> {
     store.strip_prefix(['S', 'T'])?.parse().ok()

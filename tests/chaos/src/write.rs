@@ -1,4 +1,4 @@
-//! A single recorded write that the harness itself needs, such as the creation of a probe's row.
+//! Sends a single write on behalf of the harness, such as the creation of a stock row, and records it in the history.
 
 use std::time::Duration;
 

@@ -11,7 +11,7 @@ use crate::storage::archive::Archive;
 /// The number of idempotency keys per log entry. Two entries fill the index's first write buffer, so that the index has files.
 const KEYS: u64 = 600;
 
-/// Builds a log in which entry `n` stores the idempotency keys up to `n * KEYS` and archives those of the previous entry.
+/// Builds a log in which entry `n` stores the next `KEYS` idempotency keys, and moves the previous entry's keys to the archive.
 fn log(last: u64) -> Vec<Entry> {
     let changes = vec![ConfigChange { setting: Setting::RecentHistoryBytes, value: 0 }];
     let setup = [Command::RaiseModelVersion { to: ARCHIVE_VERSION }, Command::Configure { changes }];

@@ -205,7 +205,7 @@ fn a_gap_is_reported_survives_a_restart_and_is_filled() {
     assert!(matches!(ledger.movements(Seq(5), 10), Err(LedgerError::Rebuilding { .. })));
     assert_eq!(seqs(&ledger.movements(Seq(5), 5).unwrap()), [6, 7, 8, 9, 10]);
     drop(ledger);
-    // The gap survives a restart, and is then filled a few blocks at a time.
+    // The ledger's gap (its range of missing records) survives a restart, and is then filled a few blocks at a time.
     let (ledger, _) = Ledger::open(&dir.path().join("ledger")).unwrap();
     let mut steps = 0;
     while let Some((after, upto)) = ledger.gap() {
@@ -257,7 +257,7 @@ fn a_trim_into_a_gap_leaves_a_smaller_gap_that_can_be_filled() {
     assert_eq!(ledger.gap(), None);
     assert_eq!(seqs(&ledger.movements(Seq(19), 2).unwrap()), [20, 21]);
 
-    // A trim past the end of the gap leaves nothing to fetch.
+    // Trimming the ledger past the end of its missing range leaves nothing to fetch from peers.
     let dir = TempDir::new().unwrap();
     let ledger = filled(&dir, 10);
     ledger.note_snapshot(Seq(30), Seq(1)).unwrap();
@@ -273,7 +273,7 @@ fn trimmed_blocks_are_deleted_later_in_bounded_steps() {
     let ledger = filled_in_sled(&dir, 2_500);
     ledger.trim(Seq(2_401)).unwrap();
     assert!(matches!(ledger.movements(Seq(2_399), 1), Err(LedgerError::Compacted { oldest: Seq(2_401) })));
-    // Applying log entries blocks on the deletion of trimmed blocks, so deletion runs in bounded steps.
+    // Log entries cannot be applied while trimmed blocks are being deleted, so each call deletes only a limited number.
     let steps: Vec<bool> = std::iter::repeat_with(|| ledger.drop_trimmed().unwrap()).take(4).collect();
     assert_eq!(steps, [true, true, false, false]);
     assert_eq!(seqs(&ledger.movements(Seq(2_400), 1_000).unwrap()), (2_401..=2_500).collect::<Vec<_>>());
@@ -344,7 +344,7 @@ fn only_records_that_no_member_has_are_abandoned() {
     ledger.fill(&complete.blocks(Seq(20), Seq(30), 1 << 20).unwrap()).unwrap();
     assert_eq!(ledger.movements(Seq(20), 100).unwrap(), complete.movements(Seq(20), 100).unwrap());
 
-    // The gap now spans records 31 to 40, which are stored locally. Abandoning its first missing range keeps them.
+    // Records 11 to 30 and 41 to 45 are missing. Giving up on the first range must keep records 31 to 40.
     let dir = TempDir::new().unwrap();
     let ledger = with_a_gap(&dir);
     ledger.note_snapshot(Seq(45), Seq(1)).unwrap();

@@ -23,7 +23,7 @@ pub(crate) fn entry(index: u64) -> Entry {
     Entry { requests: vec![Request { command, key: None, actor: None }], ..Entry::default() }
 }
 
-/// Returns an inventory with `count` rows, and the ledger records of the entry that created each row.
+/// Returns an inventory with `count` stock rows and, for each row, the ledger records that its creation produced.
 pub(crate) fn inventory(count: u64) -> (Inventory, Vec<Vec<holdfast_model::Record>>) {
     let mut inventory = Inventory::new();
     let records = (1..=count).map(|index| inventory.apply(&entry(index)).records).collect();

@@ -14,7 +14,7 @@ use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Starts a peer listener that responds with `handler`, and returns its address.
+/// Starts a server for peer requests that responds with `handler`, and returns its address.
 async fn start_peer<ResponseFuture>(
     handler: impl Fn(Bytes) -> ResponseFuture + Clone + Send + 'static,
 ) -> String

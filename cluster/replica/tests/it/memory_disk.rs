@@ -18,7 +18,7 @@ pub struct MemoryDisk(Arc<Mutex<Inner>>);
 #[derive(Default)]
 struct Inner {
     names: BTreeMap<String, Arc<Mutex<Content>>>,
-    /// The directory as of its last fsync, which is what a crash leaves of `names` in the worst case.
+    /// The directory's entries as of its last fsync. In the worst case, a crash reverts `names` to these.
     durable_names: BTreeMap<String, Arc<Mutex<Content>>>,
     /// The directory changes since its last fsync.
     unsynced: Vec<Renaming>,
@@ -34,7 +34,7 @@ struct Inner {
     syncs: u64,
     appends: u64,
     largest_read: usize,
-    /// The jobs queued while lanes are paused by `hold_lanes`.
+    /// The pending jobs, while `hold_lanes` has paused the disk job queues.
     held: Option<VecDeque<Job>>,
     /// Whether `Disk::run` is blocked.
     is_stalled: bool,
@@ -130,18 +130,18 @@ impl MemoryDisk {
         self.0.lock().changes_left != Some(0)
     }
 
-    /// Pauses all lanes (the disk's ordered background job queues) until [`Self::release_lanes`].
+    /// Pauses all disk job queues until [`Self::release_lanes`] is called.
     pub fn hold_lanes(&self) {
         self.0.lock().held = Some(VecDeque::new());
     }
 
-    /// Runs the queued jobs and resumes all lanes.
+    /// Runs the pending jobs and resumes all disk job queues.
     pub fn release_lanes(&self) {
         let held = self.0.lock().held.take();
         held.into_iter().flatten().for_each(|job| job());
     }
 
-    /// Blocks or unblocks work submitted through [`Disk::run`], such as log reads. Lanes are not affected.
+    /// Blocks or unblocks work submitted through [`Disk::run`], such as log reads. The disk job queues keep running.
     pub fn stall(&self, is_stalled: bool) {
         self.0.lock().is_stalled = is_stalled;
     }
@@ -340,7 +340,7 @@ impl Disk for MemoryDisk {
     }
 }
 
-/// A lane that runs each job immediately on the caller's thread, unless [`MemoryDisk::hold_lanes`] has paused it.
+/// A disk job queue that runs each job immediately on the caller's thread, unless [`MemoryDisk::hold_lanes`] has paused it.
 pub struct MemoryLane(MemoryDisk);
 
 impl Lane for MemoryLane {

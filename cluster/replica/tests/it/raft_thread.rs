@@ -1,4 +1,4 @@
-//! Raft's tasks never run on a multi-threaded runtime, and get no thread of their own on a single-threaded one.
+//! Tests where Raft's tasks run: on a dedicated thread if the caller's runtime is multi-threaded, and otherwise on that runtime.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use tokio::runtime::Builder;
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Starts a single-member cluster, writes and reads, and returns how many tasks that left on the caller's runtime.
+/// Starts a single-member cluster, performs a write and a read, and returns the number of tasks then on the caller's runtime.
 fn tasks_on(builder: &mut Builder) -> usize {
     let dir = TempDir::new().unwrap();
     let me = Member { id: 1, peer: "127.0.0.1:0".to_owned(), http: "127.0.0.1:0".to_owned() };

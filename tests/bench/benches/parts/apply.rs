@@ -104,14 +104,14 @@ impl Part for Apply {
     }
 }
 
-/// An inventory in which all rows exist.
+/// Returns an inventory that contains all the benchmark's stock rows.
 pub fn stocked() -> Inventory {
     let mut inventory = Inventory::new();
     stocking().for_each(|entry| drop(inventory.apply(&entry)));
     inventory
 }
 
-/// The entries that create all rows.
+/// Returns the log entries that create all the benchmark's stock rows.
 pub fn stocking() -> impl Iterator<Item = Entry> {
     let at_once = 1000;
     (0..ROWS / at_once).map(move |part| entry(0, (part * at_once..(part + 1) * at_once).map(create)))
@@ -130,7 +130,7 @@ pub fn item(number: u64) -> ItemId {
     format!("ITEM-{number}").parse().expect("the id is valid")
 }
 
-/// An existing row. Consecutive numbers map to rows that are far apart.
+/// Returns the item ID of an existing stock row. Consecutive numbers map to rows that are far apart.
 fn row(number: u64) -> ItemId {
     item(number * 7919 % ROWS)
 }

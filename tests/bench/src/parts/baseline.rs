@@ -1,4 +1,4 @@
-//! This build's node against another build's, such as the previous release, under the same load generators.
+//! Compares this build of the node with a baseline build, such as the previous release, under the same load generators.
 
 use futures_util::FutureExt;
 
@@ -9,7 +9,7 @@ use crate::holdfast::Holdfast;
 use crate::room::RunConfig;
 use crate::rounds::{Case, Series, merge, one_round};
 
-/// The share of the baseline's rate that a change must keep.
+/// This build must reach at least this fraction of the baseline build's throughput.
 const GOAL: Goal = Goal::AtLeast(0.9);
 const BATCH_SIZE: u64 = 1000;
 const BATCH_CLIENTS: u64 = 4;
@@ -57,7 +57,8 @@ pub fn single_cases<'a>() -> [Case<'a, Clusters>; 2] {
     })
 }
 
-/// Measures one round on fresh clusters, so that holds do not accumulate. Returns its series and what was checked.
+/// Measures one round on fresh clusters, so that reservations do not accumulate. Returns the measurements and descriptions of the
+/// checks that passed.
 pub async fn measure_round(
     config: &RunConfig,
     round: usize,

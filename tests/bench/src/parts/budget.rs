@@ -16,9 +16,9 @@ use crate::room::RunConfig;
 use crate::rounds::{Sample, Series, print_sample};
 
 const CONNECTIONS: u64 = 64;
-/// How often a load is attempted before giving up on one without a leader change.
+/// The most times that a load is run. It is repeated if the leader changed during it.
 const ATTEMPTS: usize = 3;
-/// A category of CPU time that is not attributed to a measured process: its series name and its accessor.
+/// A category of CPU time that belongs to no measured process: its name in the results, and a function that reads it.
 type CpuCategory = (&'static str, fn(&CoreTime) -> u64);
 const CPU_CATEGORIES: [CpuCategory; 3] = [
     ("unused, kept awake", |time| time.unused),
@@ -96,7 +96,8 @@ async fn costs(holdfast: &mut Holdfast, round: usize, results: &mut SeriesSet) -
     Ok(())
 }
 
-/// Runs a load between two readings of the leader's counters. It retries after a leader change, which makes them incomparable.
+/// Runs a load between two readings of the leader's counters. If the leader changes, the readings cannot be compared and the load is
+/// repeated.
 async fn under_one_leader(holdfast: &mut Holdfast) -> Result<(Counters, Sample, Counters)> {
     for _ in 0..ATTEMPTS {
         holdfast.find_leader().await?;

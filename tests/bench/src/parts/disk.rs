@@ -18,7 +18,7 @@ const QUICK_SNAPSHOTS: usize = 1;
 /// minutes.
 const SNAPSHOT_INTERVAL: u64 = 200_000;
 const QUICK_SNAPSHOT_INTERVAL: u64 = 50_000;
-/// The part fails if the snapshots are not complete within this time.
+/// The benchmark fails if the snapshots are not complete within this time.
 const TIMEOUT: Duration = Duration::from_secs(300);
 
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
@@ -55,7 +55,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
         }
         step += 1;
     }
-    // Only the second half counts, because the log has not been compacted at the start.
+    // Only the second half of the samples is used, because the log is not compacted early in the run.
     for series in &mut series {
         let half = series.samples.len() / 2;
         series.samples.drain(..half);

@@ -23,33 +23,35 @@ use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample};
 use crate::stats::Spread;
 
-/// Holds per batch. Batches are small because a hold's deadline slips by the time that its batch takes to become a log entry.
+/// The number of holds per batch. It is small because a hold's TTL starts only when its batch becomes a log entry, so a slow batch
+/// delays the expiry.
 const BATCH: u64 = 2000;
 const CONCURRENT_BATCHES: usize = 2;
 /// Holds that are created first, to estimate how long creating all of them will take.
 const TRIAL: u64 = 20 * BATCH;
-/// The safety factor on that estimate, so that all holds exist well before they are due.
+/// The safety factor on the estimated time to create all holds, so that they exist well before they expire.
 const MARGIN: f64 = 2.5;
 /// The number of adjustments that fills the ledger's 64 MiB cache, when each has a reason of the maximum length.
 const ADJUSTMENTS: u64 = 300_000;
 const REASON_BYTES: usize = 256;
-/// With fewer holds than this, reuse of freed memory makes the leader's growth meaningless.
+/// With fewer holds than this, the leader reuses freed memory, so its memory growth does not show the cost of a hold.
 const MIN_HOLDS_FOR_MEMORY: u64 = 1_000_000;
 /// The number of closed-loop runs that estimate the maximum rate.
 const RATE_SAMPLES: usize = 3;
 /// The TTL of holds that must not expire during the run.
 const LONG_TTL: Duration = Duration::from_secs(3600);
-/// How long the load runs before the nodes start to index the due holds by row. It provides the baseline latency.
+/// How long baseline latency is measured, before the nodes start to index the expiring holds by stock row.
 const BASELINE_PERIOD: Duration = Duration::from_secs(4);
-/// Nodes start that indexing one second ahead of the deadline for every this many open holds.
+/// Nodes start to index expiring holds ahead of their deadline: one second earlier for every this many open holds.
 const HOLDS_PER_LEAD_SECOND: f64 = 50_000.0;
 /// The start of the baseline period is excluded, because connections are still being opened.
 const WARM_UP: Duration = Duration::from_secs(1);
-/// The minimum length of the period in which latency during the sweep is measured.
+/// The minimum time for which latency is measured while the nodes remove the expired holds.
 const MIN_SWEEP_PERIOD: Duration = Duration::from_secs(1);
-/// How long after the deadline an oversized reservation is sent. All holds are due by then, but few have been swept.
+/// How long after the holds' deadline a reservation that exceeds the stock is sent. By then all holds have expired, but the nodes have
+/// removed few of them.
 const REFUSED_AFTER: Duration = Duration::from_millis(200);
-/// How long a sweep may take.
+/// How long the nodes may take to remove all expired holds.
 const TIMEOUT: Duration = Duration::from_secs(300);
 const POLL_INTERVAL: Duration = Duration::from_millis(25);
 
@@ -103,7 +105,7 @@ async fn sweep(holdfast: &mut Holdfast, count: u64) -> Result<Vec<Series>> {
     let lists = memory() - unlisted - each * rate * (due - listing).as_secs_f64();
     let (swept, refused) =
         tokio::join!(until_swept(holdfast, &last, due), refusal(&client, due + REFUSED_AFTER));
-    // Even if the sweep ends at once, the period needs enough reservations for a percentile.
+    // Even if the expired holds are removed at once, the measurement needs enough reservations for a percentile.
     sleep_until((due + MIN_SWEEP_PERIOD).into()).await;
     let measured = load.end(holdfast).await?;
     let swept = swept?;
@@ -144,7 +146,8 @@ async fn fill_caches(client: &Client) -> Result<()> {
     Ok(())
 }
 
-/// The median closed-loop rate of several runs. One run is too noisy, because the open loop's rate is derived from it.
+/// Returns the median closed-loop throughput of several runs. The open-loop rate is derived from it, and one run is too noisy for
+/// that.
 async fn max_rate(holdfast: &mut Holdfast) -> Result<f64> {
     let mut rates = Vec::new();
     for _ in 0..RATE_SAMPLES {
@@ -197,7 +200,7 @@ fn hold_for(hold: HoldId, qty: u64, ttl_ms: u64) -> Result<BatchCommand> {
     Ok(BatchCommand { command, idempotency_key: None })
 }
 
-/// The latency of a reservation that exceeds the stock. Before refusing it, a node must release the due holds of that row.
+/// Measures the latency of a reservation that exceeds the stock. Before refusing it, a node must release the row's expired holds.
 async fn refusal(client: &Client, at: Instant) -> Result<Duration> {
     let too_much = hold_for(HoldId::from_uuid(Uuid::now_v7()), MAX_TOTAL, 1)?;
     sleep_until(at.into()).await;
@@ -208,7 +211,7 @@ async fn refusal(client: &Client, at: Instant) -> Result<Duration> {
     }
 }
 
-/// Waits until the last hold of each batch has expired. Holds are swept oldest first, and those of a batch share one deadline.
+/// Waits until the last hold of each batch is marked expired. That covers all holds, because nodes expire them oldest first.
 async fn until_swept(holdfast: &Holdfast, last: &[HoldId], due: Instant) -> Result<Instant> {
     for hold in last {
         let path = format!("/holds/{hold}?consistency=local");

@@ -13,7 +13,7 @@ use crate::rounds::{Sample, Series, print_sample};
 use crate::stats::Spread;
 
 const CLIENTS: u64 = 16;
-/// There are few rounds, and the worst case needs many samples.
+/// Each round kills the leader several times, because the worst-case outage needs more samples than there are rounds.
 const KILLS_PER_ROUND: usize = 10;
 /// The durations for which the leader is paused, in milliseconds.
 const STALLS: [u64; 5] = [50, 100, 200, 300, 400];

@@ -65,7 +65,7 @@ async fn with_subscribers(holdfast: &mut Holdfast, loads: usize) -> Result<Sampl
     Ok(sample)
 }
 
-/// The time from the end of each load until every subscriber had its last record.
+/// Returns the feed lag: the time from the end of each load until every subscriber had received the load's last record.
 fn lag(name: &str, read: &[Sample]) -> Series {
     let lag = |sample: &Sample| Sample::of(sample.beside.get("lagMs").copied().unwrap_or_default());
     Series { samples: read.iter().map(lag).collect(), ..Series::new(name, "ms") }

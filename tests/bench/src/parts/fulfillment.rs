@@ -1,5 +1,5 @@
-//! Bulk availability against single-row reads, and orders sourced from a group against the same orders with fixed stores. With a
-//! baseline node, each round also compares plain reservations with that build.
+//! Compares bulk availability queries with single-row reads, and orders whose stores the cluster chooses from a store group with the
+//! same orders naming their stores. With `--baseline-node`, each round also compares plain reservations on the two builds.
 
 use std::collections::BTreeSet;
 
@@ -25,11 +25,11 @@ const STORES: usize = 50;
 /// The number of items of each [`Stocking`] in every store.
 const ITEMS: usize = 200;
 const ORDER_LINES: usize = 10;
-/// How many of a hard order's items each store has run out of.
+/// The number of an order's items that each store has run out of, with `Stocking::Hard`.
 const SOLD_OUT_LINES: usize = 4;
 /// The opening stock of a row, which is more than a round can order.
 const OPENING: u64 = 1_000_000;
-/// The items and stores of one listing page.
+/// The number of items and of stores in one availability query, as for a web shop's product listing page.
 const PAGE_ITEMS: usize = 48;
 const PAGE_STORES: usize = 5;
 
@@ -39,16 +39,16 @@ const AVAILABILITY: &str = "availability, 48 × 5";
 /// How an order's items are spread over the stores of the group.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Stocking {
-    /// Every store has everything, so sourcing stops at the first.
+    /// Every store has every item, so the search for a store stops at the first one.
     Easy,
-    /// No store has everything, so sourcing examines every pair of item and store.
+    /// No store has every item, so the search for stores examines every pair of item and store.
     Hard,
 }
 
 impl Stocking {
     const ALL: [Self; 2] = [Self::Easy, Self::Hard];
 
-    /// The names of the case with group lines and of the case with fixed stores.
+    /// Returns the names of two cases: one in which the cluster chooses the stores, and one in which the orders name them.
     const fn case_names(self) -> [&'static str; 2] {
         match self {
             Self::Easy => ["group order, easy", "fixed order, easy"],
@@ -66,11 +66,11 @@ impl Stocking {
     }
 }
 
-/// A cluster with the stores of the group, and the number of orders that it must have.
+/// A cluster that holds a store group's stock, with the number of orders that it is expected to have.
 struct Chain {
     holdfast: Holdfast,
     acknowledged: u64,
-    /// Orders that may have been placed too, because their load ended before the response.
+    /// The number of orders with an unknown outcome, because the load stopped before their responses arrived.
     unanswered: u64,
 }
 
@@ -176,7 +176,8 @@ impl Chain {
 
     async fn read_pages(&self) -> Result<Sample> {
         let pages = listing_pages();
-        // wrk does not parse responses, and one with unknown pairs would be cheaper to produce.
+        // Checks one response here, because wrk does not parse them. A response that omits pairs of item and store would be cheaper to
+        // produce.
         let page: Availability =
             serde_json::from_value(self.post("/availability", &pages[0]).await?).during("availability")?;
         let pairs: usize = page.items.iter().map(|item| item.stores.len()).sum();
@@ -219,7 +220,7 @@ fn order(lines: Vec<Value>) -> Value {
     json!({"lines": lines, "fulfillment": "DEFERRED", "ttlSeconds": 3600})
 }
 
-/// Orders of consecutive items from the group, which together cover every item once.
+/// Builds orders for consecutive items, to be sourced from the store group. Together they cover every item once.
 fn group_orders(stocking: Stocking) -> Vec<Value> {
     let line = |item| json!({"groupId": GROUP, "itemId": stocking.item(item), "qty": 1});
     (0..ITEMS)

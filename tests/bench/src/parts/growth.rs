@@ -15,7 +15,7 @@ use crate::process::{memory_stall_ms, resident_bytes};
 use crate::room::{RunConfig, bytes_under};
 use crate::rounds::{Case, Sample, Series, alternate, merge, print_sample};
 
-/// The goal for memory per row applies from this many rows.
+/// The target for memory per row applies only to clusters with at least this many rows.
 const MANY_ROWS: u64 = 10_000_000;
 /// The load warms up for `WARM_UP`, and baseline latency is then measured for `BASELINE_PERIOD` before the snapshots start.
 const WARM_UP: Duration = Duration::from_secs(1);
@@ -64,7 +64,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut figures = Figures::new(Part::Growth, rates.into_iter().chain(single).collect(), checks);
     figures.compare("many rows", "few rows", Some(Goal::AtLeast(0.8)));
     figures.compare("p99 during a snapshot", "p99 without", Some(Goal::AtMost(3.0)));
-    // With fewer rows, the ledger's cache is still filling and inflates the figure.
+    // With fewer rows, the ledger's cache is still filling, which inflates the measured memory per row.
     if config.growth_rows >= MANY_ROWS {
         figures.set_goal("memory for a row", Goal::AtMost(150.0));
     }

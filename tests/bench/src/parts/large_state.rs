@@ -1,4 +1,4 @@
-//! One node with many rows: its restart time against the node of `--baseline-node`, and its memory during an audit.
+//! Measures one node with many rows: its restart time compared with the `--baseline-node` build, and its memory during an audit.
 //!
 //! Each build writes its own data directory, with the same rows and a snapshot of all of them.
 
@@ -19,9 +19,9 @@ use crate::process::{Daemon, resident_bytes};
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, round_order};
 
-/// The number of rows from which the goals apply. With fewer, fixed costs such as the election dominate.
+/// The performance targets apply only with at least this many rows. With fewer, fixed costs such as the election dominate.
 const GOAL_ROWS: u64 = 10_000_000;
-/// The series of this build and of the baseline.
+/// The names of the restart times in the results, for this build and for the baseline build.
 const RESTART: [&str; 2] = ["restart", "baseline restart"];
 const MEMORY_BEFORE: &str = "memory before the audit";
 const MEMORY_DURING: &str = "peak memory during the audit";
@@ -123,7 +123,7 @@ impl<'a> SingleNode<'a> {
         Ok(elapsed.as_secs_f64() * 1000.0)
     }
 
-    /// Audits a node that has just started, and so has the least free memory to reuse. The client has the default timeout.
+    /// Measures an audit on a freshly started node, which has the least freed memory to reuse. The client keeps its default timeout.
     async fn audit(&self) -> Result<([Series; 3], String)> {
         let daemon = self.start().await?;
         let (before, began) = (resident_bytes(daemon.pid()), Instant::now());

@@ -11,7 +11,7 @@ use crate::rounds::{Sample, Series};
 
 const STORES: [&str; 2] = ["sled", "segments"];
 
-/// Measures each store once.
+/// Measures each ledger backend (sled and segment files) once.
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let mut series = Vec::new();
     for store in STORES {

@@ -1,4 +1,5 @@
-//! The parts of the benchmark. Each module starts its servers, measures and compares its cases, and verifies the outcome.
+//! The individual benchmarks, called *parts*. Each module starts its servers, measures and compares its cases, and verifies the
+//! outcome.
 
 mod archive;
 mod backup;
@@ -94,7 +95,7 @@ pub enum Part {
     Baseline,
 }
 
-/// A row of the comparison table: the per-round ratio of two series, or one series that has a goal.
+/// A row of the comparison table: either the per-round ratio of two measurements, or one measurement that has a target.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Ratio {
     /// The row's label, such as `a / b`.
@@ -113,7 +114,7 @@ pub enum Goal {
     AtMost(f64),
 }
 
-/// The results of one part.
+/// The results of one benchmark.
 #[derive(Debug, Clone, Serialize)]
 pub struct Figures {
     pub part: Part,
@@ -123,7 +124,7 @@ pub struct Figures {
     pub ratios: Vec<Ratio>,
     /// A description of each verification that passed.
     pub checks: Vec<String>,
-    /// The samples of a long run, which are plotted in place of the series.
+    /// The periodic samples of a long run. If there are any, they are plotted over time in place of the bar chart.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub timeline: Vec<Point>,
 }
@@ -180,12 +181,12 @@ impl Figures {
 }
 
 impl Part {
-    /// All parts, in the order in which they run.
+    /// All benchmarks, in the order in which they run.
     pub fn all() -> Vec<Self> {
         Self::value_variants().to_vec()
     }
 
-    /// The default number of rounds. Parts that compare nearly equal rates need more.
+    /// The default number of rounds. Benchmarks that compare nearly equal rates need more.
     pub fn rounds(self) -> u16 {
         if matches!(self, Self::Hot | Self::Security | Self::Fulfillment | Self::Baseline) {
             2 * ROUNDS
@@ -194,7 +195,7 @@ impl Part {
         }
     }
 
-    /// Runs this part. `traded` passes the cluster of `trading` on to `archive`.
+    /// Runs this benchmark. The `trading` benchmark leaves its cluster in `traded`, and `archive` reuses it.
     ///
     /// # Errors
     /// Fails if a server does not start, too many requests fail, or a verification fails.

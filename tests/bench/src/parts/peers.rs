@@ -1,4 +1,4 @@
-//! Servers and cases shared by the parts that compare Holdfast with PostgreSQL and etcd.
+//! Servers and cases shared by the benchmarks that compare Holdfast with PostgreSQL and etcd.
 
 use futures_util::FutureExt;
 

@@ -1,4 +1,5 @@
-//! CPU time per reservation by stage, on the leader and a follower. The sum of the stages is compared with the CPU time in `/proc`.
+//! Profiles the CPU time per reservation in each stage of request processing, on the leader and a follower. The sum of the stages is
+//! compared with the CPU time in `/proc`.
 
 use super::batch::compact;
 use super::peers::{ROWS, reserve};

@@ -1,5 +1,5 @@
-//! Real baskets, each reserved and then confirmed or released. They are compared with single reservations through the SDK, and through
-//! wrk, which is cheaper.
+//! Replays real shopping baskets, each reserved and then confirmed or released. The rate is compared with single reservations sent
+//! through the SDK, and through wrk, which uses less CPU.
 
 use std::path::PathBuf;
 

@@ -1,4 +1,4 @@
-//! Builds one table of all goals from the JSON results in a directory, including those of earlier runs.
+//! Builds one table of all performance targets from the JSON results in a directory, including those of earlier runs.
 
 use std::fs;
 use std::path::Path;

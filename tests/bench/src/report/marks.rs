@@ -1,5 +1,5 @@
-//! Replaces generated blocks in a Markdown page. A block lies between two HTML comments, its marks, and the text around it is
-//! preserved.
+//! Replaces generated sections (*blocks*) in a Markdown page. Each lies between two HTML comments (its *marks*), and the text around
+//! it is preserved.
 
 use super::blocks;
 use crate::failure::{Result, fail};
@@ -8,27 +8,28 @@ fn marks(name: &str) -> (String, String) {
     (format!("<!-- bench:{name} -->"), format!("<!-- /bench:{name} -->"))
 }
 
-/// A page that has only a heading and the marks of every block.
+/// Returns a page that has only a heading and the start and end markers of every generated section.
 pub fn empty_page() -> String {
     blocks().map(empty_block).collect::<Vec<_>>().join("\n")
 }
 
-/// Whether the page has either mark of the block `name`. A lone mark counts, so that [`replace`] reports it.
+/// Whether the page has the start or end marker of the generated section `name`. An unpaired marker counts, so that [`replace`]
+/// reports it.
 pub fn has_block(page: &str, name: &str) -> bool {
     let (begin, end) = marks(name);
     page.contains(&begin) || page.contains(&end)
 }
 
-/// A heading followed by the marks of an empty block.
+/// Returns a heading followed by the start and end markers of an empty generated section.
 pub fn empty_block(name: &str) -> String {
     let (begin, end) = marks(name);
     format!("## {name}\n\n{begin}\n{end}\n")
 }
 
-/// Returns the page with the contents of the block `name` replaced by `text`.
+/// Returns the page with the contents of the generated section `name` replaced by `text`.
 ///
 /// # Errors
-/// Fails unless both marks occur exactly once, in order.
+/// Fails unless the section's start and end markers each occur exactly once, in that order.
 pub fn replace(page: &str, name: &str, text: &str) -> Result<String> {
     let (begin, end) = marks(name);
     let parts = page.split_once(&begin).and_then(|(before, rest)| {

@@ -22,13 +22,14 @@ use crate::{postgres, valkey};
 
 /// The page with the result tables.
 const MAIN_PAGE: &str = "performance.md";
-/// The sizing page, followed by the names of its two blocks.
+/// The path of the sizing page, followed by the names of its two generated sections.
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
 const SIZING_YEAR: &str = "sizing-year";
-/// The block with the goals of all parts.
+/// The name of the generated section that lists the targets of all benchmarks.
 const GOALS: &str = "goals";
-/// The block name of `growth` with at least `LARGE_ROWS` rows. That run takes many minutes, so a smaller one must not overwrite it.
+/// The name under which `growth` results with at least `LARGE_ROWS` rows are saved. Such a run takes many minutes, so a smaller run
+/// must not overwrite its results.
 const LARGE_GROWTH: &str = "growth-large";
 const LARGE_ROWS: u64 = 10_000_000;
 /// The directory of the JSON results and plots, relative to the output directory.
@@ -76,7 +77,7 @@ impl Report {
         self.parts.push(figures);
     }
 
-    /// Prints every part's tables, and the machine and versions that they were measured on.
+    /// Prints every benchmark's tables, and the machine and versions that they were measured on.
     pub fn print(&self) {
         for figures in &self.parts {
             println!(
@@ -91,11 +92,11 @@ impl Report {
         println!("\n{}\n{}", self.condition(&self.length(self.settings.rounds)), versions.join("; "));
     }
 
-    /// Saves every measured part as JSON under `out`, and updates the tables and plots of those that have marks in the page.
-    /// A missing page is created with marks for all parts. Blocks of parts that were not measured stay unchanged.
+    /// Saves the results of every measured benchmark as JSON under `out`, and updates its tables and plots if the Markdown page has a
+    /// generated section for it. A missing page is created with sections for all benchmarks. Other sections stay unchanged.
     ///
     /// # Errors
-    /// Fails on an I/O error, or if a block's marks are unpaired or repeated.
+    /// Fails on an I/O error, or if a section's markers are unpaired or repeated.
     pub fn write(&self, out: &Path) -> Result<()> {
         let (page_file, results) = (out.join(MAIN_PAGE), out.join(DIRECTORY));
         fs::create_dir_all(&results).during(results.display())?;
@@ -127,7 +128,7 @@ impl Report {
         Ok(())
     }
 
-    /// The contents of a part's JSON file: its results, the machine and the settings.
+    /// The contents of a benchmark's JSON file: its results, the machine and the settings.
     fn result_file<'a>(&'a self, figures: &'a Figures) -> impl Serialize + 'a {
         #[derive(Serialize)]
         #[serde(rename_all = "camelCase")]
@@ -149,7 +150,7 @@ impl Report {
         let plot = format!("{DIRECTORY}/{name}");
         let (shown, length) = match figures.timeline.last() {
             Some(end) => ("memory and rate over the run", format!("one run of {:.0} s", end.seconds)),
-            // Some parts have more samples than rounds.
+            // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
             None => {
                 ("median and range of each series", self.length(figures.rounds().min(self.settings.rounds)))
             }
@@ -198,7 +199,7 @@ impl Report {
     }
 }
 
-/// The names of all blocks that the main page can have.
+/// The names of all generated sections that the main page can have.
 fn blocks() -> impl Iterator<Item = &'static str> {
     Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH, GOALS])
 }
@@ -222,7 +223,7 @@ fn save(file: &Path, text: &str) -> Result<()> {
 }
 
 impl Part {
-    /// The part's name on the command line.
+    /// The benchmark's name on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Self::Reserve => "reserve",

@@ -1,5 +1,5 @@
-//! Generates the tables of `sizing.md` by extrapolating the results to larger machines. Every constant names its source series, and a
-//! value whose series is missing is shown as not measured.
+//! Generates the tables of `sizing.md` by extrapolating the results to larger machines. Each input value names the measurement that it
+//! comes from, and is shown as not measured if that measurement is missing.
 
 use std::fs;
 use std::path::Path;
@@ -24,26 +24,28 @@ const MICROS: f64 = 1e6;
 const GIB: f64 = (1_u64 << 30) as f64;
 const MIB: f64 = (1_u64 << 20) as f64;
 
-/// The chain sizes of the yearly estimate, followed by each store's workload. The page states the same assumptions.
+/// The numbers of stores for which yearly growth is estimated, followed by each store's workload. `sizing.md` states the same
+/// assumptions.
 const CHAIN_STORES: [f64; 3] = [50.0, 500.0, 5000.0];
 const STORE_ROWS: f64 = 10_000.0;
 const STORE_EVENTS_PER_DAY: f64 = 10_000.0;
 const STORE_ORDERS_PER_DAY: f64 = 100.0;
 const YEAR_DAYS: f64 = 365.0;
-/// The timeline record and index entry of a row that has had an event, which the rows of `growth` lack.
+/// The extra memory of a stock row that has had a store event: its timeline record and an index entry. The `growth` benchmark sends no
+/// store events, so its result excludes this.
 const ROW_TIMELINE_BYTES: f64 = 80.0;
 
 /// The JSON results in a directory, including those of earlier runs.
 pub struct Measured<'a>(&'a Path);
 
-/// A measured value, if it exists, and the name of its source series.
+/// A measured value, if it exists, and the name of the measurement that it comes from.
 struct Constant {
     value: Option<f64>,
     from: String,
 }
 
 impl Measured<'_> {
-    /// Reads from `directory`, which has one file per part.
+    /// Reads results from `directory`, which has one JSON file per benchmark.
     pub fn under(directory: &Path) -> Measured<'_> {
         Measured(directory)
     }
@@ -71,13 +73,13 @@ impl Measured<'_> {
         if exists { LARGE_GROWTH } else { Part::Growth.name() }
     }
 
-    /// The number of rows of the larger cluster in that result.
+    /// The number of rows of the larger cluster in the `growth` result that [`Self::growth`] selects.
     fn growth_rows(&self) -> Option<f64> {
         let text = fs::read_to_string(self.0.join(format!("{}.json", self.growth()))).ok()?;
         serde_json::from_str::<Value>(&text).ok()?["settings"]["growthRows"].as_f64()
     }
 
-    /// The block with the measured constants and the capacity estimates derived from them.
+    /// Renders the section with the measured constants and the capacity estimates derived from them.
     pub fn block(&self) -> String {
         let single = self.median("reserve", "Holdfast, 64", Some("leaderMicros"));
         let follower = self.median("reserve", "Holdfast, 64", Some("followerMicros"));
@@ -181,7 +183,7 @@ impl Measured<'_> {
         format!("{constants}\n{}", table(header("estimate"), rows.into()))
     }
 
-    /// The block with each node's memory and disk after a year, for chains of several sizes.
+    /// Renders the section with each node's memory and disk use after a year, for retail chains of several sizes.
     pub fn year_block(&self) -> String {
         let of_trading = |series: &str| self.median(Part::Trading.name(), series, None);
         let base = of_trading("peak memory of any node");

@@ -1,4 +1,4 @@
-//! Draws a part's bar chart, with a bar for each series' median and a whisker from its minimum to its maximum.
+//! Draws a benchmark's bar chart, with a bar for each series' median and a whisker from its minimum to its maximum.
 
 use std::fmt::Write;
 

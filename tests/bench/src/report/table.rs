@@ -15,7 +15,7 @@ const BESIDE: [(&str, &str); 7] = [
     ("failed", "failed"),
 ];
 
-/// A part's comparison table, if it has comparisons, followed by its measurement table.
+/// Renders a benchmark's comparison table, if it has comparisons, followed by its measurement table.
 pub fn all(figures: &Figures) -> String {
     let series = series(figures);
     if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
@@ -57,7 +57,7 @@ fn series(figures: &Figures) -> String {
     table(header, figures.series.iter().filter_map(row).collect())
 }
 
-/// The profile table, with a row per stage and a column per series. It shows means, because medians would not add up.
+/// Renders the CPU profile, with a row per processing stage and a column per series. It shows means, because medians would not add up.
 fn stages(all: &[Series]) -> String {
     let row = |name: &str, of: &dyn Fn(&Sample) -> f64| {
         let mean = |series: &Series| series.samples.iter().map(of).sum::<f64>() / series.samples.len() as f64;

@@ -13,11 +13,11 @@ const RIGHT: f64 = WIDTH - 20.0;
 const PANEL_HEIGHT: f64 = 180.0;
 const MEMORY_TOP: f64 = 32.0;
 const RATE_TOP: f64 = 248.0;
-/// The most intervals on an axis.
+/// The maximum number of intervals between ticks on an axis.
 const MAX_STEPS: f64 = 6.0;
 /// The colours of the nodes, legible on light and dark backgrounds. Their dashes tell them apart without colour.
 const NODE_STYLES: [(&str, &str); 3] = [("#3d8bc4", "none"), ("#d9822b", "6 3"), ("#3fa672", "2 2")];
-/// The last sample follows the one before at an arbitrary distance, and a shorter interval than this has no meaningful rate.
+/// Shorter intervals between samples are not plotted, because their rate is too noisy. The last interval of a run can be this short.
 const MIN_INTERVAL_SECONDS: f64 = 0.5;
 
 /// An axis from 0 to a round number.
@@ -39,7 +39,7 @@ impl Axis {
         value / (self.step * f64::from(self.steps))
     }
 
-    /// Each tick's share of the axis, and its label.
+    /// Returns each tick's position, as a fraction of the axis length, and its label.
     fn ticks(&self) -> impl Iterator<Item = (f64, String)> {
         (0..=self.steps).map(|number| {
             let value = self.step * f64::from(number);

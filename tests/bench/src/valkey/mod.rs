@@ -31,7 +31,8 @@ const RESERVE: &str = include_str!("reserve.lua");
 /// Creates `ARGV[1]` rows with `ARGV[2]` units each.
 const CREATE_ROWS: &str = "for row = 0, ARGV[1] - 1 do \
     redis.call('HSET', 'stock:' .. row, 'available', ARGV[2], 'reserved', 0, 'version', 0) end return {}";
-/// Returns the units taken, the units reserved, the holds and the movements. Every other key than the rows and the stream is a hold.
+/// A Lua script that returns the units taken, the units reserved, and the numbers of holds and movements. It counts every key other
+/// than the rows and the movement stream as a hold.
 const COUNT: &str = "local taken, reserved = 0, 0 for row = 0, ARGV[1] - 1 do \
     local stock = redis.call('HMGET', 'stock:' .. row, 'available', 'reserved') \
     taken, reserved = taken + (ARGV[2] - stock[1]), reserved + stock[2] end \
@@ -39,7 +40,7 @@ const COUNT: &str = "local taken, reserved = 0, 0 for row = 0, ARGV[1] - 1 do \
 
 /// The opening stock of a row, which is more than any run takes.
 const OPENING: &str = "1000000000";
-/// The last byte of the primary's address. The replicas follow it. Holdfast's clusters and etcd use lower ones.
+/// The last byte of the primary's IP address. The replicas have the next addresses, and Holdfast and etcd use lower ones.
 const FIRST_ADDRESS: u8 = 241;
 const PORT: &str = "6379";
 const SERVERS: u8 = 3;
@@ -173,7 +174,7 @@ async fn reserve_until(
     while sent < end {
         let (row, hold) = (format!("stock:{}", fastrand::u64(0..rows)), format!("hold:{}", Uuid::now_v7()));
         let reserve = ["EVALSHA", &script, "3", &row, &hold, "movements", "1"];
-        // Pipelining the wait makes a reservation one round trip, as it is for the other systems.
+        // Pipelining `WAITAOF` makes a reservation one round trip, as it is for the other systems.
         connection.send(&[&reserve, &["WAITAOF", "1", "1", WAIT_TIMEOUT_MS]]).await?;
         connection.text().await?;
         await_fsync(&mut connection, 1).await?;

@@ -27,11 +27,11 @@ pub struct Version {
 /// The result of replaying the ledger.
 #[derive(Debug, Default)]
 pub struct Effects {
-    /// The sequence number of each applied operation's last record, by shelf and operation.
+    /// The sequence number of each applied operation's last record, keyed by shelf (group of stock rows) and operation.
     pub done: HashMap<(u64, Op), u64>,
     /// Each row's versions, starting with version 1.
     pub rows: HashMap<(u64, usize), Vec<Version>>,
-    /// The final state of each shelf.
+    /// The final state of each shelf (an independent group of stock rows).
     pub shelves: BTreeMap<u64, Shelf>,
 }
 
@@ -46,7 +46,7 @@ struct Group<'a> {
 /// How likely it is that a call produced a record, when several calls could have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// The call was acknowledged as the one that applied the change.
+    /// The call was acknowledged as a new write, not as an idempotent replay.
     Certain,
     /// The outcome is unknown, or the call was acknowledged as a replay of a change that another operation may have made.
     Possible,
@@ -59,8 +59,8 @@ enum Rank {
 struct RequestIndex<'a> {
     /// Operations by the number of their hold, order, transfer, idempotency key or event.
     by_number: HashMap<u64, (u64, &'a Op)>,
-    /// Operations whose records do not identify them, by target (hold, transfer or shelf) and record kind. Candidates are sorted by
-    /// rank and then by start time, because choosing the earliest is consistent with any valid order.
+    /// Operations whose ledger records carry no unique ID, keyed by target (hold, transfer or shelf) and record kind. Candidates are
+    /// sorted by `Rank` and then by start time, because choosing the earliest never rules out a valid ordering.
     by_target: HashMap<(u64, &'static str), Vec<(Rank, &'a Op)>>,
     /// Policy changes by shelf, row, safety stock and backorder limit.
     policies: HashMap<(u64, usize, u64, u64), &'a Op>,
@@ -96,7 +96,7 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     effects
 }
 
-/// Whether two adjacent records are the two lines of one action on a hold.
+/// Whether two adjacent ledger records come from one operation on a hold with two lines, which writes one record per line.
 fn same_hold_action(one: &Value, next: &Value) -> bool {
     let is_hold = one["holdId"].is_string() && one["itemId"].is_string();
     // A hold's movements are in row order.
@@ -104,7 +104,7 @@ fn same_hold_action(one: &Value, next: &Value) -> bool {
     is_hold && is_next && one["holdId"] == next["holdId"] && one["kind"] == next["kind"]
 }
 
-/// The number of records of the first action: 2 for a hold with two lines, otherwise 1.
+/// Returns how many of the leading `records` belong to one step of a hold: 2 if it changed two lines, otherwise 1.
 fn action_length(records: &[Value]) -> usize {
     let pair = records.len() > 1 && same_hold_action(&records[0], &records[1]);
     1 + usize::from(pair)
@@ -240,7 +240,7 @@ impl<'a> RequestIndex<'a> {
             "RESERVED" => self.requested(order)?.clone(),
             "EXPIRED" => Op::Expire { hold: order },
             "CONFIRMED" | "ORDER_REFUND_DUE" => Op::Pay { order, payment: payment().ok_or("no payment")? },
-            // An expired order has nothing to release.
+            // Cancelling an expired order releases no stock, so its first record is `ORDER_CANCELLED`.
             "RELEASED" | "ORDER_CANCELLED" => Op::Cancel { order },
             _ => return Err("unexpected record kind".to_owned()),
         })
@@ -332,7 +332,7 @@ impl Effects {
         hold.is_some_and(|hold| shelf.is_some_and(|shelf| shelf.reserved_by(hold).is_some()))
     }
 
-    /// Applies a group's operation to the model, and compares the model's rows with the group's movements.
+    /// Applies the operation that produced a group of ledger records to the model, and compares the model's rows with those records.
     fn replay(&mut self, group: &Group<'_>, report: &mut Report) {
         let shelf = self.shelves.entry(group.shelf).or_default();
         let response = shelf.apply(&group.op);
@@ -396,7 +396,7 @@ fn check_acknowledged(calls: &[Call], effects: &Effects, report: &mut Report) {
         let may_have = match &call.end {
             End::Responded { response, .. } => {
                 let is_success = is_success(&response.reply);
-                // If a different operation made the change, the ledger has no record of this one.
+                // Some operations succeed as a replay of a different operation's change, and then have no ledger record of their own.
                 let is_own = !call.op.may_repeat_another();
                 if is_success && (is_own || !response.repeated) {
                     *acknowledged.entry(key).or_default() += u32::from(!response.repeated);

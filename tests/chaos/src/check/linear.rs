@@ -1,9 +1,9 @@
-//! Checks that each shelf's calls are linearizable, without using the ledger. The search is that of `todc-utils`: Wing and Gong's
-//! algorithm with Lowe's memoization of states.
+//! Checks that the calls on each shelf (an independent group of stock rows) are linearizable, without using the ledger. The search is
+//! that of `todc-utils`: Wing and Gong's algorithm with Lowe's memoization of states.
 //!
 //! A call with an unknown outcome stays open forever, so the search can order it last, where it has no visible effect. The expiry of a
-//! hold is modelled as such a call, which starts when the TTL can first have elapsed. A response marked as a replay may replay the
-//! effect of the same call, because a forwarding node retries when a connection breaks.
+//! hold is modelled as such a call, which starts at the earliest time that the TTL can elapse. A call may be reported as a replay of
+//! its own effect, because a forwarding node retries when a connection breaks.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ thread_local! {
     static STEPS: Cell<u32> = const { Cell::new(0) };
 }
 
-/// The sequential specification of a shelf.
+/// The sequential specification of a shelf (an independent group of stock rows).
 struct Sequential;
 
 /// An operation and its response, if one arrived.
@@ -53,7 +53,7 @@ impl Specification for Sequential {
     }
 }
 
-/// Checks every shelf.
+/// Checks the linearizability of each shelf (an independent group of stock rows).
 pub fn check(calls: &[Call], report: &mut Report) {
     let mut shelves: BTreeMap<u64, Vec<&Call>> = BTreeMap::new();
     for call in calls.iter().filter(|call| !call.op.may_be_stale()) {

@@ -34,11 +34,11 @@ pub struct Call {
     pub called: u64,
     /// When the response had been read or the client gave up. `None` if the call was still in flight when the history ended.
     pub ended: Option<u64>,
-    /// The shelf that the operation works on.
+    /// The number of the shelf (an independent group of stock rows) that the operation works on.
     pub shelf: u64,
     /// The index of the node that received the request.
     pub node: usize,
-    /// The node's incarnation, or `None` if the node restarted during the call.
+    /// The node's incarnation (how many times it had been started), or `None` if the node restarted during the call.
     pub incarnation: Option<u64>,
     /// The requested operation.
     pub op: Op,
@@ -122,7 +122,7 @@ pub struct Report {
     violation_counts: BTreeMap<&'static str, usize>,
     /// Calls that received a success or a deterministic refusal.
     pub completed: usize,
-    /// The same calls, counted by kind of operation.
+    /// The completed calls, counted by kind of operation.
     pub kinds: CountsByKind,
     /// Calls with an unknown outcome.
     pub unknown: usize,
@@ -130,21 +130,21 @@ pub struct Report {
     pub rejected: usize,
     /// The number of ledger records.
     pub records: usize,
-    /// Shelves whose history is linearizable.
+    /// The number of shelves (independent groups of stock rows) whose history is linearizable.
     pub linearizable: usize,
-    /// Shelves whose linearizability search was abandoned.
+    /// The number of shelves (independent groups of stock rows) whose linearizability search hit its step limit.
     pub undecided: usize,
     /// Reads that were compared with the ledger.
     pub reads: usize,
     /// Records that the feed delivered.
     pub delivered: usize,
-    /// Writes that the probes sent.
+    /// The number of writes sent by the probes, the clients that measure availability.
     pub probe_writes: usize,
     /// Responses of the sync service whose lag was checked.
     pub sync_reads: usize,
-    /// The outage that each probe saw during each isolated fault.
+    /// The outage that each availability probe saw during each fault that was injected with no other fault active.
     pub outages: Vec<Outage>,
-    /// What the deferred workload did.
+    /// The coverage cases that the deferred-order workload reached.
     pub deferred: Coverage,
 }
 
@@ -195,7 +195,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     report.probe_writes = calls.len() - load;
     let effects = ledger::check(&calls, ledger, &mut report);
     reads::check(&calls, &effects, &mut report);
-    // The search compares response bodies, which the probes do not record.
+    // The probes' calls are left out, because the linearizability search needs response bodies and the probes do not record them.
     linear::check(&calls[..load], &mut report);
     probes::check(events, &calls, &effects, &mut report);
     deferred::check(events, ledger, &mut report);

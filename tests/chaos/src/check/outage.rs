@@ -10,47 +10,50 @@ use std::time::Duration;
 use super::Report;
 use crate::history::{Event, IsolatedFault, Probe, ProbeWrite};
 
-/// The most time that one acknowledged write of the cluster probe counts as writable. A longer gap means that the cluster or the whole
-/// machine stalled, and does not count against a client.
+/// The most time for which one acknowledged direct write counts as evidence that the cluster was writable. A longer gap between such
+/// writes means that the cluster or the machine stalled, and does not count against a client.
 const MAX_CREDIT_PER_WRITE: Duration = Duration::from_millis(250);
 
-/// The longest that the cluster may take to accept writes during an isolated fault. This bound is in wall-clock time, so it
-/// allows for many split votes on a slow disk.
+/// The longest write outage allowed while a single fault is active. This bound is in wall-clock time, so it allows for many split
+/// votes on a slow disk.
 const CLUSTER_BOUND: Duration = Duration::from_secs(10);
 
-/// A writer's excess during an isolated fault. The product aims at a whole outage of 1.5 s; the rest allows for a starved process.
+/// During a single fault, how long a client's writes may stall while the cluster is writable. The product's target for the whole
+/// outage is 1.5 s; the margin allows for a CPU-starved process.
 const ISOLATED_WRITER_BOUND: Duration = Duration::from_millis(2500);
 
-/// The view's excess during an isolated fault: the sync service must move to a healthy node within this time.
+/// During a single fault, how long the sync service may stall while the cluster is writable. It must fail over within this time.
 const ISOLATED_VIEW_BOUND: Duration = Duration::from_secs(5);
 
-/// A writer's excess at any time. When faults overlap, it may have to wait for one attempt to time out, which takes 6 s.
+/// With overlapping faults, how long a client's writes may stall while the cluster is writable. The client may have to wait for one
+/// attempt to time out, which takes 6 s.
 const WRITER_BOUND: Duration = Duration::from_secs(8);
 
-/// The view's excess at any time. When faults overlap, the sync service may move to a node that is itself about to fail.
+/// With overlapping faults, how long the sync service may stall while the cluster is writable. It may fail over to a node that is
+/// itself about to fail.
 const VIEW_BOUND: Duration = Duration::from_secs(15);
 
-/// The longest gap in one probe's progress during one isolated fault.
+/// The longest time for which one availability probe made no progress while a single fault was active.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outage {
     /// The fault's name.
     pub fault: String,
     /// The probe that saw the outage.
     pub probe: Probe,
-    /// Its length in wall-clock time, including the election.
+    /// The outage's length in wall-clock time, including the election.
     pub length: Duration,
 }
 
 /// The start and end of a period, in nanoseconds of the history.
 type Period = (u64, u64);
 
-/// Bounds every gap of every probe, and adds the outages of isolated faults to the report.
+/// Checks that no probe stalled for longer than its bound, and adds the outages during single faults to the report.
 pub fn check(events: &[Event], report: &mut Report) {
     let progress = progress(events);
     let times = |probe: Probe| progress.get(&probe).map_or(&[][..], Vec::as_slice);
     let cluster = times(Probe::Cluster);
     for probe in Probe::ALL {
-        // A round begins once every probe has made progress.
+        // Start at the probe's first success, because faults are injected only after every probe has had one.
         if let (Some(&first), Some((_, bound))) = (times(probe).first(), bounds(probe)) {
             for gap in gaps(times(probe), (first, u64::MAX)) {
                 check_excess(probe, gap, cluster, (bound, "mixed faults"), report);
@@ -64,7 +67,8 @@ pub fn check(events: &[Event], report: &mut Report) {
     }
 }
 
-/// A client's bounds during an isolated fault and at any time. The cluster probe is the reference, and has no excess.
+/// Returns how long a probe may stall while the cluster is writable: during a single fault, and with overlapping faults. The cluster
+/// probe has no bounds, because it defines when the cluster is writable.
 const fn bounds(probe: Probe) -> Option<(Duration, Duration)> {
     match probe {
         Probe::Cluster => None,
@@ -123,7 +127,7 @@ fn progress(events: &[Event]) -> BTreeMap<Probe, Vec<u64>> {
             Event::ProbeWrite(ProbeWrite { probe, acknowledged: Some(at), .. }) => {
                 progress.entry(*probe).or_default().push(*at);
             }
-            // A view that works through a backlog is behind, but its feed is alive.
+            // Any advance of `seq` counts as progress: a sync service that is working through a backlog is stale, but not stuck.
             Event::SyncRead(read) if read.seq > highest_seq => {
                 highest_seq = read.seq;
                 progress.entry(Probe::SyncState).or_default().push(read.received);

@@ -7,8 +7,8 @@ use crate::op::{HOME, OpResponse, Reply};
 
 const NANOS_PER_MS: u64 = 1_000_000;
 
-/// The probes' writes as calls, so that the ledger checker demands exactly one effect of each acknowledged write, in real-time
-/// order, and at most one of any other.
+/// Converts the probes' writes to calls for the ledger checker. It then requires each acknowledged write to be applied exactly once,
+/// in real-time order, and each unacknowledged write at most once.
 pub fn calls(events: &[Event]) -> impl Iterator<Item = Call> {
     events.iter().filter_map(|event| match event {
         Event::ProbeWrite(write) => Some(call(write)),
@@ -55,7 +55,7 @@ fn check_lag(read: &SyncRead, acknowledged: &Acknowledged, report: &mut Report) 
     }
 }
 
-/// The row is the one that the ledger has at the response's `seq`.
+/// Checks that the returned row equals the ledger's row as of the response's `seq`.
 fn check_row(read: &SyncRead, effects: &Effects, report: &mut Report) {
     let versions = effects.rows.get(&(read.shelf, HOME)).map_or(&[][..], Vec::as_slice);
     let count = versions.partition_point(|version| version.seq <= read.seq);

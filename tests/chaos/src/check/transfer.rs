@@ -1,7 +1,7 @@
 //! Checks that a transfer of leadership to a dead member is refused at once and causes no election.
 //!
-//! With one member dead, any hiccup of the other two causes an election that has nothing to do with the request. So a disturbed
-//! attempt proves nothing, and the fault repeats it a few times. A node that does start the transfer disturbs every attempt.
+//! With one member dead, any stall of the other two causes an unrelated election. An attempt that coincides with an election is
+//! therefore inconclusive, and is repeated a few times. A node that wrongly starts the transfer makes every attempt inconclusive.
 
 use super::Report;
 use crate::history::{Event, TransferAttempt};
@@ -12,14 +12,14 @@ const REFUSAL: (Option<u16>, Option<&str>) = (Some(422), Some("invalid_membershi
 /// The longest that a refusal may take, in milliseconds. It leaves the leader time to try to reach the member.
 const REFUSAL_BOUND_MS: u64 = 2000;
 
-/// What one attempt shows.
+/// The verdict on one attempt to transfer leadership to a dead member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum TransferVerdict {
     /// The request was refused in time, and the term did not change.
     Refused,
-    /// The response was late, missing or a 503, or there was an election.
+    /// The attempt is inconclusive: the response was late, missing or a 503, or there was an election.
     Disturbed,
-    /// No election or slow machine explains the response.
+    /// The response is wrong in a way that neither an election nor a slow machine explains.
     Wrong,
 }
 
@@ -38,7 +38,7 @@ impl TransferVerdict {
     }
 }
 
-/// Checks the attempts of every such fault.
+/// Checks every recorded attempt to transfer leadership to a dead member.
 pub fn check(events: &[Event], report: &mut Report) {
     for event in events {
         if let Event::DeadTransfer(attempts) = event {

@@ -1,5 +1,5 @@
-//! The clients of the deferred workload. Each takes a few orders through a group of its own, and plays head office and both stores at
-//! once, so that their requests race.
+//! The clients of the deferred-order workload. Each processes a few orders on its own group of stock rows. It sends requests
+//! concurrently as the administrator (head office) and as both stores, so that they race.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -31,10 +31,10 @@ const ATTEMPTS_PER_ABANDONED: u32 = 8;
 /// The most attempts of one request in a row.
 const MAX_ATTEMPTS: u32 = 4;
 
-/// The orders of one group. Its stock lasts for about this many.
+/// The number of orders placed on one group of stock rows, which has about enough stock for them.
 const ORDERS_PER_GROUP: usize = 4;
 
-/// The most steps of one order. Head office then cancels what is still open.
+/// The most steps performed on one order. The administrator then cancels its remaining units.
 const MAX_STEPS: usize = 3;
 
 /// The price of every unit, in minor units.
@@ -82,7 +82,7 @@ impl Shared {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// Sends a request until its outcome is known, and sometimes once more. Returns whether it was acknowledged.
+    /// Retries a request until its outcome is known, and sometimes once more after that. Returns whether it was acknowledged.
     async fn send(&self, request: Request) -> bool {
         let mut is_acknowledged = false;
         for _ in 0..MAX_ATTEMPTS {
@@ -124,7 +124,7 @@ impl Shared {
         response
     }
 
-    /// Reads an order's open units, only to choose the next step.
+    /// Reads the units of an order that are neither fulfilled nor cancelled. The result only guides the next step, and is not checked.
     async fn open_units(&self, order: u64) -> Option<Units> {
         let node = fastrand::usize(..self.api.count());
         wire::open_units(
@@ -136,7 +136,7 @@ impl Shared {
 struct Client {
     shared: Arc<Shared>,
     group: u64,
-    /// The requests that have not had their late retry, oldest first.
+    /// The sent requests, oldest first. Each is removed when it is picked for one more retry, long after it completed.
     sent: Vec<Request>,
 }
 
@@ -146,7 +146,7 @@ impl Client {
             self.create_group().await;
             for _ in 0..ORDERS_PER_GROUP {
                 self.run_order().await;
-                // The order or block of an old request has usually been archived.
+                // Retries an old request, whose order or stock block has usually been archived by now.
                 if let Some(index) = fastrand::choice(0..self.sent.len() / 2) {
                     let request = self.sent.remove(index);
                     self.shared.send(request).await;
@@ -155,7 +155,7 @@ impl Client {
         }
     }
 
-    /// Returns once all rows exist, or the clients are stopped.
+    /// Creates a new group of stock rows. Returns once all of them exist, or the clients are stopped.
     async fn create_group(&mut self) {
         self.group = self.shared.next_id.fetch_add(4, Ordering::Relaxed);
         let (shared, group) = (&self.shared, self.group);
@@ -222,7 +222,7 @@ impl Client {
         self.step(&[cancel]).await;
     }
 
-    /// A store ends the whole order while head office moves it away.
+    /// Races a store's request to fulfil or cancel the whole order with the administrator's request to move it to the other store.
     async fn race_move(&mut self, order: u64, open: Units, store: usize) {
         let action = if fastrand::bool() {
             Action::Fulfil { order, lines: None, is_dated: one_in(5) }
@@ -234,7 +234,8 @@ impl Client {
         self.step(&[by_store, by_head_office]).await;
     }
 
-    /// A fulfillment and two cancellations compete for some of the open units. One asks for more money than all of them cost.
+    /// Races a fulfillment and two cancellations for some of an order's open units. One cancellation requests a refund that exceeds
+    /// the price of all the units.
     async fn settle_lines(&mut self, order: u64, open: Units, row: usize) {
         let part = |caller: Caller| -> Units {
             std::array::from_fn(|other| {
@@ -259,7 +260,8 @@ impl Client {
         self.step(&[fulfil, cancel, excessive]).await;
     }
 
-    /// Blocks units that the order may need, often more than are on hand, and fulfils it while the block shrinks or ends.
+    /// Blocks stock that the order may need, often more than is on hand. Then races the order's fulfillment with requests that reduce
+    /// or end the stock block.
     async fn block_and_fulfil(&mut self, order: u64, open: Units, row: usize) {
         let qty = if one_in(4) { fastrand::u64(1..=4) } else { fastrand::u64(14..=26) };
         let block = self.request(caller_for(row), Action::Block { row, qty });
@@ -275,7 +277,7 @@ impl Client {
         self.step(&ends).await;
     }
 
-    /// Retries a move that changed nothing after a real move, which it must not undo.
+    /// Sends a no-op move of an order, then a real move, and then retries the no-op. The retry must not undo the real move.
     async fn retry_empty_move(&mut self, order: u64, open: Units) {
         let [empty, real] =
             [open, moved(open)].map(|lines| self.request(Caller::HeadOffice, Action::Move { order, lines }));
@@ -293,7 +295,7 @@ fn price(units: Units) -> u64 {
     UNIT_PRICE * units.iter().sum::<u64>()
 }
 
-/// Head office or the row's store.
+/// Picks a caller that may act on `row`: the administrator or the row's store.
 fn caller_for(row: usize) -> Caller {
     if fastrand::bool() { Caller::HeadOffice } else { Caller::Store(store_of(row)) }
 }
@@ -303,7 +305,7 @@ fn cancel_all(order: u64) -> Action {
     Action::Cancel { order, lines: None, refund }
 }
 
-/// The same units, each in the other store.
+/// Swaps the quantities of the two stores.
 const fn moved([east_0, east_1, west_0, west_1]: Units) -> Units {
     [west_0, west_1, east_0, east_1]
 }

@@ -1,9 +1,9 @@
-//! The deferred workload: deferred orders and stock blocks, on which head office and two stores with scoped API keys work
-//! concurrently.
+//! The deferred-order workload: orders that are fulfilled some time after payment, and stock blocks, which withhold units from sale.
+//! The administrator (head office) and two stores with store-scoped API keys work on them concurrently.
 //!
-//! An API key names its stores, so this workload cannot use the shelves, each of which has stores of its own. It works on *groups* of
-//! four rows instead: two items in each of two fixed stores. Every request leaves its id in the ledger, so `check::deferred` takes
-//! the order of the requests from there and needs no search.
+//! An API key lists its stores, so this workload cannot use the main workload's shelves, each of which has new stores. It works on
+//! *groups* of four rows instead: two items in each of two fixed stores. Every request leaves its ID in the ledger, so
+//! `check::deferred` reads the order of the requests from the ledger and needs no linearizability search.
 
 mod clients;
 mod model;

@@ -12,21 +12,21 @@ use crate::wire::{hold_id, order_id};
 /// What a correct cluster does with a request.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Decision {
-    /// It appends these ledger records. Each has the fields that the model predicts, with `null` for one that must be absent.
+    /// The cluster appends these ledger records. Each has the fields that the model predicts, with `null` for one that must be absent.
     Applied(Vec<Value>),
-    /// It succeeds and changes nothing.
+    /// The request succeeds as an idempotent replay, and changes nothing.
     Replayed,
-    /// It refuses with this code.
+    /// The cluster refuses the request with this error code.
     Refused(&'static str),
 }
 
-/// The records of a successful request, of which a replay has none, or the code of a refusal.
+/// The ledger records of a successful request (empty for an idempotent replay), or the error code of a refusal.
 type Records = Result<Vec<Value>, &'static str>;
 
 #[derive(Debug, Clone, Copy, Default)]
 struct Row {
     on_hand: i64,
-    /// Reserved by unpaid orders.
+    /// The units reserved by unpaid orders.
     unpaid: i64,
     committed: i64,
     blocked: i64,
@@ -75,7 +75,8 @@ impl Order {
         json!({"kind": kind, "orderId": order_id(self.id), "holdId": hold_id(self.hold), "status": self.status()})
     }
 
-    /// A store needs a line of the order. Without `lines`, it needs every open one.
+    /// Authorizes `caller`. The order must have a line in the caller's store, and all affected units (`lines`, or else every open
+    /// unit) must be in that store.
     fn check_scope(&self, caller: Caller, lines: Option<Units>) -> Result<(), &'static str> {
         let has_line = (0..4).any(|row| caller.has_row(row) && self.open[row] + self.settled[row] > 0);
         let has_units = lines_of(lines.unwrap_or(self.open)).all(|(row, _)| caller.has_row(row));
@@ -93,8 +94,8 @@ impl Order {
         Ok(units)
     }
 
-    /// The amount of the refund for units that were just cancelled. An order's refunds either all have an amount or all lack one,
-    /// because nothing else keeps their sum within the payment.
+    /// Returns the refund amount for units that were just cancelled. Either all of an order's refunds state an amount or none does,
+    /// because a mix could add up to more than the payment.
     fn refund_amount(&self, terms: RefundTerms) -> Result<Option<u64>, &'static str> {
         let refunded: u64 = self.refunds.iter().flatten().sum();
         let remaining = self.paid.unwrap_or_default() - refunded;
@@ -114,11 +115,11 @@ impl Order {
 struct Block {
     row: usize,
     open: u64,
-    /// Whether the last units that left the block were written off.
+    /// Whether the stock block's most recent reduction was a write-off rather than a release.
     is_written_off: bool,
 }
 
-/// The state of a group.
+/// The model's state for one group of four stock rows, with their orders and stock blocks.
 #[derive(Debug, Clone, Default)]
 pub struct Group {
     rows: [Row; 4],
@@ -137,7 +138,7 @@ fn with(mut record: Value, field: &str, value: impl Into<Value>) -> Value {
 }
 
 impl Group {
-    /// Decides a request, and returns the state after it.
+    /// Returns the expected outcome of a request, and the state after it.
     #[must_use]
     pub fn apply(&self, request: &Request) -> (Decision, Self) {
         let mut next = self.clone();
@@ -152,7 +153,7 @@ impl Group {
         }
     }
 
-    /// The open units that a successful response to `request` shows in this state. A store sees only its own.
+    /// Returns the open units that a successful response to `request` must report in this state. A store sees only its own rows.
     #[must_use]
     pub fn visible_units(&self, request: &Request) -> Units {
         let of_order = |order: u64| self.orders.get(&order).map(|order| order.open);
@@ -171,7 +172,7 @@ impl Group {
         std::array::from_fn(|row| if request.caller.has_row(row) { open[row] } else { 0 })
     }
 
-    /// May leave the state half changed when it refuses.
+    /// Applies a request in place. A refusal may leave the state partly changed.
     fn execute(&mut self, request: &Request) -> Records {
         if self.applied.contains(&request.id) {
             return Ok(Vec::new());
@@ -220,7 +221,7 @@ impl Group {
         records
     }
 
-    /// Changes each row of `units`, and returns the movements.
+    /// Applies `change` to each row that has a quantity in `units`, and returns the expected ledger movements.
     fn book(
         &mut self,
         request: &Request,
@@ -323,7 +324,8 @@ impl Group {
         terms: RefundTerms,
     ) -> Records {
         order.check_scope(request.caller, lines)?;
-        // Nothing identifies a bare cancellation, so it counts as a retry of whichever one ended the order.
+        // A cancellation without lines or a refund ID has no identifier, so it counts as a retry of the cancellation that ended the
+        // order.
         if order.is_ended_by_cancellation && lines.is_none() && terms == RefundTerms::Unstated {
             return Ok(Vec::new());
         }
@@ -359,7 +361,7 @@ impl Group {
         if lines == order.open {
             return Ok(Vec::new());
         }
-        // The order keeps the units that it has, even on an oversold row.
+        // Only additional units need available stock. The order keeps the units that it already has, even on an oversold row.
         self.check_stock(std::array::from_fn(|row| lines[row].saturating_sub(order.open[row])))?;
         let mut records = self.release(request, order, order.open);
         (order.hold, order.open) = (request.id, lines);

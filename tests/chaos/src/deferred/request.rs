@@ -2,13 +2,14 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The stores that all groups share.
+/// The two stores that every group of stock rows uses.
 pub const STORES: [&str; 2] = ["east", "west"];
 
-/// The first request id, above the numbers of the other clients and the probes. Order and hold IDs hold 48 bits.
+/// The first request ID, above the numbers that the other workloads use. It must fit in the 48 bits that order and hold IDs have for
+/// it.
 pub const FIRST_ID: u64 = 1 << 42;
 
-/// A quantity for each row of a group. The row of an item in a store is `2 * store + item`.
+/// A quantity for each of the four stock rows in a group. The index of an item in a store is `2 * store + item`.
 pub type Units = [u64; 4];
 
 /// The index in [`STORES`] of a row's store.
@@ -30,14 +31,14 @@ pub(super) fn on_row(row: usize, qty: u64) -> Units {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Caller {
-    /// The admin key, which has every store.
+    /// The administrator, whose API key may access every store.
     HeadOffice,
     /// The API key that is scoped to this element of [`STORES`].
     Store(usize),
 }
 
 impl Caller {
-    /// The actor of its ledger records.
+    /// Returns the actor name that the ledger records for this caller.
     #[must_use]
     pub fn actor(self) -> String {
         match self {
@@ -46,30 +47,31 @@ impl Caller {
         }
     }
 
-    /// Whether a row is in its scope.
+    /// Whether this caller is authorized to access `row`.
     #[must_use]
     pub fn has_row(self, row: usize) -> bool {
         self == Self::HeadOffice || self == Self::Store(store_of(row))
     }
 }
 
-/// What a cancellation says about its refund.
+/// The refund fields that a cancellation request includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum RefundTerms {
-    /// Nothing, so the cluster generates the refund's id.
+    /// No refund fields, so the cluster generates the refund's ID.
     Unstated,
-    /// A `refundId`.
+    /// A `refundId` without an amount.
     Named,
-    /// A `refundId` and this amount, in minor units. Only head office states amounts.
+    /// A `refundId` and this amount, in minor currency units. Only the administrator sends amounts.
     Priced(u64),
 }
 
-/// What a request does. An order or a block is named by the id of the request that created it.
+/// The operation that a request performs. Orders and stock blocks are identified by the ID of the request that created them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Action {
-    /// Creates a row. The request's id is the group's plus the row, because the ledger record has no field for another id.
+    /// Creates a stock row. The request's ID must be the group number plus the row index, because the ledger record has no field for
+    /// it.
     Create {
         /// The row.
         row: usize,
@@ -94,7 +96,7 @@ pub enum Action {
         order: u64,
         /// The units, or `None` for all open ones.
         lines: Option<Units>,
-        /// Whether the request has `occurredAt`, and so may take blocked units.
+        /// Whether the request has an `occurredAt` timestamp, which allows it to take blocked units.
         is_dated: bool,
     },
     /// Cancels units of an order.
@@ -103,7 +105,7 @@ pub enum Action {
         order: u64,
         /// The units, or `None` for all open ones.
         lines: Option<Units>,
-        /// What it says about the refund.
+        /// The refund fields of the request.
         refund: RefundTerms,
     },
     /// Replaces the open units of an order.
@@ -122,7 +124,7 @@ pub enum Action {
     },
     /// Releases or writes off blocked units.
     Unblock {
-        /// The block.
+        /// The ID of the stock block.
         block: u64,
         /// The block's row.
         row: usize,
@@ -133,16 +135,16 @@ pub enum Action {
     },
 }
 
-/// One idempotent request. Its retries are equal to it.
+/// One idempotent request. Every retry sends the same value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
-    /// Unique in a round. Every identifier that the request introduces derives from it.
+    /// The request's ID, unique within a round. The IDs of any order, stock block or refund that it creates are derived from it.
     pub id: u64,
     /// The group of rows that it works on.
     pub group: u64,
-    /// Who sends it.
+    /// The principal that sends the request.
     pub caller: Caller,
-    /// What it does.
+    /// The operation that the request performs.
     pub action: Action,
 }
 
@@ -152,7 +154,7 @@ pub struct Request {
 pub enum Response {
     /// The request succeeded.
     Acknowledged {
-        /// Whether the cluster called it a retry, or found nothing to change.
+        /// Whether the cluster reported an idempotent replay, or found nothing to change.
         replayed: bool,
         /// The open units of the order or block in the response.
         open: Units,
@@ -161,7 +163,7 @@ pub enum Response {
     Refused {
         /// Whether this is the refusal that was stored under the request's idempotency key.
         replayed: bool,
-        /// The problem's code.
+        /// The error code in the response.
         code: String,
     },
     /// The request may have been applied, or may be later.
@@ -183,7 +185,7 @@ pub struct Attempt {
     pub started: u64,
     /// When the response had been read, or the client gave up.
     pub ended: u64,
-    /// How it ended.
+    /// The attempt's outcome.
     pub response: Response,
 }
 

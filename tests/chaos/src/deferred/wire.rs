@@ -1,4 +1,4 @@
-//! Converts the deferred workload's requests to HTTP, and finds them again in responses and ledger records.
+//! Encodes the deferred-order workload's requests as HTTP, decodes the responses, and maps ledger records back to requests.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -7,7 +7,7 @@ use super::request::{lines_of, on_row, store_of};
 use super::{Action, FIRST_ID, RefundTerms, Request, Response, STORES, Units};
 use crate::wire::{self, LEDGER_DAMAGED, hold_id, order_id};
 
-/// The time of a dated fulfillment. The rows are never counted, so any time in the past has the same effect.
+/// The `occurredAt` of a fulfillment that has one. This workload sends no stock counts, so any past time has the same effect.
 pub(super) const OCCURRED_AT: &str = "2020-01-01T00:00:00.000Z";
 
 const CURRENCY: &str = "EUR";
@@ -33,7 +33,7 @@ pub fn owns(record: &Value) -> bool {
     row_of(record).is_some() || order.is_some_and(|order| order >= FIRST_ID)
 }
 
-/// The id of the request that ends with this ledger record.
+/// Returns the ID of the request whose last ledger record is `record`.
 #[must_use]
 pub fn request_id(record: &Value) -> Option<u64> {
     let decimal = |field: &str| record[field].as_str()?.parse().ok();
@@ -125,7 +125,7 @@ pub fn decode(status: u16, replayed: bool, body: &Value) -> Response {
             open_units(body).map_or_else(invalid, |open| Response::Acknowledged { replayed, open })
         }
         (503, Some("outcome_unknown")) => Response::Unknown,
-        // A restarted node limits the rate at which it looks up API keys that it has not replayed yet.
+        // A 429 can come from a restarted node, which rate-limits lookups of API keys that it has not yet replayed from its log.
         (503 | 408 | 429, Some(code)) | (500, Some(code @ LEDGER_DAMAGED)) => {
             Response::Rejected(code.to_owned())
         }
@@ -134,7 +134,7 @@ pub fn decode(status: u16, replayed: bool, body: &Value) -> Response {
     }
 }
 
-/// The open units of an order or a block. A row has no lines, and so none.
+/// Parses the open units of an order or a stock block from a response body. The response for a stock row has none.
 pub(super) fn open_units(body: &Value) -> Option<Units> {
     let mut open = Units::default();
     for line in body.as_object()?.get("lines").and_then(Value::as_array).into_iter().flatten() {

@@ -60,12 +60,11 @@ impl Nemesis<'_> {
         Err(format!("there is no file to corrupt in {}", dir.display()))
     }
 
-    /// Waits until a node with corrupt or lost data has caught up and its audit has read its whole ledger. Returns false if the node
-    /// cannot recover by itself, and exits with instructions for the operator. `log_offset` is the length of its output before the
-    /// restart.
+    /// Waits until a node with corrupt or lost data has caught up and an audit has read its whole ledger. Returns false if the node
+    /// instead exits with instructions for the operator. `log_offset` is the length of its output before the restart.
     ///
-    /// The audit finds corruption of the ledger that the start did not. Segments are repaired while the node runs. With a sled
-    /// ledger the node is restarted once, which replaces that ledger.
+    /// The audit finds ledger corruption that startup missed. A ledger in segment files is repaired while the node runs. A node with a
+    /// sled ledger is restarted once, which replaces that ledger.
     pub(super) async fn await_recovery(
         &mut self,
         node: usize,

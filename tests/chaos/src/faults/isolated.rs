@@ -1,5 +1,5 @@
-//! Faults that hit one node of a settled cluster and last until every client has recovered. Nothing else goes wrong meanwhile, so
-//! the outage checker can hold clients to tight bounds.
+//! Isolated faults: each hits one node of a fully recovered cluster and lasts until every client has recovered. No other fault is
+//! active meanwhile, so the outage checker can apply tight bounds.
 
 use std::time::Duration;
 
@@ -14,13 +14,14 @@ use crate::probes::MAX_WAIT;
 use crate::site::MEMBERS;
 use crate::wire::Request;
 
-/// How long a member has been dead when it is named as the next leader: several leases, so that the leader has noticed.
+/// The wait between killing a member and requesting a leadership transfer to it. It spans several leases, so that the leader has
+/// noticed the failure.
 const DEAD_FOR: Duration = Duration::from_secs(1);
 
 /// How long after a refused transfer the term is read again: longer than an election timeout.
 const ELECTION_WATCH: Duration = Duration::from_millis(400);
 
-/// How often a transfer is requested at most, if elections or a slow machine disturb it.
+/// The most attempts at a leadership transfer. An attempt is repeated if an election or a slow machine makes it inconclusive.
 const TRANSFER_ATTEMPTS: usize = 5;
 
 /// How long the harness waits for the response to a transfer request.
@@ -32,7 +33,7 @@ impl Nemesis<'_> {
         for node in 0..MEMBERS {
             self.catch_up(node).await?;
         }
-        // The outage checker reports a probe that is still stuck.
+        // A timeout is ignored here, because the outage checker reports any probe that is still stuck.
         self.progress.await_all(MAX_WAIT).await;
         self.cluster.await_leader(TIME_LIMIT).await
     }
@@ -48,7 +49,7 @@ impl Nemesis<'_> {
         let from = self.begin(Fault::LeaderKill, leader);
         self.cluster.kill(leader).await;
         self.progress.observe(Fault::LeaderKill.to_string(), from).await;
-        // The node misses a varying amount of the log.
+        // A random downtime varies how much of the log the node misses.
         self.pause(0, 2000).await;
         self.cluster.start_node(leader);
         Ok(())

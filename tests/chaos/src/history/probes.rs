@@ -6,11 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::op::Op;
 
-/// A path through the product that light, sequential traffic exercises during a whole round.
+/// An availability probe: a client that sends light, sequential traffic along one path through the product for a whole round.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Probe {
-    /// Writes sent to every node without forwarding. They show when the cluster accepts writes, with no failover in the path.
+    /// Writes sent directly to every node, with forwarding disabled. They show when the cluster is writable, independent of client
+    /// failover.
     Cluster,
     /// Writes through the SDK with its default options.
     Sdk,
@@ -18,7 +19,7 @@ pub enum Probe {
     Orders,
     /// Store events submitted to the sync service.
     StoreEvents,
-    /// Reads of the sync service's view.
+    /// Reads of the sync service's cached copy of the stock.
     SyncState,
 }
 
@@ -45,7 +46,7 @@ impl fmt::Display for Probe {
 pub struct ProbeWrite {
     /// The probe that sent it.
     pub probe: Probe,
-    /// The shelf that it changes.
+    /// The number of the shelf (group of stock rows) that the write changes.
     pub shelf: u64,
     /// The operation.
     pub op: Op,
@@ -65,7 +66,7 @@ pub struct SyncRead {
     pub requested: u64,
     /// When the response had been read.
     pub received: u64,
-    /// The shelf whose first row was read.
+    /// The number of the shelf (group of stock rows) whose first row was read.
     pub shelf: u64,
     /// The response's `seq`.
     pub seq: u64,
@@ -93,7 +94,7 @@ pub struct IsolatedFault {
 pub struct TransferAttempt {
     /// The HTTP status, or `None` if there was no response.
     pub status: Option<u16>,
-    /// The problem's code, if the response had one.
+    /// The error code, if the response had one.
     pub code: Option<String>,
     /// How long the request took, in milliseconds.
     pub took_ms: u64,

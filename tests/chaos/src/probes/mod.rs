@@ -1,5 +1,6 @@
-//! Puts the SDK, the order service and the sync service in the path of a round. The services run with default settings, outside
-//! any node's network namespace, and can always reach every node: faults affect only the nodes and the links between them.
+//! Availability probes: clients that send light traffic through the SDK, the order service and the sync service during a round. The
+//! services run with default settings, outside any node's network namespace, and can always reach every node: faults affect only the
+//! nodes and the links between them.
 
 mod progress;
 mod traffic;
@@ -25,10 +26,10 @@ pub use progress::{MAX_WAIT, Progress};
 /// The opening stock of a probe's row: more than a round can order.
 const OPENING: u64 = 100_000_000;
 
-/// A probe's timeout. It exceeds the services' own, so that a probe's retry never shortens an outage.
+/// The timeout of a probe's request. It exceeds the services' own timeouts, so that a retry by the probe cannot hide a slow failover.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The running services and the traffic through them. Dropping this ends both.
+/// The running order and sync services, and the probes that send traffic through them. Dropping this stops them all.
 pub struct Probes {
     order: OrderService,
     sync: SyncService,

@@ -1,4 +1,4 @@
-//! Tracks the probes' progress. A fault uses this to decide when to begin and end; verdicts come from the history alone.
+//! Tracks the availability probes' progress, which decides when a fault is injected and healed. The checkers use only the history.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -8,8 +8,8 @@ use tokio::time::{Instant, sleep};
 
 use crate::history::{Event, History, IsolatedFault, Probe};
 
-/// The longest that an isolated fault waits for the probes. It exceeds the bounds for such faults, so that a probe that is stuck
-/// until the fault is healed violates them.
+/// The longest that a fault stays active while waiting for the probes to recover. It exceeds the outage bounds, so a probe that
+/// recovers only when the fault is healed is reported.
 pub const MAX_WAIT: Duration = Duration::from_secs(12);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -64,7 +64,7 @@ impl Progress {
     pub async fn observe(&self, fault: String, from: u64) {
         let deadline = Instant::now() + MAX_WAIT;
         self.await_all(MAX_WAIT).await;
-        // This was committed after the fault, so the view can only get it from a healthy node.
+        // This sequence number was committed after the fault began, so the sync service can reach it only through a healthy node.
         let committed = self.cluster_seq.load(Ordering::SeqCst);
         while self.view_seq.load(Ordering::SeqCst) < committed && Instant::now() < deadline {
             sleep(POLL_INTERVAL).await;

@@ -20,13 +20,14 @@ use crate::wire;
 /// The pause between two requests of a probe, and so the resolution of a measured outage.
 const INTERVAL: Duration = Duration::from_millis(50);
 
-/// The first shelf and operation number of the probes, far above those of the load and of `--kills`. An ID holds 48 bits.
+/// The first shelf and operation number that the probes use, far above those of the main workload and `--kills`. It must fit in the 48
+/// bits that an ID has for it.
 pub const FIRST_NUMBER: u64 = 1 << 41;
 
 /// The TTL of an order, which is stated because the order service would otherwise choose one.
 const ORDER_TTL_SECONDS: u64 = 900;
 
-/// How long a node may work on a write of the cluster probe, in milliseconds.
+/// The server-side timeout of a write that a probe sends directly to a node, in milliseconds.
 const NODE_TIMEOUT_MS: u64 = 2000;
 
 /// Where a probe sends its writes.
@@ -63,7 +64,7 @@ impl Target {
     }
 }
 
-/// The shelf that only this probe writes to.
+/// Returns the number of the shelf (group of stock rows) that only this probe writes to.
 pub const fn shelf(probe: Probe) -> u64 {
     FIRST_NUMBER + probe as u64
 }

@@ -159,7 +159,7 @@ fn a_mounted_disk_supports_the_operations_of_segment_files_and_the_archive_index
     file.read_exact_at(&mut read, 0).expect("an open file outlives its name");
     assert_eq!(&read, b"first second");
 
-    // More entries than one listing returns, so that some are deleted between two.
+    // Creates more files than one `readdir` call returns, so that some are deleted between two calls.
     for number in 0..300 {
         File::create(tables.join(format!("{number:0>200}"))).expect("a file");
     }

@@ -76,7 +76,7 @@ impl ScriptedLeader {
         leader
     }
 
-    /// Returns the follower's response, or `None` if it does not respond at once.
+    /// Sends a request to the follower. Returns its response, or `None` if it does not respond at once.
     async fn send(&self, ask: PeerRequest) -> Option<PeerResponse> {
         let (cluster, from) = (self.identity.cluster, self.identity.me.clone());
         let envelope = Envelope { cluster, from, to: 1, to_incarnation: 0, ask };
@@ -220,8 +220,8 @@ fn a_crash_at_any_step_of_installing_a_snapshot_keeps_what_was_acknowledged() {
     panic!("the snapshot was never acknowledged");
 }
 
-/// A new leader searches for a follower's last entry. The follower acknowledges two requests and loses its log, and the second
-/// response arrives after a heartbeat has reported the loss.
+/// While a new leader probes for a follower's last matching entry, the follower acknowledges two requests and then loses its log. The
+/// second acknowledgement reaches the leader only after a heartbeat response has reported the loss.
 #[test]
 fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index() {
     run_in_virtual_time(async {

@@ -12,7 +12,7 @@ use super::archiving::{
 };
 use super::wired::{Cluster, Interceptor, NetworkState, member, run_in_virtual_time, wait_until};
 
-/// The number of a hold that no test has archived.
+/// The number of a hold (a stock reservation) that no test creates beforehand, so its ID is not in the archive.
 const NEW: u64 = 1_000_000;
 
 #[test]
@@ -42,7 +42,7 @@ fn a_member_that_installs_a_snapshot_fetches_the_archive() {
         let behind = (cluster.leader().await + 1) % 3;
         cluster.network().partitioned.insert(member(behind as u64 + 1).peer);
         cluster.archive_holds(1..=300).await;
-        // `leave_one_behind` expects one ledger record for each row.
+        // `leave_one_behind` assumes that `cluster.rows` equals the number of ledger records.
         cluster.rows = cluster.leader_replica().await.applied_seq().0;
         assert_eq!(cluster.leave_one_behind().await, behind);
         assert_eq!(cluster.members[behind].archive_status().bounds.last, Seq(0));

@@ -47,8 +47,8 @@ impl Backups {
         checked.archived_records
     }
 
-    /// Restores a two-member cluster. Returns the result and the numbers of the holds in the members' archives, which must be
-    /// equal.
+    /// Restores the backups into a two-member cluster, and asserts that both members get the same archive. Returns the restore's
+    /// result and the numbers of the archived holds.
     fn restore(&self, target: Target) -> (Restored, Vec<u64>) {
         let (into, chain) = (TempDir::new().unwrap(), Chain::open(&self.files).unwrap());
         let restored = restore(&chain, target, &[member(1), member(2)], into.path(), || 7).unwrap();
@@ -83,8 +83,8 @@ fn a_chain_of_both_formats_restores_the_archive_of_any_point() {
         cluster.archive_holds(1..=200).await;
         assert!(backups.take(cluster.leader_replica().await).unwrap().starts_with("holdfast-backup 2 "));
         let before = cluster.end_holds(201..=900).await;
-        // This entry archives the 700 holds ended above. Replaying a prefix of it archives 256 of them, plus five per request,
-        // counting the archive lookup as a request.
+        // The next log entry archives the 700 holds ended above. A restore to a point inside that entry archives only some of them:
+        // 256, plus five for each replayed request. The entry's archive lookup counts as one request.
         cluster.end_holds(901..=1000).await;
         cluster.drain_memory().await;
         backups.take(cluster.leader_replica().await).unwrap();
@@ -119,7 +119,7 @@ fn a_restore_to_before_a_trim_recovers_the_archived_records_that_the_chain_has()
         cluster.archive_holds(1..=10).await;
         early.take(cluster.leader_replica().await).unwrap();
         cluster.archive_holds(11..=20).await;
-        // The target lies inside this entry, so the later trim is not replayed.
+        // The restore target lies inside this log entry, so a restore does not replay the `TrimArchive` command that follows.
         let before_trim = Target::Seq(Seq(cluster.end_holds(21..=21).await.0 - 1));
         cluster.apply(vec![Command::TrimArchive { before: Seq(11) }]).await;
         cluster.drain_memory().await;
@@ -179,7 +179,7 @@ fn a_missing_or_altered_archive_block_is_detected() {
             let refused = check_file(path).unwrap_err().to_string();
             assert!(refused.contains("archive"), "{refused}");
 
-            // The last byte belongs to the body of a record, so the block still decodes.
+            // The last byte belongs to the body of a record, so the archive block still decodes after that byte is altered.
             let mut altered = parts.clone();
             *altered[place].last_mut().unwrap() ^= 1;
             let checksum = crc32fast::hash(&altered[place][8..]);

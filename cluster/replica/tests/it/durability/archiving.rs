@@ -1,4 +1,5 @@
-//! Helpers for the archive and backup tests. They drive a cluster that archives every hold as soon as it ends.
+//! Helpers for the archive and backup tests. They drive a cluster that moves each hold (a stock reservation) from memory to the
+//! on-disk archive as soon as the hold ends.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -55,7 +56,7 @@ pub async fn has_hold(member: &Replica<WiredHost>, number: u64) -> bool {
 }
 
 impl Cluster {
-    /// Starts a new cluster that keeps no ended records in memory. Its stock row 1 has one unit.
+    /// Starts a new cluster that archives holds as soon as they end, and creates stock row 1 with one unit.
     pub async fn archiving() -> Self {
         let mut cluster = Self::start(&Default::default(), 0, NetworkState::default()).await;
         cluster.begin_archiving().await;
@@ -89,7 +90,7 @@ impl Cluster {
         self.drain_memory().await;
     }
 
-    /// Proposes entries until every ended record has left the state of every reachable member.
+    /// Proposes log entries until every reachable member has moved all ended records from memory to its archive.
     pub async fn drain_memory(&self) {
         let leader = self.leader_replica().await;
         let is_drained = |member: &Replica<WiredHost>| {
@@ -156,7 +157,8 @@ impl Stopped {
         Cluster::start_in(self.dir.clone(), &self.disks, 0, network).await
     }
 
-    /// Starts the members without their archives, and waits until each knows that the records before its snapshot are lost.
+    /// Starts the members without their archive files, and waits until each has recorded the loss of the records that were archived
+    /// before its snapshot.
     pub async fn start_after_loss(&self) -> Cluster {
         (1..=3).for_each(|id| self.delete(&format!("archive-{id}")));
         (1..=3).for_each(|id| self.delete(&format!("archive-index-{id}")));

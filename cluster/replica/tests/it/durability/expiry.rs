@@ -1,4 +1,4 @@
-//! Tests that an idle cluster prepares for a mass expiry of holds before their deadline.
+//! Tests that an idle cluster indexes holds (stock reservations) ahead of time when many of them are about to expire at once.
 
 use std::time::Duration;
 

@@ -23,7 +23,7 @@ use super::{CRASHES, Crash, InMemory, MemoryDisk, NoNetwork, create, partial_fil
 /// Long enough for an election and for background work to finish.
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Long enough for the member to compact its log or abandon a ledger gap.
+/// Long enough for the member to compact its log, or to give up on fetching missing ledger records.
 const HOUSEKEEPING: Duration = Duration::from_millis(700);
 
 /// The number of stock rows created before each snapshot, and after the last one.

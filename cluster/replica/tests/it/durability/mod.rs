@@ -28,7 +28,7 @@ use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::{Crash, MemoryDisk};
 
-/// A host for a single member on a [`MemoryDisk`], which can inject errors and lose unsynced data.
+/// A [`Host`] (a member's disk and network) for a single member on a [`MemoryDisk`], which can inject errors and lose unsynced data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct InMemory;
 

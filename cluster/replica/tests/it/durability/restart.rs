@@ -106,8 +106,8 @@ fn a_leader_with_no_reachable_successor_shuts_down_promptly() {
     });
 }
 
-/// The other members' clocks advanced while this member was down, and nothing was written. Once it is the leader they must follow
-/// its timestamps, even if it receives a write before it has read the last timestamp from its log.
+/// The other members' clocks advanced while this member was down, and nothing was written. Once this member is the leader, the others
+/// must adopt its timestamps, even if a write arrives before it has read the last timestamp from its log.
 #[test]
 fn all_clocks_follow_a_leader_that_was_down_for_a_while() {
     run_in_virtual_time(async {
@@ -127,7 +127,7 @@ fn all_clocks_follow_a_leader_that_was_down_for_a_while() {
         cluster.network().partitioned = [member(3).peer].into();
         assert_eq!(cluster.leader().await, 0, "the muted member cannot request votes");
         let release = async {
-            // This is long enough for the leader to propose the write, if it wrongly did not wait for its log.
+            // A faulty leader that proposed the write before reading its log would do so during this sleep.
             sleep(Duration::from_secs(2)).await;
             cluster.disks[0].stall(false);
         };

@@ -87,7 +87,7 @@ fn the_state_loaded_from_a_received_snapshot_is_cached_for_one_use() {
     let mut incoming = snapshots.receive(&file.name).unwrap();
     incoming.append(&file.name, 0, &bytes).unwrap();
     let received = incoming.finish().unwrap();
-    // The state was loaded when the transfer finished, so corrupting the file now does not affect the first call.
+    // The snapshot was loaded into memory when the transfer finished, so the first `take_loaded` does not read the corrupted file.
     disk.put(&file.name, b"nothing of the kind");
     assert_eq!(snapshots.take_loaded(&received).unwrap().1.digest(), file.head.digest);
     assert_eq!(snapshots.take_loaded(&received).err().unwrap().kind(), io::ErrorKind::InvalidData);

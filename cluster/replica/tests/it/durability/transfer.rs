@@ -1,5 +1,5 @@
-//! Interrupts a snapshot transfer between members at each part. The transfer must restart, the follower must catch up from the
-//! snapshot, and no partial file may remain.
+//! Interrupts a snapshot transfer between members at each chunk in turn. The transfer must restart, the follower must catch up from
+//! the snapshot, and no partial file may remain.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::wired::{
     Cluster, Fault, LONG_TIMEOUT, NetworkState, TIMING, WiredHost, member, run_in_virtual_time, wait_until,
 };
 
-/// The number of stock rows, chosen so that a snapshot is sent in several parts.
+/// The number of stock rows, chosen so that a snapshot is sent in several chunks.
 const ROWS: u64 = 30_000;
 
 /// Starts a three-member cluster with [`ROWS`] stock rows.
@@ -47,7 +47,8 @@ impl Cluster {
         behind
     }
 
-    /// Reconnects the follower, and injects `fault` into `times` bulk messages, starting with message number `from`.
+    /// Reconnects the follower, and injects `fault` into `times` messages on the bulk channel (snapshots and ledger blocks), starting
+    /// with message number `from`.
     fn reconnect(&self, behind: usize, from: u64, fault: Fault, times: u64) {
         let mut network = self.network();
         network.bulk_messages = 0;
@@ -73,12 +74,12 @@ impl Cluster {
     }
 }
 
-/// Returns the number of parts in the latest snapshot of the member at index `of`.
+/// Returns the number of chunks in which the member at index `of` sends its latest snapshot.
 fn parts(cluster: &Cluster, of: usize) -> u64 {
     cluster.members[of].status().snapshot_size_bytes.div_ceil(1 << 20)
 }
 
-/// For each snapshot part in turn, injects `fault` into that part and into the next bulk message, which starts the retry.
+/// For each snapshot chunk in turn, injects `fault` into that chunk's message and into the first message of the retry.
 fn interrupt_every_part(fault: Fault) {
     run_in_virtual_time(async {
         let mut cluster = filled().await;
@@ -89,7 +90,7 @@ fn interrupt_every_part(fault: Fault) {
             assert!(parts > 2, "{parts} parts");
             cluster.reconnect(behind, at, fault, 2);
             cluster.assert_catches_up(behind).await;
-            // If only the response to the last part is lost, the follower has the whole snapshot and needs no retry.
+            // If only the response to the last chunk is lost, the follower has the whole snapshot and needs no retry.
             let is_complete = matches!(fault, Fault::DropResponse) && at == parts;
             let was_retried = cluster.network().bulk_messages >= at + parts;
             assert!(was_retried || is_complete, "{fault:?} at {at} of {parts}: the transfer was not retried");

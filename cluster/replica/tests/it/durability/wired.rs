@@ -33,7 +33,7 @@ const DELAY_AFTER_RESUME: Duration = Duration::from_millis(5);
 /// The length of item IDs, in characters.
 const ITEM_ID_LENGTH: usize = 60;
 
-/// A host with an in-memory disk and an in-process network.
+/// A [`Host`] that gives a member an in-memory disk and an in-process network.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WiredHost;
 
@@ -43,7 +43,7 @@ impl Host for WiredHost {
     type Network = WiredNetwork;
 }
 
-/// A fault injected into a message on the bulk channel.
+/// A fault injected into a message on the bulk channel, which carries snapshots and ledger blocks.
 #[derive(Debug, Clone, Copy)]
 pub enum Fault {
     /// The request is dropped, and the sender gets a connection error.
@@ -56,7 +56,7 @@ pub enum Fault {
     PartitionSender,
 }
 
-/// Responds in place of a request's recipient after the returned delay, or returns `None` to deliver the request.
+/// A hook that can intercept a request. It returns a delay and a fake response, or `None` to let the request be delivered.
 pub type Interceptor = Box<dyn FnMut(Channel, Envelope) -> Option<(Duration, PeerResponse)> + Send>;
 
 /// The state of the simulated network, including its injected faults.
@@ -68,25 +68,25 @@ pub struct NetworkState {
     pub partitioned: BTreeSet<String>,
     /// The addresses of members that can receive requests but not send them.
     pub muted: BTreeSet<String>,
-    /// Whether requests on the entries channel fail. The other channels still work.
+    /// Whether requests that replicate log entries fail. Heartbeats, votes and snapshots are still delivered.
     pub drops_entries: bool,
-    /// The delay of responses on the entries channel.
+    /// The delay added to responses to requests that replicate log entries.
     pub entries_response_delay: Duration,
     /// Whether members start without a read lease, so that a quorum must confirm every linearizable read.
     pub disables_read_lease: bool,
     /// The address of a member whose process is paused, and the time at which it resumes.
     pub paused: Option<(String, Instant)>,
-    /// The number of bulk messages sent since the test last reset this counter.
+    /// The number of messages sent on the bulk channel (snapshots and ledger blocks) since the test last reset this counter.
     pub bulk_messages: u64,
-    /// The fault to inject: the bulk message numbers that it applies to, its kind, and how many more times to inject it.
+    /// The fault to inject: the numbers of the bulk-channel messages that it applies to, its kind, and the injections remaining.
     pub fault: Option<(RangeFrom<u64>, Fault, u64)>,
     /// A hook that sees every request before any fault is applied.
     pub interceptor: Option<Interceptor>,
 }
 
 impl NetworkState {
-    /// Returns when the member at `address` resumes, if it was paused. Its pending responses arrive at that time, and its own
-    /// requests shortly afterwards.
+    /// Returns the time at which the member at `address` resumes, if it was paused. It receives pending responses at that time, and
+    /// the requests that it sends are delivered shortly afterwards.
     fn resumes_at(&self, address: &str) -> Option<Instant> {
         self.paused
             .as_ref()
@@ -94,7 +94,7 @@ impl NetworkState {
             .map(|(_, resume_at)| *resume_at)
     }
 
-    /// Counts a bulk message, and returns the fault to inject into it, if any.
+    /// Counts a message on the bulk channel, and returns the fault to inject into it, if any.
     fn next_fault(&mut self) -> Option<Fault> {
         self.bulk_messages += 1;
         let (from, fault, times) = self.fault.as_mut()?;
@@ -307,7 +307,7 @@ impl Cluster {
     }
 }
 
-/// The item of row `number`, counted from 0, in store `S1`.
+/// Returns the item ID of stock row `number`, counted from 0, in store `S1`.
 pub fn item(number: u64) -> ItemId {
     ItemId::new(format!("{number:0>ITEM_ID_LENGTH$}")).unwrap()
 }

@@ -1,5 +1,5 @@
-//! Tests recovery from a corrupt log. Corrupt segments are set aside, and the member is marked suspect because it may have
-//! acknowledged the lost entries.
+//! Tests recovery from a corrupt log. Corrupt segments are set aside, and the log is flagged as *suspect*: the member may have
+//! acknowledged entries that it no longer has.
 
 use std::fs;
 
@@ -60,7 +60,8 @@ async fn assert_corrupt(disk: &MemoryDisk, file: &str, kept: u64) -> Damage {
     damage
 }
 
-/// Asserts that the log accepts appends after recovery, and that the suspect flag survives restarts until it is cleared.
+/// Asserts that the log accepts appends after recovery, and that its suspect flag (set when corruption is found) survives restarts
+/// until it is cleared.
 async fn assert_usable_and_suspect(disk: &MemoryDisk, mut log: Log<InMemory>, kept: u64) {
     append(&mut log, entries::<InMemory>(1, kept..kept + 3)).await.unwrap();
     drop(log);
@@ -298,7 +299,7 @@ async fn missing_oldest_segments_are_treated_as_purged() {
     disk.remove_all(&segments[0]);
     disk.remove_all(&segments[1]);
     let mut log = opened::<InMemory>(&disk, SMALL).await;
-    // A member whose snapshot ends before this purge point can tell from it that entries are missing.
+    // The lost entries are reported as purged, so a member whose snapshot ends earlier can detect that they are missing.
     assert_eq!(log.last_purged(), Some(id(1, first - 1)));
     assert_eq!(content(&mut log).await, expected(1, first..60));
     assert_eq!(log.get_log_state().await.unwrap().last_purged_log_id, Some(log_id::<InMemory>(1, first - 1)));

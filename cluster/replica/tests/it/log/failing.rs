@@ -47,7 +47,7 @@ async fn a_failed_fsync_is_never_retried_and_fails_every_later_call() {
     let error = append(&mut log, entries::<InMemory>(1, 2..3)).await;
     assert_eq!(error_text(error), "the disk did not take it");
     let (syncs, appends) = (disk.syncs(), disk.appends());
-    // The disk has recovered, so a retried fsync would wrongly report success.
+    // The disk works again, but the log must keep failing: a retried fsync would report success for data that was lost.
     assert_every_call_fails(&mut log, "the disk did not take it").await;
     assert_eq!((disk.syncs(), disk.appends()), (syncs, appends));
 }

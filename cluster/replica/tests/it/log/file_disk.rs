@@ -88,7 +88,7 @@ fn a_lane_runs_all_its_jobs_in_order() {
         let sender = sender.clone();
         lane.push(Box::new(move || sender.send(job).unwrap()));
     }
-    // Dropping the lane waits for its queued jobs.
+    // Dropping the disk job queue waits for its pending jobs.
     drop(lane);
     assert_eq!(done.try_iter().collect::<Vec<_>>(), (0..1000).collect::<Vec<_>>());
 }

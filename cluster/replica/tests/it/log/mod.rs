@@ -29,7 +29,7 @@ use openraft_rt_tokio::TokioRuntime;
 
 use crate::memory_disk::MemoryDisk;
 
-/// A host that stores the log in real files.
+/// A [`Host`] whose disk stores the log in real files.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct OnFiles;
 
@@ -39,7 +39,7 @@ impl Host for OnFiles {
     type Network = NoNetwork;
 }
 
-/// A host that stores the log on a [`MemoryDisk`], which can inject errors and lose unsynced data.
+/// A [`Host`] that stores the log on a [`MemoryDisk`], which can inject errors and lose unsynced data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct InMemory;
 

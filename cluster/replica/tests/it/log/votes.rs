@@ -76,7 +76,7 @@ async fn the_later_vote_wins_if_the_copies_differ() {
             disk.put(FILES[0], &a.get(FILES[0]));
             disk.put(FILES[1], &b.get(FILES[1]));
             assert_eq!(read(&disk).await, Some(other));
-            // Opening repaired the stale copy, so corrupting one copy cannot bring the earlier vote back.
+            // Opening the log rewrote the stale copy of the vote, so corrupting one copy cannot bring the earlier vote back.
             flip(&disk, FILES[0], 3);
             assert_eq!(read(&disk).await, Some(other));
         }

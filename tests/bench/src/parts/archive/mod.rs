@@ -1,4 +1,4 @@
-//! The cost of a large archive, both for new ids, whose look-ups miss, and for requests that name an archived order.
+//! Measures the cost of a large archive: for writes with new IDs, whose archive lookups miss, and for requests for archived orders.
 
 mod new_ids;
 mod old_orders;
@@ -10,14 +10,14 @@ use super::{Figures, Goal, Part};
 use crate::failure::{Result, fail};
 use crate::room::RunConfig;
 
-/// One archived record in this many is a hold with a UUIDv4, so that a new hold's id falls inside the index's key range.
+/// One in this many archived records is a hold with a UUIDv4, so that the ID of a new hold falls inside the archive index's key range.
 const RECORDS_PER_HOLD: u64 = 20;
-/// Orders to archive if `trading` has left fewer. `old_orders` uses each only once.
+/// The minimum number of orders to archive. The `old_orders` benchmark uses each order only once.
 const ORDERS: u64 = 40_000;
-/// The largest value of the settings that bound recent history.
+/// The largest allowed value of the settings that limit how many bytes of ended records stay in memory.
 const MAX_HISTORY_BYTES: u64 = 64 << 30;
 
-/// Reuses the cluster of `trading` if there is one.
+/// Runs the archive benchmarks. They reuse `traded`, the cluster that the `trading` benchmark left, if there is one.
 pub async fn measure(config: &RunConfig, traded: Option<Chain>) -> Result<Figures> {
     let mut full = match traded {
         Some(chain) => chain,
@@ -53,7 +53,8 @@ pub async fn measure(config: &RunConfig, traded: Option<Chain>) -> Result<Figure
     Ok(figures)
 }
 
-/// Archives at least `records` records, and returns how many there are. Orders come first, so that the rest evicts them.
+/// Fills the archive with at least `records` records, and returns their actual number. Orders are sent first, so that the later
+/// commands evict them from memory to the archive.
 async fn fill(chain: &mut Chain, records: u64) -> Result<u64> {
     eprintln!("  filling the archive to {records} records");
     chain.send(Mix::ORDERS, 3 * ORDERS.saturating_sub(chain.orders.len() as u64)).await?;

@@ -22,7 +22,7 @@ const CONNECTIONS: usize = 64;
 /// Enough commands for about one second of batches.
 const BATCHED_COMMANDS: u64 = 200_000;
 
-/// The requests of one case.
+/// The kind of request that a benchmark case sends.
 #[derive(Clone, Copy)]
 pub enum Load {
     /// Single reservations with a UUIDv4 as their hold id.
@@ -39,7 +39,7 @@ impl Load {
     }
 }
 
-/// Each load, with the names of its series for the full and the empty archive.
+/// Each kind of load, with the names of its results for the full and for the empty archive.
 pub const CASES: [([&str; 2], Load); 4] = [
     (["UUIDv4 holds, full archive", "UUIDv4 holds, empty archive"], Load::Holds),
     (["text event ids, full archive", "text event ids, empty archive"], Load::Sales),
@@ -47,7 +47,7 @@ pub const CASES: [([&str; 2], Load); 4] = [
     (["batched events, full archive", "batched events, empty archive"], Load::Batches(Mix::SALES)),
 ];
 
-/// Alternates between `chains`: the one with the full archive, then the one with the empty archive.
+/// Measures each load alternately on two clusters: `chains[0]` has a full archive, and `chains[1]` an empty one.
 pub async fn measure(config: &RunConfig, chains: &mut [Chain; 2]) -> Result<Vec<Series>> {
     let duration = Duration::from_secs(config.seconds);
     let mut cases = Vec::new();
@@ -58,7 +58,7 @@ pub async fn measure(config: &RunConfig, chains: &mut [Chain; 2]) -> Result<Vec<
             }));
         }
     }
-    // One cluster is new and the other is not, so both get an unmeasured load first.
+    // Only one of the clusters has served requests so far, so both get an unmeasured warm-up load.
     for chain in chains.iter_mut() {
         send_singles(chain, Load::Sales, duration).await?;
     }
@@ -71,7 +71,7 @@ async fn measure_once(
     load: Load,
     duration: Duration,
 ) -> Result<Sample> {
-    // The clusters share the cores, so neither may still be indexing its previous load.
+    // The clusters share the CPU cores, so both must finish indexing their archives before the next measurement.
     for chain in chains.iter_mut() {
         chain.settle().await?;
     }

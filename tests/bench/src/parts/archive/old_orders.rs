@@ -11,11 +11,12 @@ use crate::parts::trading::requester::Requester;
 use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate};
 
-/// Requests in one measurement, which puts 20 above the 99th percentile.
+/// The number of requests per measurement, chosen so that 20 samples lie above the 99th percentile.
 const REQUESTS: usize = 2000;
 /// The smallest sample that has a 99th percentile.
 const MIN_REQUESTS: usize = 100;
-/// The share of the old orders that must come from the archive. A retry by `trading` can have brought one back shortly before.
+/// The fraction of requests for old orders that must hit the archive. It is below 1 because a retry during the `trading` benchmark may
+/// have loaded an order back into memory.
 const MIN_HIT_SHARE: f64 = 0.98;
 
 /// The request that is sent for each order.
@@ -25,7 +26,7 @@ pub enum Request {
     RetryPayment,
 }
 
-/// Each request, with the names of its series for archived and for recent orders.
+/// Each kind of request, with the names of its results for archived and for recent orders.
 pub const CASES: [([&str; 2], Request); 2] = [
     (["p99 read, archived order", "p99 read, order in memory"], Request::Read),
     (["p99 retry, archived order", "p99 retry, order in memory"], Request::RetryPayment),
@@ -38,7 +39,7 @@ struct Orders<'a> {
     requests: usize,
 }
 
-/// Measures on one connection to the leader, whose archive must contain the older half of the chain's orders.
+/// Measures request latency on one connection to the leader. The older half of `chain.orders` must already be archived.
 pub async fn measure(config: &RunConfig, chain: &mut Chain) -> Result<Vec<Series>> {
     let mut unused = chain.orders[..chain.orders.len() / 2].to_vec();
     fastrand::shuffle(&mut unused);
@@ -81,7 +82,7 @@ impl Orders<'_> {
     }
 }
 
-/// Sends one request for each order, and returns their 99th percentile and the archive hits that they caused.
+/// Sends one request for each order. Returns the 99th percentile of their latency, and the number of archive hits.
 async fn time(chain: &mut Chain, orders: &[WebOrder], request: Request) -> Result<(Sample, u64)> {
     chain.settle().await?;
     let (seq, hits) = (chain.status("appliedSeq").await?, chain.lookups("hit").await?);

@@ -1,5 +1,5 @@
-//! The steps of the `ledger` part. Each runs in a child process, so that it starts with empty caches and its resident memory is
-//! its own. A step prints one `name<TAB>unit<TAB>value` line per figure.
+//! The steps of the `ledger` benchmark. Each runs in a child process, so that it starts with empty caches and its memory can be
+//! measured in isolation. A step prints one `name<TAB>unit<TAB>value` line per measurement.
 
 use std::error::Error;
 use std::fs;
@@ -29,12 +29,12 @@ const UNITS: [&str; 7] = ["records/s", "millions", "bytes", "MiB", "s", "ms", "Â
 
 const RECORDS_PER_BLOCK: u64 = 32;
 const ROWS: u64 = 10_000;
-/// Blocks are encoded once and then repeated, so that the store is measured and not the model. Both stores compress about
-/// 12 KiB at a time, so neither profits from the repetition.
+/// The number of distinct ledger blocks. They are encoded once and written repeatedly, so that only storage is measured. Both backends
+/// compress about 12 KiB at a time, so neither profits from the repetition.
 const DISTINCT_BLOCKS: u64 = 256;
-/// About 64 MiB, as between two snapshots.
+/// The number of ledger blocks between flushes: about 64 MiB, which is what a node writes between two snapshots.
 const BLOCKS_PER_FLUSH: u64 = 25_000;
-/// As many as the node deletes at a time.
+/// The number of ledger blocks deleted per trim step, which is the same as in a node.
 const BLOCKS_PER_TRIM: u64 = 1000;
 const READS: usize = 5000;
 const MIB: f64 = (1 << 20) as f64;
@@ -79,7 +79,7 @@ pub fn measure(store: &str, bytes: u64, dir: &Path) -> Result<Vec<Figure>> {
     Ok(figures)
 }
 
-/// Runs a step and exits if this process was started by [`measure`].
+/// If [`measure`] started this process as a child, runs the requested benchmark step and exits.
 pub fn run_step_if_child() {
     let Ok(arguments) = std::env::var(STEP_VARIABLE) else { return };
     let done = run_step(&arguments).inspect_err(|error| eprintln!("{arguments}: {error}"));

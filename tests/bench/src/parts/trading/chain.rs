@@ -1,4 +1,4 @@
-//! A cluster that holds the week's rows, with a tally of everything that was sent to it.
+//! A cluster that models a retail chain, with the stock rows of the recorded week of sales and a tally of the commands sent to it.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
@@ -20,28 +20,28 @@ use crate::http::eventually;
 use crate::load::output;
 use crate::room::RunConfig;
 
-/// Concurrent batches: enough to keep the leader busy while replies are checked.
+/// The number of batches in flight: enough to keep the leader busy while responses are checked.
 pub const CLIENTS: u64 = 4;
-/// Opening stock, as a multiple of a row's weekly sales. The longest run sells less.
+/// A row's opening stock, as a multiple of its weekly sales. Even the longest run does not sell out.
 const OPENING_WEEKS: u64 = 100_000;
 const ROWS_PER_BATCH: usize = 5000;
 
-/// A running cluster and the state that it must be in.
+/// A running cluster that models a retail chain, with the state that it is expected to have.
 pub struct Chain {
     pub cluster: Holdfast,
     pub client: Client,
     pub week: Arc<Week>,
-    /// By index into the week's rows.
+    /// The expected counters of each stock row, in the order of `Week::rows`.
     pub totals: Vec<RowTotals>,
     /// The fulfilled orders, roughly oldest first.
     pub orders: Vec<WebOrder>,
     pub sent: Sent,
-    /// Acknowledged commands. It advances while [`Self::send`] runs.
+    /// The number of acknowledged commands. It advances while [`Self::send`] runs.
     pub acknowledged: Arc<AtomicU64>,
     tills: u64,
 }
 
-/// The leader's archive.
+/// The size of the leader's archive.
 #[derive(Debug, Clone, Copy)]
 pub struct ArchiveSize {
     pub records: u64,
@@ -50,7 +50,8 @@ pub struct ArchiveSize {
 }
 
 impl Chain {
-    /// Starts the `number`th cluster of this run at default settings, and creates the week's rows.
+    /// Starts the `number`th cluster of this run at default settings, and creates a stock row for each store and item in the sales
+    /// data.
     pub async fn start(config: &RunConfig, number: u8) -> Result<Self> {
         let week = Arc::new(Week::load()?);
         let cluster = Holdfast::start(config, number, 1).await?;
@@ -82,8 +83,8 @@ impl Chain {
         output(self.cluster.command(&["cluster", "config", "set", &change]), &[0]).await.map(drop)
     }
 
-    /// Sends at least `commands` commands in binary batches, and finishes the orders among them. Fails at the first refusal, and if
-    /// a retry is not replayed.
+    /// Sends at least `commands` commands in binary batches, and pays and fulfils every order that they place. Fails if a command is
+    /// refused, or if a retry is not reported as an idempotent replay.
     pub async fn send(&mut self, mix: Mix, commands: u64) -> Result<()> {
         let mut clients = JoinSet::new();
         for _ in 0..CLIENTS {
@@ -129,7 +130,7 @@ impl Chain {
         .await
     }
 
-    /// A number in the leader's `GET /cluster`.
+    /// Returns the numeric field `name` of the leader's response to `GET /cluster`.
     pub async fn status(&self, name: &str) -> Result<u64> {
         self.cluster.status(self.cluster.leader).await?[name].as_u64().during(name)
     }
@@ -140,12 +141,13 @@ impl Chain {
         sum_of(&String::from_utf8_lossy(requester.get("/metrics").await?), name, label).during(name)
     }
 
-    /// The leader's archive look-ups with the result `hit` or `miss`.
+    /// Returns the number of the leader's archive lookups that had this `result`: `hit` or `miss`.
     pub async fn lookups(&self, result: &str) -> Result<u64> {
         self.metric("holdfast_archive_lookups_total", &format!("result=\"{result}\"")).await
     }
 
-    /// Checks every row against the tally, and that all nodes have the same digest. An audit would replay the whole ledger.
+    /// Checks that every row has its expected counters, and that all nodes have the same digest. It skips the audit, which would
+    /// replay the whole ledger.
     pub async fn check(&self) -> Result<String> {
         let stores: BTreeSet<_> = self.week.rows.iter().map(|row| &row.store).collect();
         let mut found = HashMap::new();
@@ -186,7 +188,7 @@ async fn drive(
 ) -> Result<Generator> {
     while let Some(batch) = generator.next_batch(quota) {
         let reads = try_join_all(batch.reads.iter().map(|query| client.availability(query)));
-        // Every command has an id or a key.
+        // Every command has an ID or an idempotency key, so retrying the batch is safe.
         let (replies, _) =
             try_join(client.batch_repeatable(&batch.commands), reads).await.during("a batch")?;
         check_replies(&replies, batch.retries)?;
@@ -195,7 +197,7 @@ async fn drive(
     Ok(generator)
 }
 
-/// Fails unless every command succeeded and the last `retries` were replayed.
+/// Fails unless every command succeeded and the last `retries` commands were reported as idempotent replays.
 pub fn check_replies(replies: &[Reply], retries: usize) -> Result<()> {
     if let Some(refusal) = replies.iter().find_map(|reply| reply.result.as_ref().err()) {
         return fail(format!("a command was refused: {refusal:?}"));

@@ -1,7 +1,8 @@
-//! Bytes on one node's disk for each movement, till event and order.
+//! Measures the bytes on one node's disk per stock movement, point-of-sale event and order.
 //!
-//! A mixed run cannot attribute its bytes, so events and orders are also sent separately, to a cluster that archives everything at
-//! once. Its index would stay in memory, so the index's figures come from the long run.
+//! The bytes of a mixed workload cannot be attributed to one kind of record, so events and orders are also sent separately, to a
+//! cluster that archives them at once. That cluster's archive index is too small to leave memory, so index sizes come from the long
+//! `trading` run.
 
 use super::chain::{ArchiveSize, Chain};
 use super::generator::Mix;
@@ -16,7 +17,7 @@ const ORDERS: u64 = 10_000;
 /// An order is indexed by its id, its hold's id and its reference.
 const INDEX_ENTRIES_PER_ORDER: f64 = 3.0;
 
-/// The figures that the totals of the long run give.
+/// Derives the ledger's and the archive index's bytes per record from their total sizes after the long `trading` run.
 pub async fn of_run(chain: &Chain, archive: ArchiveSize) -> Result<Vec<Series>> {
     let (ledger_bytes, records) = (chain.status("ledgerSizeBytes").await?, chain.status("appliedSeq").await?);
     let sent = chain.sent;
@@ -62,7 +63,7 @@ struct Stored {
     archive_bytes: u64,
 }
 
-/// The leader's sizes, once everything that was sent is archived and flushed.
+/// Returns the sizes of the leader's ledger and archive, once everything that was sent is archived and flushed.
 async fn stored(chain: &mut Chain) -> Result<Stored> {
     let records = chain.sent.sales + chain.sent.orders;
     eventually("an empty recent history", async || {

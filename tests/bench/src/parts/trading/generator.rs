@@ -1,4 +1,4 @@
-//! Builds one client's batches from the week's baskets, and tallies the stock that they must result in.
+//! Builds one client's command batches from the recorded week of sales, and tracks the stock counters that they should produce.
 
 use std::collections::VecDeque;
 use std::ops::AddAssign;
@@ -19,33 +19,33 @@ const PAY_AFTER_BATCHES: usize = 5;
 const FULFIL_AFTER_BATCHES: usize = 50;
 /// Longer than any run, so that nothing expires.
 pub const TTL_SECONDS: u64 = 24 * 3600;
-/// How long a till's event takes to arrive.
+/// The simulated delay between a sale at a checkout and the arrival of its event.
 const TILL_DELAY_MS: i64 = 2000;
 const VALID: &str = "generated ids are short ASCII";
 
-/// The contents of one batch.
+/// The number of operations of each kind in one batch.
 #[derive(Debug, Clone, Copy)]
 pub struct Mix {
-    /// Till lines, each a sale with an event id.
+    /// Point-of-sale lines, each sent as a sale with an event ID.
     pub sales: usize,
-    /// Receipts with an idempotency key.
+    /// Stock receipts, each with an idempotency key.
     pub deliveries: usize,
-    /// Orders that are placed. As many earlier ones are paid, and as many fulfilled.
+    /// Newly placed orders. The batch also pays this many earlier orders, and fulfils this many.
     pub orders: usize,
-    /// Repeated commands of fulfilled orders.
+    /// Retries of commands that belong to fulfilled orders.
     pub retries: usize,
     /// Holds with a UUIDv4 that stay open.
     pub open_holds: usize,
     /// Holds with a UUIDv4 that the next command releases.
     pub ended_holds: usize,
-    /// Availability reads that are sent beside the batch.
+    /// Availability reads that are sent concurrently with the batch.
     pub reads: usize,
 }
 
 impl Mix {
     const NONE: Self =
         Self { sales: 0, deliveries: 0, orders: 0, retries: 0, open_holds: 0, ended_holds: 0, reads: 0 };
-    /// A chain whose till lines far outnumber its web orders, in 1,000 commands.
+    /// A batch of 1,000 commands for a retail chain whose in-store sales far outnumber its web orders.
     pub const TRADING: Self =
         Self { sales: 940, deliveries: 10, orders: 16, retries: 2, reads: 4, ..Self::NONE };
     pub const SALES: Self = Self { sales: 1000, ..Self::NONE };
@@ -54,7 +54,7 @@ impl Mix {
     pub const ENDED_HOLDS: Self = Self { ended_holds: 500, ..Self::NONE };
 }
 
-/// The counters that a row must show.
+/// The expected counters of a stock row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RowTotals {
     pub sold: u64,
@@ -62,7 +62,7 @@ pub struct RowTotals {
     pub reserved: u64,
 }
 
-/// How much was sent.
+/// The number of operations of each kind that have been sent.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Sent {
     pub commands: u64,
@@ -86,7 +86,8 @@ impl AddAssign for Sent {
     }
 }
 
-/// A deferred order. Its commands follow from these fields, so that it can be retried at any time.
+/// An order that is placed, paid and fulfilled in separate steps. Its commands are derived from these fields, so they can be rebuilt
+/// for a retry at any time.
 #[derive(Debug, Clone, Copy)]
 pub struct WebOrder {
     pub id: OrderId,
@@ -95,7 +96,7 @@ pub struct WebOrder {
 }
 
 impl WebOrder {
-    /// The random end of the order's UUID.
+    /// Returns the low 64 bits of the order's UUID, which are random.
     fn serial(self) -> u64 {
         self.id.uuid().as_u64_pair().1
     }
@@ -136,22 +137,22 @@ impl WebOrder {
 #[derive(Default)]
 pub struct Batch {
     pub commands: Vec<BatchCommand>,
-    /// How many of the last commands are retries.
+    /// The number of commands at the end of the batch that are retries.
     pub retries: usize,
     pub reads: Vec<AvailabilityQuery>,
 }
 
-/// One client. It must send each batch before it takes the next.
+/// Generates the batches of one client, which must send each batch before it requests the next.
 pub struct Generator {
     week: Arc<Week>,
     mix: Mix,
-    /// Distinguishes this client's text ids from those of every other client of the cluster.
+    /// A number unique to this client, which keeps its string IDs distinct from those of other clients.
     till: u64,
-    /// The basket and the line that the till sells next.
+    /// The indexes of the basket and of its line for the next point-of-sale event.
     next_sale: (usize, usize),
     placed: VecDeque<WebOrder>,
     paid: VecDeque<WebOrder>,
-    /// Oldest first.
+    /// The fulfilled orders, oldest first.
     pub fulfilled: Vec<WebOrder>,
     pub totals: Vec<RowTotals>,
     pub sent: Sent,
@@ -172,7 +173,7 @@ impl Generator {
         }
     }
 
-    /// The next batch. Once `quota` commands are sent, batches only finish the open orders, and then there are none.
+    /// Returns the next batch. After `quota` commands, batches only pay and fulfil the open orders. Returns `None` once none is left.
     pub fn next_batch(&mut self, quota: u64) -> Option<Batch> {
         let mix = if self.sent.commands < quota { self.mix } else { Mix::NONE };
         let mut batch = Batch::default();
@@ -286,7 +287,7 @@ impl Generator {
         }
     }
 
-    /// The items of a random basket, in its store.
+    /// Builds an availability query for the items of a random basket, in that basket's store.
     fn availability(&self) -> AvailabilityQuery {
         let basket = &self.week.baskets[fastrand::usize(..self.week.baskets.len())];
         let items = basket.iter().map(|sale| self.week.rows[sale.row].item.clone()).collect();
@@ -303,7 +304,7 @@ pub fn random_uuid() -> Uuid {
     Builder::from_random_bytes(fastrand::u128(..).to_le_bytes()).into_uuid()
 }
 
-/// When a sale that is reported now occurred.
+/// Returns the timestamp for a sale that is reported now, allowing for the reporting delay.
 pub fn till_time() -> UtcMillis {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     UtcMillis(now.as_millis() as i64 - TILL_DELAY_MS)

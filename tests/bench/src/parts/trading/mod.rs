@@ -1,4 +1,4 @@
-//! A chain's trade at default settings, for long enough to show whether memory and throughput depend on history.
+//! Runs a retail chain's workload at default settings, for long enough to show whether memory and throughput degrade as history grows.
 
 pub mod chain;
 mod footprint;
@@ -20,17 +20,18 @@ use crate::failure::{During, Result, fail};
 use crate::room::RunConfig;
 use crate::rounds::Series;
 
-/// The length of a full run. A much shorter one is still filling its recent history and caches at one quarter, so the goals do not
-/// apply to it.
+/// The number of commands in a full run. The performance targets do not apply to a much shorter run, whose in-memory history and
+/// caches are still filling a quarter of the way through.
 pub const FULL_COMMANDS: u64 = 20_000_000;
-/// Snapshots make memory oscillate, so it is compared over two windows with the same number of commands.
+/// The two windows, as fractions of the run's commands, whose memory use is compared. Single samples would not do, because snapshots
+/// make memory oscillate.
 const AROUND_ONE_QUARTER: RangeInclusive<f64> = 0.2..=0.3;
 const AT_THE_END: RangeInclusive<f64> = 0.9..=1.0;
 /// How many of the first orders are read and retried after the run.
 const EARLY_ORDERS: usize = 200;
 const CAPACITY_REFUSALS: &str = "requests refused for capacity";
 
-/// Leaves its cluster in `traded` for the `archive` part to reuse.
+/// Runs the `trading` benchmark, and leaves its cluster in `traded` for the `archive` benchmark to reuse.
 pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
     let by_kind = footprint::by_kind(config, 1).await?;
     let mut chain = Chain::start(config, 0).await?;
@@ -75,7 +76,7 @@ fn rates(timeline: &Timeline) -> Vec<Series> {
     quarters.chain([single_value("rate of the whole run", "/s", timeline.rate(0.0..=1.0))]).collect()
 }
 
-/// The medians and peaks of the node whose median grew most, and the peak of any node.
+/// Reports the early and late memory use (median and peak) of the node whose median grew most, and the highest peak of any node.
 fn memory(timeline: &Timeline) -> Vec<Series> {
     let nodes = 0..timeline.end().resident_bytes.len();
     let windows = nodes
@@ -107,7 +108,8 @@ fn counts(sent: Sent) -> [Series; 8] {
     ]
 }
 
-/// A refused command fails the run. Whole requests that a node rejects are retried by the SDK, so only the node knows of them.
+/// Counts the requests that nodes rejected for lack of capacity. The count comes from their metrics, because the SDK retries such
+/// requests silently.
 async fn capacity_refusals(chain: &Chain) -> Result<u64> {
     let mut refusals = 0;
     for code in ["overloaded", "rate_limited", "storage_low", "ledger_rebuilding"] {

@@ -5,7 +5,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use crate::endpoint::{Connection, Endpoint};
 use crate::failure::{During, Result, fail};
 
-/// More than a node sends.
+/// An upper bound on the number of headers in a node's response.
 const MAX_HEADERS: usize = 32;
 
 /// A connection with the load generators' credentials.

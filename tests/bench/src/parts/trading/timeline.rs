@@ -1,4 +1,4 @@
-//! Samples of a cluster's memory, disk use and progress during a long run, and the figures for parts of that run.
+//! Samples a cluster's memory, disk use and progress during a long run, and computes statistics over intervals of that run.
 
 use std::future::Future;
 use std::ops::RangeInclusive;
@@ -21,21 +21,21 @@ const INTERVAL: Duration = Duration::from_secs(1);
 const PRINT_EVERY: usize = 15;
 pub const MIB: f64 = (1 << 20) as f64;
 
-/// One moment of a run.
+/// One sample of the cluster's progress and resource use.
 #[derive(Debug, Clone, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Point {
-    /// Since the run began.
+    /// The time since the run began.
     pub seconds: f64,
-    /// Acknowledged so far.
+    /// The number of commands acknowledged so far.
     pub commands: u64,
-    /// By node.
+    /// The resident memory of each node.
     pub resident_bytes: Vec<u64>,
-    /// By node.
+    /// The disk usage of each node.
     pub disk_bytes: Vec<u64>,
 }
 
-/// Observes a chain without borrowing it.
+/// Samples a [`Chain`]'s cluster without borrowing the `Chain`, which the load needs at the same time.
 pub struct Sampler {
     nodes: Vec<(u32, PathBuf)>,
     acknowledged: Arc<AtomicU64>,
@@ -77,7 +77,7 @@ impl Sampler {
     }
 
     fn sample(&self, began: Instant) -> Point {
-        // A directory can vanish while it is walked, when the index is compacted.
+        // Tries twice, because compaction of the archive index can delete a directory during the walk.
         let on_disk = |dir| bytes_under(dir).or_else(|_| bytes_under(dir)).unwrap_or_default();
         Point {
             seconds: began.elapsed().as_secs_f64(),
@@ -88,7 +88,8 @@ impl Sampler {
     }
 }
 
-/// At least two points, the first without commands. Parts of it are given as shares of all its commands.
+/// The samples of a run: at least two, the first taken before any command. Methods take positions in the run as fractions of its total
+/// commands.
 pub struct Timeline(pub Vec<Point>);
 
 impl Timeline {
@@ -96,7 +97,7 @@ impl Timeline {
         &self.0[self.0.len() - 1]
     }
 
-    /// When a share of the commands was acknowledged, by interpolation.
+    /// Returns the time at which the fraction `share` of all commands had been acknowledged, interpolated between samples.
     fn seconds_at(&self, share: f64) -> f64 {
         let commands = share * self.end().commands as f64;
         let next = self.0.partition_point(|point| (point.commands as f64) < commands).max(1);
@@ -105,13 +106,14 @@ impl Timeline {
         from.seconds + progress * (to.seconds - from.seconds)
     }
 
-    /// Commands per second.
+    /// Returns the commands per second during `part`, a range of fractions of the run's commands.
     pub fn rate(&self, part: RangeInclusive<f64>) -> f64 {
         let (from, to) = part.into_inner();
         (to - from) * self.end().commands as f64 / (self.seconds_at(to) - self.seconds_at(from))
     }
 
-    /// A node's resident memory in MiB. If the part falls between two samples, the later one stands for it.
+    /// Summarises a node's resident memory, in MiB, during the interval `part` of the run. If that interval has no sample, the next
+    /// sample is used.
     pub fn memory(&self, node: usize, part: RangeInclusive<f64>) -> Spread {
         let share = |point: &Point| point.commands as f64 / self.end().commands as f64;
         let first = self.0.partition_point(|point| share(point) < *part.start());

@@ -1,4 +1,4 @@
-//! The week of real baskets that `trading` and `archive` sell again and again.
+//! One week of real shopping baskets, which the `trading` and `archive` benchmarks replay in a loop.
 
 use std::collections::HashMap;
 use std::fs::File;
@@ -9,7 +9,7 @@ use holdfast_sdk::model::{ItemId, Line, Quantity, StoreId};
 
 use crate::failure::{During, Result, fail};
 
-/// Relative to the checkout from which `scripts/bench` runs.
+/// The path of the sales data, relative to the repository root from which `scripts/bench` runs.
 const BASKETS: &str = "tests/data/retail-week.csv.gz";
 
 /// A store and an item that it sold.
@@ -27,7 +27,7 @@ pub struct Sale {
     pub qty: Quantity,
 }
 
-/// The baskets in the order of sale, without their lines of quantity 0.
+/// The week's shopping baskets in the order of sale. Lines with quantity 0 are omitted.
 #[derive(Default)]
 pub struct Week {
     pub rows: Vec<Row>,

@@ -1,4 +1,4 @@
-//! Counts what the deferred workload did, because a check proves nothing about a case that never occurred.
+//! Counts how often the deferred-order workload reached each coverage case. A check proves nothing about a case that never occurred.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,7 +7,7 @@ use super::Attempts;
 use super::replay::Timelines;
 use crate::deferred::{Action, Attempt, Caller, Request, Response};
 
-/// The cases that a round of ordinary length must reach. Each occurs many times in one, so that chance does not fail a round.
+/// The coverage cases that a round of normal length must reach. Each occurs many times per round, so a miss is not bad luck.
 const REQUIRED: [&str; 18] = [
     "place",
     "pay",
@@ -29,7 +29,7 @@ const REQUIRED: [&str; 18] = [
     "refused stock_blocked",
 ];
 
-/// How many requests reached each case. An operation counts only if the ledger has it.
+/// The number of requests that reached each coverage case. An operation counts only if it is in the ledger.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Coverage(BTreeMap<String, usize>);
 
@@ -71,13 +71,13 @@ impl Coverage {
         coverage
     }
 
-    /// How many requests reached a case.
+    /// Returns the number of requests that reached a coverage case.
     #[must_use]
     pub fn times(&self, case: &str) -> usize {
         self.0.get(case).copied().unwrap_or_default()
     }
 
-    /// The required cases that never occurred.
+    /// Returns the required coverage cases that never occurred.
     #[must_use]
     pub fn missing(&self) -> Vec<&'static str> {
         REQUIRED.into_iter().filter(|case| self.times(case) == 0).collect()
@@ -131,7 +131,7 @@ fn is_replayed_after_loss(retries: &[&Attempt]) -> bool {
         && before_success.into_iter().any(|attempt| attempt.response == Response::Unknown)
 }
 
-/// The moves of an order that were in flight together with a store's request to fulfil or cancel all of it.
+/// If `retries` are a store's attempts to fulfil or cancel a whole order, returns the concurrent attempts to move that order.
 fn concurrent_moves<'a>(
     retries: &'a [&Attempt],
     moves: &'a BTreeMap<u64, Vec<&'a Attempt>>,

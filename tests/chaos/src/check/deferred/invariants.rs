@@ -20,7 +20,7 @@ fn number(record: &Value, field: &str) -> i64 {
     record[field].as_i64().unwrap_or_default()
 }
 
-/// No movement by a store's API key is in another store.
+/// Checks that a store-scoped API key never changed the stock of another store.
 fn check_scope(ledger: &[Value], report: &mut Report) {
     for (index, store) in STORES.into_iter().enumerate() {
         let actor = Caller::Store(index).actor();
@@ -32,7 +32,8 @@ fn check_scope(ledger: &[Value], report: &mut Report) {
     }
 }
 
-/// Each movement changes its row's committed and blocked balances by its quantity, and both are part of the reserved balance.
+/// Checks that each movement changes its row's committed and blocked stock by the movement's quantity, and that the reserved balance
+/// includes both.
 fn check_balances(records: &[&Value], report: &mut Report) {
     let mut balances: HashMap<(u64, usize), (i64, i64)> = HashMap::new();
     let mut committed_holds = HashSet::new();
@@ -59,7 +60,7 @@ fn check_balances(records: &[&Value], report: &mut Report) {
     }
 }
 
-/// An undated fulfillment leaves the blocked units on hand, and a write-off takes no more than is on hand.
+/// Checks that a fulfillment without `occurredAt` takes no blocked units, and that a write-off takes no more units than are on hand.
 fn check_shelf(records: &[&Value], report: &mut Report) {
     for record in records.iter().filter(|record| record["occurredAt"].is_null()) {
         let on_hand = number(record, "available") + number(record, "reserved");
@@ -73,8 +74,8 @@ fn check_shelf(records: &[&Value], report: &mut Report) {
     }
 }
 
-/// An order's refunds stay within its payment. The recipient prices a refund that has no amount, so together with one that has an
-/// amount it could exceed the payment.
+/// Checks that an order's refunds do not exceed its payment. A refund without an amount is priced outside the cluster, so an order
+/// that mixes refunds with and without amounts could exceed it.
 fn check_refunds(records: &[&Value], report: &mut Report) {
     #[derive(Default)]
     struct Money {

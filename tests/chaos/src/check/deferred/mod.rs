@@ -1,8 +1,8 @@
-//! Checks the deferred workload.
+//! Checks the workload of deferred orders and stock blocks.
 //!
-//! `replay` attributes the ledger's records to requests and reproduces them with the sequential model. That gives the states that each
-//! group went through, against which `responses` checks what the clients received. `invariants` reads only the ledger, so it also
-//! catches a rule that the product and the model both get wrong.
+//! `replay` attributes the ledger's records to requests and reproduces them with the sequential model. That yields the sequence of
+//! states of each group of stock rows, and `responses` checks the clients' responses against those states. `invariants` reads only the
+//! ledger, so it also catches a rule that the product and the model both get wrong.
 
 mod coverage;
 mod invariants;

@@ -8,13 +8,13 @@ use serde_json::Value;
 use super::{Attempts, Report};
 use crate::deferred::{Decision, Group, wire};
 
-/// The history of one group, according to the ledger.
+/// The applied requests and successive states of one group of stock rows, according to the ledger.
 pub struct Timeline {
     /// The ids of the applied requests, in ledger order.
     pub applied: Vec<u64>,
     /// `states[n]` is the state after `n` requests.
     pub states: Vec<Group>,
-    /// Whether the model has rejected a request. The states after it prove nothing, so the group's responses are not checked.
+    /// Whether the model has rejected a request that is in the ledger. Later states are then unreliable, so responses are not checked.
     pub has_diverged: bool,
 }
 
@@ -25,7 +25,7 @@ impl Timeline {
     }
 }
 
-/// The timeline of every group that has a request.
+/// The timeline of every group of stock rows that has a request, by group number.
 pub type Timelines = BTreeMap<u64, Timeline>;
 
 pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> Timelines {
@@ -65,8 +65,8 @@ pub fn check(attempts: &Attempts<'_>, ledger: &[Value], report: &mut Report) -> 
     timelines
 }
 
-/// Whether one request made both of two adjacent records. An order's movements are followed by its event, and the cancellation of a
-/// paid order has two events.
+/// Whether two adjacent ledger records come from the same request. A request on an order writes stock movements and then an order
+/// event, or two events if it cancels a paid order.
 fn same_request(record: &Value, next: &Value) -> bool {
     let precedes_refund = record["kind"] == "ORDER_CANCELLED" && next["kind"] == "ORDER_LINES_CANCELLED";
     record["orderId"].is_string()
@@ -74,8 +74,8 @@ fn same_request(record: &Value, next: &Value) -> bool {
         && (record["itemId"].is_string() || precedes_refund)
 }
 
-/// Compares the fields that the model predicts. The order of rows depends on the attempt that was applied, so only the order within
-/// each row counts.
+/// Compares the record fields that the model predicts. Each attempt lists its rows in a different order, so the order of records
+/// matters only within a row.
 fn records_match(expected: &[Value], actual: &[Value]) -> bool {
     fn by_row(records: &[Value]) -> Vec<&Value> {
         let mut sorted: Vec<&Value> = records.iter().collect();

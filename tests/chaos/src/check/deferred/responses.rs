@@ -1,5 +1,5 @@
-//! Checks that the responses are linearizable, in the order that the ledger gives: the model must return each response in a state
-//! that its group can have had while the attempt was in flight.
+//! Checks that the responses are linearizable in ledger order. For each response, the model must return the same result in one of the
+//! states that the request's rows could have had while the attempt was in flight.
 
 use std::collections::BTreeMap;
 
@@ -7,10 +7,10 @@ use super::replay::{Timeline, Timelines};
 use super::{Attempts, Report};
 use crate::deferred::{Attempt, Decision, Group, Response};
 
-/// The real-time bounds of a group's applied requests.
+/// Real-time bounds on when each request to one group of stock rows was applied.
 struct Bounds<'a> {
     timeline: &'a Timeline,
-    /// For each applied request, the earliest and the latest time at which that can have happened.
+    /// The earliest and the latest time at which each request can have been applied.
     spans: Vec<(u64, u64)>,
 }
 
@@ -23,12 +23,12 @@ impl<'a> Bounds<'a> {
         Self { timeline, spans: timeline.applied.iter().map(span).collect() }
     }
 
-    /// The oldest state that the group can have at a time. It includes every request acknowledged earlier.
+    /// Returns the index of the oldest state that the rows can have at `time`: it includes every request acknowledged before then.
     fn oldest(&self, time: u64) -> usize {
         self.spans.iter().rposition(|&(_, latest)| latest < time).map_or(0, |index| index + 1)
     }
 
-    /// The newest state that the group can have at a time. It includes no request sent later.
+    /// Returns the index of the newest state that the rows can have at `time`: it includes no request sent after then.
     fn newest(&self, time: u64) -> usize {
         self.spans.iter().position(|&(earliest, _)| earliest > time).unwrap_or(self.spans.len())
     }
@@ -71,7 +71,7 @@ fn check_response(
     let require = |condition: bool, kind, problem| if condition { Ok(()) } else { Err((kind, problem)) };
     let position = bounds.timeline.position(request.id);
     let is_after_success = acknowledged_at(retries) < *started;
-    // A replay repeats a decision that any earlier attempt may have caused.
+    // A replayed response can report the result of any earlier attempt, so its time window starts with the first attempt.
     let first_started = retries[0].started;
     match response {
         Response::Acknowledged { replayed: false, open } => {

@@ -79,7 +79,7 @@ impl Scenario {
         }
     }
 
-    /// Adds an attempt to the history without serving it.
+    /// Adds an attempt to the history without applying its request to the model or the ledger.
     fn record(&mut self, request: Request, response: Response) {
         let started = 2 * MS * self.attempts.len() as u64;
         self.attempts.push(Attempt { request, node: 0, started, ended: started + MS, response });
@@ -203,7 +203,7 @@ fn a_retried_move_that_changed_nothing_must_not_undo_a_later_move() {
     scenario.send(OFFICE, MOVE_WEST);
     scenario.record(empty_move, Response::Acknowledged { replayed: true, open: IN_WEST });
     scenario.assert_passes();
-    // The model does not remember a request without records, so it applies the retry as a faulty cluster would.
+    // The model does not remember a request that wrote no ledger records, so it applies this retry again, as a faulty cluster would.
     scenario.serve(empty_move);
     scenario.assert_violates("duplicate");
     scenario.last_attempt().response = Response::Unknown;

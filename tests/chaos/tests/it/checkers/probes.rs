@@ -1,4 +1,4 @@
-//! The checks of what clients see through the SDK and the services, on histories with planted faults.
+//! Tests the outage and staleness checkers for the SDK and the services, on histories with planted faults.
 
 use std::time::Duration;
 
@@ -88,8 +88,8 @@ fn a_row_from_sync_must_match_the_ledger_at_its_sequence_number() {
     }
 }
 
-/// Checks 30 s in which every probe makes progress each 50 ms, except that from 1 s on the cluster and all probes stall for
-/// `cluster_ms`, and `slow` for `slow_ms`. If `is_isolated`, a leader pause lasts from 1 s to 14 s.
+/// Checks a 30 s history in which every probe makes progress every 50 ms, apart from one stall that starts at 1 s. It lasts `slow_ms`
+/// for the probe `slow`, and `cluster_ms` for the others. If `is_isolated`, the history has a leader pause from 1 s to 14 s.
 fn stall(cluster_ms: u64, (slow, slow_ms): (Probe, u64), is_isolated: bool) -> Report {
     let mut events = Vec::new();
     for probe in Probe::ALL {
@@ -103,7 +103,7 @@ fn stall(cluster_ms: u64, (slow, slow_ms): (Probe, u64), is_isolated: bool) -> R
         }
     }
     if slow == Probe::SyncState {
-        // A stuck view still responds.
+        // A stalled sync service still responds to reads, but its `seq` does not advance.
         events.extend((1050..1000 + slow_ms).step_by(50).map(|at| read(at, 1000, at, 0)));
     }
     if is_isolated {
@@ -113,7 +113,7 @@ fn stall(cluster_ms: u64, (slow, slow_ms): (Probe, u64), is_isolated: bool) -> R
     check(&events, &[])
 }
 
-/// The violations of one kind. Histories without a ledger violate other checks too.
+/// Returns the violations of one kind. Other kinds are ignored, because these histories have no ledger and so fail other checks.
 fn violations(report: &Report, kind: &str) -> Vec<String> {
     report.violations.iter().filter(|violation| violation.starts_with(kind)).cloned().collect()
 }
@@ -147,7 +147,7 @@ fn a_slow_election_is_not_held_against_a_client() {
 #[test]
 fn an_election_storm_of_12_s_is_caught() {
     assert_outage(&stall(12_000, (Probe::Sdk, 12_000), true), Some("the cluster accepted no write"));
-    // Other faults may leave no quorum.
+    // Overlapping faults may leave no quorum, so a long cluster-wide outage is not a violation.
     assert_outage(&stall(12_000, (Probe::Sdk, 12_000), false), None);
 }
 

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 pub const MS: u64 = 1_000_000;
 
-/// The history and ledger of a correct cluster that serves one call at a time on one shelf.
+/// The history and ledger of a correct cluster that serves one call at a time on one shelf (group of stock rows).
 #[derive(Default)]
 pub struct HistoryBuilder {
     pub events: Vec<Event>,
