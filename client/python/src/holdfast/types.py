@@ -1298,6 +1298,17 @@ class AvailabilityQuery(TypedDict):
 
 
 @final
+class BatchCommandExtend(TypedDict):
+    """Extends a hold's deadline."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["extend"]
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+@final
 class BatchCommandCreateSku(TypedDict):
     """Creates a stock row."""
 
@@ -1309,37 +1320,6 @@ class BatchCommandCreateSku(TypedDict):
     op: Literal["createSku"]
     storeId: StoreId
     """The store in which to create the row."""
-
-
-@final
-class BatchCommandSetGroup(TypedDict):
-    """Creates or replaces a group."""
-
-    groupId: GroupId
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["setGroup"]
-    storeIds: list[StoreId]
-    """The stores in order of preference. A repeated store keeps its first position."""
-
-
-@final
-class BatchCommandDeleteGroup(TypedDict):
-    """The empty body of a request without parameters, such as retiring a row."""
-
-    groupId: GroupId
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["deleteGroup"]
-
-
-@final
-class BatchCommandExtend(TypedDict):
-    """Extends a hold's deadline."""
-
-    holdId: HoldId
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["extend"]
-    ttlSeconds: int
-    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
 
 @final
@@ -1478,6 +1458,71 @@ class BatchCommandRemove(TypedDict):
 
 
 @final
+class BatchCommandSetGroup(TypedDict):
+    """Creates or replaces a group."""
+
+    groupId: GroupId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["setGroup"]
+    storeIds: list[StoreId]
+    """The stores in order of preference. A repeated store keeps its first position."""
+
+
+@final
+class BatchCommandDeleteGroup(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    groupId: GroupId
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["deleteGroup"]
+
+
+@final
+class BatchCommandPayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: NotRequired[int | None]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    holdId: NotRequired[HoldId | None]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["payOrder"]
+    orderId: OrderId
+    outcome: Literal["SUCCEEDED", "FAILED"]
+    """`SUCCEEDED` or `FAILED`."""
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
+    reacquire: NotRequired[bool | None]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+@final
+class BatchCommandRefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["refundOrder"]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: NotRequired[RefundId | None]
+    """A refund for cancelled units."""
+
+
+@final
+class BatchCommandExtendOrder(TypedDict):
+    """Extends a hold's deadline."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["extendOrder"]
+    orderId: OrderId
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+@final
 class BatchCommandTransfer(TypedDict):
     """
     Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
@@ -1562,51 +1607,6 @@ class BatchCommandReverse(TypedDict):
     reason: Reason
     """Why the movement is reversed. A request that repeats the reason is a retry."""
     seq: int
-
-
-@final
-class BatchCommandPayOrder(TypedDict):
-    """Reports the result of a payment attempt."""
-
-    amountMinor: NotRequired[int | None]
-    """The amount in the currency's minor units. It requires `currency`."""
-    currency: NotRequired[Currency | None]
-    """The currency of the amount."""
-    holdId: NotRequired[HoldId | None]
-    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["payOrder"]
-    orderId: OrderId
-    outcome: Literal["SUCCEEDED", "FAILED"]
-    """`SUCCEEDED` or `FAILED`."""
-    paymentId: PaymentId
-    """The payment provider's id for the payment."""
-    reacquire: NotRequired[bool | None]
-    """Whether an expired order should reserve its stock again, if the stock is still there."""
-
-
-@final
-class BatchCommandRefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
-
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["refundOrder"]
-    orderId: OrderId
-    paymentId: NotRequired[PaymentId | None]
-    """A payment that is `REFUND_DUE` as a whole."""
-    refundId: NotRequired[RefundId | None]
-    """A refund for cancelled units."""
-
-
-@final
-class BatchCommandExtendOrder(TypedDict):
-    """Extends a hold's deadline."""
-
-    idempotencyKey: NotRequired[str | None]
-    op: Literal["extendOrder"]
-    orderId: OrderId
-    ttlSeconds: int
-    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
 
 @final
@@ -2394,6 +2394,36 @@ class BatchCommandReplaceHoldLines(TypedDict):
 
 
 @final
+class BatchCommandConfirm(TypedDict):
+    """Confirms all or part of a hold as sold."""
+
+    force: NotRequired[bool]
+    """Whether the sale may take blocked units."""
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to confirm. If absent, everything still reserved is confirmed."""
+    occurredAt: NotRequired[str | None]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
+    op: Literal["confirm"]
+    reacquire: NotRequired[bool]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+@final
+class BatchCommandRelease(TypedDict):
+    """Releases all or part of a hold."""
+
+    holdId: HoldId
+    idempotencyKey: NotRequired[str | None]
+    lines: NotRequired[list[LineBody] | None]
+    """The lines to release. If absent, everything still reserved is released."""
+    op: Literal["release"]
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+
+
+@final
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
@@ -2451,36 +2481,6 @@ class BatchCommandWriteOff(TypedDict):
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
     reference: NotRequired[Reference | None]
     """The business document behind the change."""
-
-
-@final
-class BatchCommandConfirm(TypedDict):
-    """Confirms all or part of a hold as sold."""
-
-    force: NotRequired[bool]
-    """Whether the sale may take blocked units."""
-    holdId: HoldId
-    idempotencyKey: NotRequired[str | None]
-    lines: NotRequired[list[LineBody] | None]
-    """The lines to confirm. If absent, everything still reserved is confirmed."""
-    occurredAt: NotRequired[str | None]
-    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
-    op: Literal["confirm"]
-    reacquire: NotRequired[bool]
-    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
-
-
-@final
-class BatchCommandRelease(TypedDict):
-    """Releases all or part of a hold."""
-
-    holdId: HoldId
-    idempotencyKey: NotRequired[str | None]
-    lines: NotRequired[list[LineBody] | None]
-    """The lines to release. If absent, everything still reserved is released."""
-    op: Literal["release"]
-    reason: NotRequired[Reason | None]
-    """A free-text reason."""
 
 
 @final
@@ -2592,17 +2592,15 @@ class BatchCommandReturnOrder(TypedDict):
 
 
 BatchCommand: TypeAlias = (
-    BatchCommandCreateSku
-    | BatchCommandReserve
+    BatchCommandReserve
     | BatchCommandReplaceHoldLines
-    | BatchCommandBlock
-    | BatchCommandReleaseBlock
-    | BatchCommandWriteOff
-    | BatchCommandSetGroup
-    | BatchCommandDeleteGroup
     | BatchCommandConfirm
     | BatchCommandRelease
     | BatchCommandExtend
+    | BatchCommandBlock
+    | BatchCommandReleaseBlock
+    | BatchCommandWriteOff
+    | BatchCommandCreateSku
     | BatchCommandAdjust
     | BatchCommandCount
     | BatchCommandSale
@@ -2611,11 +2609,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandRetire
     | BatchCommandReactivate
     | BatchCommandRemove
-    | BatchCommandTransfer
-    | BatchCommandReceiveTransfer
-    | BatchCommandCloseTransfer
-    | BatchCommandCancelTransfer
-    | BatchCommandReverse
+    | BatchCommandSetGroup
+    | BatchCommandDeleteGroup
     | BatchCommandPlaceOrder
     | BatchCommandReplaceOrderLines
     | BatchCommandPayOrder
@@ -2624,6 +2619,11 @@ BatchCommand: TypeAlias = (
     | BatchCommandExtendOrder
     | BatchCommandFulfilOrder
     | BatchCommandReturnOrder
+    | BatchCommandTransfer
+    | BatchCommandReceiveTransfer
+    | BatchCommandCloseTransfer
+    | BatchCommandCancelTransfer
+    | BatchCommandReverse
     | BatchCommandSubscribe
     | BatchCommandUnsubscribe
     | BatchCommandDeadLetter
