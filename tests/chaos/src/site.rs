@@ -84,7 +84,7 @@ impl TestCluster {
             Environment::Namespaces => match Namespaces::make(MEMBERS).await {
                 Ok(namespaces) => Some(namespaces),
                 Err(why) => {
-                    skip(Requirement::NetworkNamespace, &why.to_string());
+                    skip(Requirement::NetworkNamespace, &why);
                     return Ok(None);
                 }
             },

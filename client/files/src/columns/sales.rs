@@ -92,6 +92,10 @@ impl SaleReader {
     ///
     /// # Errors
     /// Fails if the rest of the file cannot be read.
+    #[expect(
+        clippy::should_implement_trait,
+        reason = "an error ends the file, which an iterator cannot express"
+    )]
     pub fn next(&mut self) -> Result<Option<(u64, SaleOutcome)>, FileError> {
         if !self.source.advance()? {
             return Ok(None);

@@ -48,6 +48,10 @@ impl StockReader {
     ///
     /// # Errors
     /// Fails if the rest of the file cannot be read.
+    #[expect(
+        clippy::should_implement_trait,
+        reason = "an error ends the file, which an iterator cannot express"
+    )]
     pub fn next(&mut self) -> Result<Option<StockLine>, FileError> {
         if self.next_slot >= self.plan.slots.len() {
             if !self.source.advance()? {

@@ -41,7 +41,7 @@ pub struct BatchRequest {
 
 impl BatchBody {
     /// The error code for a body that failed to decode as a batch: [`ErrorCode::TooLarge`] for too many commands, and otherwise
-    /// what [`json_error_code`] returns for the first invalid command.
+    /// what [`json_error_code`](crate::json_error_code) returns for the first invalid command.
     #[must_use]
     pub fn error_code(json: &[u8]) -> ErrorCode {
         let mut code = ErrorCode::Malformed;

@@ -60,7 +60,7 @@ async fn responses_are_not_mismatched_after_a_call_times_out() {
         assert_eq!(timed_out.unwrap_err().kind(), std::io::ErrorKind::TimedOut);
         match channel {
             Channel::Entries => {
-                assert!(behind.is_err(), "a request pipelined behind the timed-out one fails too")
+                assert!(behind.is_err(), "a request pipelined behind the timed-out one fails too");
             }
             _ => assert_eq!(behind.unwrap(), "behind"),
         }

@@ -14,7 +14,7 @@ pub fn check(events: &[Event], report: &mut Report) {
     for event in events {
         match event {
             Event::Fault { what, .. } => {
-                may_be_corrupt = CORRUPTING_FAULTS.iter().any(|prefix| what.starts_with(prefix))
+                may_be_corrupt = CORRUPTING_FAULTS.iter().any(|prefix| what.starts_with(prefix));
             }
             Event::End { call, end: End::Rejected(code), .. }
                 if code == LEDGER_DAMAGED && !may_be_corrupt =>

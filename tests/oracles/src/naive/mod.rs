@@ -66,6 +66,12 @@ struct Attribution {
     reference: Option<Reference>,
 }
 
+impl Default for Naive {
+    fn default() -> Self {
+        Self::new()
+    }
+}
+
 impl Naive {
     pub fn new() -> Self {
         Self {

@@ -199,7 +199,7 @@ impl Naive {
         self.check_goods(&hold_request.lines, &[])?;
         let deadline = ttl_ms.map(|ttl_ms| self.now.plus(ttl_ms));
         self.claim(&hold_request.lines, |naive| {
-            naive.take_goods(hold, hold_request.clone(), id, deadline, attribution)
+            naive.take_goods(hold, hold_request.clone(), id, deadline, attribution);
         })?;
         let (status, seq) = (OrderStatus::Placed, Seq(0));
         let order = Order {

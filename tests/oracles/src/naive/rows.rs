@@ -176,7 +176,7 @@ impl Naive {
             self.expire_due_on(row, |naive| naive.available(row) + delta >= 0);
         }
         self.unless_too_large(|naive| {
-            naive.book(row, MovementKind::Adjusted, delta, Cause::Row, &attribution)
+            naive.book(row, MovementKind::Adjusted, delta, Cause::Row, &attribution);
         })?;
         Ok((self.row_outcome(row), None))
     }
@@ -212,7 +212,7 @@ impl Naive {
             return Err(Refusal::QuantityOutOfRange { row: Some(row.clone()) });
         }
         self.unless_too_large(|naive| {
-            naive.book(row, MovementKind::Counted, counted - then, cause, &attribution)
+            naive.book(row, MovementKind::Counted, counted - then, cause, &attribution);
         })?;
         Ok((self.row_outcome(row), None))
     }

@@ -204,7 +204,7 @@ impl Naive {
         let to = transfer.destination_row();
         self.unless_too_large(|naive| {
             naive.move_goods(&transfer, MovementKind::TransferIn, &to, qty, &attribution, |view| {
-                view.received += qty
+                view.received += qty;
             });
         })?;
         Ok((self.transfer_outcome(id), None))
