@@ -53,3 +53,17 @@ fn a_failed_step_counts_even_if_it_reports_no_failed_test() {
     assert_eq!(outcome(&run), (1, "11 passed, 2 failed, 0 skipped"));
     assert!(run.1.contains("FAILED: lints\nunused import"), "{}", run.1);
 }
+
+#[test]
+fn an_excused_skip_does_not_hide_another_skip_of_the_same_test() {
+    let skips = format!("dashboard::opens\tfuse\trun as root\n{NO_BROWSER}");
+    let run = report(&[("tests", "passed", TEN_PASSED)], &skips, "true");
+    assert_eq!(outcome(&run), (1, "9 passed, 1 failed, 0 skipped"));
+    assert!(run.1.contains("apt-get install chromium; and fuse: run as root"), "{}", run.1);
+}
+
+#[test]
+fn a_step_with_an_unknown_result_or_an_unexplained_skip_has_failed() {
+    let steps = [("chaos", "killed", ""), ("Python SDK", "skipped", "")];
+    assert_eq!(outcome(&report(&steps, "", "")), (1, "0 passed, 2 failed, 0 skipped"));
+}
