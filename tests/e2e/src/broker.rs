@@ -33,7 +33,7 @@ const RABBITMQ: &str = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 /// A message stored by a broker: its key and its JSON payload.
 pub type Published = (String, Value);
 
-/// A broker that the sync service can use as a sink.
+/// A message broker to which the sync service can publish ledger records.
 #[allow(async_fn_in_trait, reason = "tests run in one thread")]
 pub trait Broker {
     /// The flags that make a sync service publish to this broker.
@@ -80,7 +80,7 @@ fn text(path: &Path) -> String {
     path.to_str().expect("a UTF-8 path").to_owned()
 }
 
-/// The options of a sink's URL that present the server's own certificate as a client certificate.
+/// Returns the broker URL options that make the sync service present the broker's own certificate as its TLS client certificate.
 fn client_certificate(certificates: &Certificates) -> String {
     let dir = text(&certificates.server());
     format!("cert={dir}/tls.crt&key={dir}/tls.key")
@@ -206,7 +206,7 @@ impl RabbitMqServer {
         let free = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let epmd_port = free.local_addr().expect("an address").port();
         drop(free);
-        // Below the ephemeral range, so that no outgoing connection takes it while the broker restarts.
+        // The port is chosen below the ephemeral range, so that no outgoing connection can take it while the broker restarts.
         let is_free = |port: &u16| std::net::TcpListener::bind(("127.0.0.1", *port)).is_ok();
         let distribution_port = std::iter::repeat_with(|| fastrand::u16(20_000..30_000)).find(is_free)?;
         let epmd = program("epmd").args(["-port", &epmd_port.to_string(), "-address", &host]).spawn();
@@ -283,7 +283,8 @@ impl RabbitMqServer {
         channel.queue_unbind(QueueUnbindArguments::new(NAME, NAME, pattern)).await.expect("a binding");
     }
 
-    /// Creates the cursor queue as RabbitMQ 4 does where quorum queues are the default, but with the given delivery limit.
+    /// Creates the queue in which the sync service stores its publishing position. It is a quorum queue, as on a RabbitMQ 4 server
+    /// where that type is the default, and has the given delivery limit.
     pub async fn create_quorum_cursor_queue(&self, delivery_limit: i64) {
         let mut arguments = FieldTable::new();
         for (name, value) in [
@@ -378,7 +379,7 @@ impl KafkaMock {
         Some(Self { address, _stderr: stderr, _child: child })
     }
 
-    /// Publishes one message per line of `lines` as another producer, with more flags for kcat.
+    /// Acts as an unrelated producer: publishes each line of `lines` as one message. `flags` are extra arguments for kcat.
     pub async fn produce(&self, flags: &[&str], lines: &str) {
         let mut command = program("kcat");
         command.args(["-P", "-b", &self.address, "-t", NAME]).args(flags);

@@ -41,7 +41,7 @@ impl HttpResponse {
         self
     }
 
-    /// Checks the response to a retried write that creates something: 201, or the replay of an attempt whose outcome was unknown.
+    /// Asserts that a create request succeeded: either with 201, or with the stored response of an earlier attempt that was applied.
     ///
     /// # Panics
     /// If the response is neither.

@@ -39,7 +39,7 @@ impl Link {
         Self { address, is_cut, task }
     }
 
-    /// Holds back all data without closing connections, or delivers it again.
+    /// With `true`, simulates a partition: no data is delivered, but connections stay open. With `false`, resumes delivery.
     pub fn cut(&self, is_cut: bool) {
         self.is_cut.send_replace(is_cut);
     }

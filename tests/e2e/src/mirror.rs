@@ -1,4 +1,5 @@
-//! A model of a store's system that maintains its balances from webhook messages, and panics on any gap in the sequence.
+//! Simulates a store's own inventory system, which keeps a copy of its stock up to date from webhook messages. It panics if the
+//! messages leave a gap in the sequence.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,9 +12,9 @@ pub struct Mirror {
     pub rows: BTreeMap<String, Value>,
     /// The sequence numbers of the movements received.
     pub seen: BTreeSet<u64>,
-    /// The reason of each reset received, in order.
+    /// The reason given in each `stock.reset` message received, in order. A reset replaces the store's whole copy of the stock.
     pub resets: Vec<String>,
-    /// The sequence number up to which the mirror is complete; `None` until a reset has finished.
+    /// The sequence number up to which this copy of the stock is complete. `None` until the initial balances have fully arrived.
     pub at: Option<u64>,
 }
 
@@ -54,11 +55,11 @@ impl Mirror {
             self.take_movement(movement);
         }
         assert_eq!(last, upto);
-        // A redelivery after a crash may end before the mirror's position, which must not move backwards.
+        // After a crash, the sender may redeliver a message with an older cursor. The position must not move backwards in that case.
         self.at = Some(at.max(upto));
     }
 
-    /// Applies one movement, unless its row already reflects it or a later one.
+    /// Applies one stock change, unless the row already reflects this change or a later one.
     pub fn take_movement(&mut self, movement: &Value) {
         let seq = movement["seq"].as_u64().expect("a sequence");
         self.seen.insert(seq);
@@ -71,7 +72,7 @@ impl Mirror {
         }
     }
 
-    /// Applies one part of a reset, which replaces all rows.
+    /// Applies one `stock.reset` message. A reset replaces all rows with current balances, and may be split across several messages.
     ///
     /// # Panics
     /// If the message is malformed.

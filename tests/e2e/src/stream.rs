@@ -71,7 +71,7 @@ impl Stream {
         self.line().await.map(|line| serde_json::from_str(&line).expect("a line is JSON"))
     }
 
-    /// Returns the next `count` records, skipping bookmarks.
+    /// Returns the next `count` ledger records. Bookmarks, the lines that only report the cursor, are skipped.
     ///
     /// # Panics
     /// If the stream ends first.

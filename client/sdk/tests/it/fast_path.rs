@@ -1,5 +1,5 @@
-//! Tests the fast path of a coalescing client: concurrent writes to whole holds share one batch, and a write without a final
-//! result falls back to the ordinary route.
+//! Tests the fast path of a client that coalesces requests. Concurrent calls that create a hold, or confirm or release all of it, are
+//! sent as one binary batch. A call that gets no final result from the batch is retried as an ordinary request.
 
 use std::time::{Duration, Instant};
 

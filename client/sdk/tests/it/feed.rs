@@ -30,7 +30,7 @@ fn lines(lines: impl IntoIterator<Item = String>) -> Act {
     Act::Answer(200, Vec::new(), lines.into_iter().collect::<String>().into_bytes())
 }
 
-/// The sequence numbers of the first `count` records.
+/// Follows the feed from the cursor `after`, and returns the sequence numbers of the first `count` records.
 async fn seqs(client: &Client, after: &str, filter: &FeedFilter, count: usize) -> Vec<u64> {
     let feed = client.subscribe(Some(after.parse().unwrap()), filter);
     let records = feed.try_filter_map(|event| async move {
@@ -42,7 +42,7 @@ async fn seqs(client: &Client, after: &str, filter: &FeedFilter, count: usize) -
     records.take(count).try_collect().await.unwrap()
 }
 
-/// The error that ends a feed.
+/// Follows the feed from the cursor `after` until it fails, and returns the error.
 async fn end(client: &Client, after: &str) -> FeedError {
     let mut feed = client.subscribe(Some(after.parse().unwrap()), &FeedFilter::default());
     let error = loop {

@@ -1,4 +1,4 @@
-//! Tests what makes availability reads, atomic batches and the fulfillment writes safe to retry.
+//! Tests that the SDK retries availability reads, atomic batches and fulfillment writes safely.
 
 use holdfast_sdk::api::{
     AvailabilityQuery, BatchCommand, CancelOrder, ErrorCode, MAX_BATCH_COMMANDS, NewOrder, WireBatch,

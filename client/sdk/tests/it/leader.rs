@@ -79,8 +79,8 @@ async fn a_redirect_loop_backs_off_and_ends_at_the_deadline() {
     let client = holdfast_sdk::Client::new([&one.address, &two.address], impatient()).unwrap();
     let error = client.hold(hold()).await.unwrap_err();
     assert!(matches!(error, Error::Unavailable { .. }), "{error}");
-    // The client makes four attempts per backoff, and the backoff starts at up to 10 ms and doubles. That is far fewer requests
-    // than 600 ms of unthrottled redirects on loopback would make.
+    // The client backs off after every four attempts, for up to 10 ms at first and twice as long each time. Without the backoff, 600
+    // ms of redirects on loopback would produce far more than 200 requests.
     let asked = one.seen().len() + two.seen().len();
     assert!((8..200).contains(&asked), "{asked}");
 }

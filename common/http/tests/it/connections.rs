@@ -51,7 +51,7 @@ async fn the_listen_backlog_holds_a_burst_of_500_connections() {
     let address = listener.local_addr().unwrap();
     let mut waiting = Vec::new();
     for number in 0..500 {
-        // The listener never accepts, so all of them stay in the backlog.
+        // The listener never accepts a connection, so every connection stays in the listen backlog.
         let connecting = timeout(TIME_LIMIT, TcpStream::connect(address));
         let stream =
             connecting.await.unwrap_or_else(|_| panic!("the backlog holds only {number} connections"));

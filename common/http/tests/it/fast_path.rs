@@ -1,4 +1,5 @@
-//! The fast path serves plain requests and hyper serves all others. A client must not be able to tell them apart.
+//! The server handles simple HTTP/1 requests with its own parser (the fast path) and passes all others to hyper. These tests check
+//! that a client cannot tell which of the two served it.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -19,10 +20,11 @@ use crate::common::{GET_REQUEST, TIME_LIMIT, read_to, start};
 
 const CONNECTIONS: usize = 1_000;
 
-/// A request that closes the connection. It is sent several times, because a corrupt request may consume the first as its body.
+/// A request that makes the server close the connection. Tests send several copies, because a corrupt request before them may consume
+/// the first copy as its body.
 const LAST: &str = "GET /last HTTP/1.1\r\nhost: h\r\nconnection: close\r\n\r\n";
 
-/// Requests that cover every case in which the two paths could differ.
+/// Requests that cover every case in which the server's own HTTP/1 parser (the fast path) could behave differently from hyper.
 const REQUESTS: &[&str] = &[
     "GET /echo?a=b%20c HTTP/1.1\r\nhost: h\r\nx-one: 1\r\nx-one: 2\r\n\r\n",
     "POST /echo HTTP/1.1\r\nhost: h\r\ncontent-length: 5\r\n\r\nhello",
@@ -86,8 +88,8 @@ fn router() -> Router {
         .route("/ending", get(|| async { ([("connection", "close")], "ending") }))
 }
 
-/// The responses from the second request on. If the first `cut` bytes of that request arrive with the first one, it is incomplete
-/// and hyper serves it.
+/// Sends a warm-up GET followed by `request`, and returns everything that the server sends after the warm-up response. The first `cut`
+/// bytes of `request` are sent together with the GET, so that the server sees an incomplete request and passes it to hyper.
 async fn responses(address: std::net::SocketAddr, request: &[u8], cut: usize) -> String {
     let mut stream = TcpStream::connect(address).await.unwrap();
     stream.set_nodelay(true).unwrap();

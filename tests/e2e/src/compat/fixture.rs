@@ -1,4 +1,5 @@
-//! Stored data of a release: a data directory, a sync view and backups, with the responses that the release gave for them.
+//! Records and loads compatibility fixtures. A fixture holds the files that a release wrote (a node's data directory, the sync
+//! service's copy of the stock, and backups), together with the API responses that the release gave for that data.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
@@ -15,9 +16,10 @@ use crate::{ADMIN_KEY, Cli, Cluster, Http, Sync, eventually};
 const ARCHIVE: &str = "data.tar.gz";
 const EXPECTED: &str = "expected.json";
 
-/// The store whose history is in the snapshot, the full backup and the sync view.
+/// The id of the store whose requests are sent before the snapshot. Its data is in the snapshot, the full backup and the sync
+/// service's copy of the stock.
 pub const SNAPSHOT_STORE: &str = "EARLY";
-/// The store whose history is only in the log tail and the incremental backup.
+/// The id of the store whose requests are sent after the snapshot. Its data is only in the Raft log tail and the incremental backup.
 pub const TAIL_STORE: &str = "LATE";
 
 /// Two backup chains that reach the final state: one replays the log tail, and the other has a snapshot of that state.
@@ -46,8 +48,9 @@ impl Fixture {
         fixture
     }
 
-    /// The contents and the audit once every request has been retried. Retries bring archived records back into memory, which
-    /// changes the lists and the digest.
+    /// Returns the read responses and the audit result that are expected after every recorded request has been retried. They can
+    /// differ from those before, because a retry loads its archived record into memory, which changes list responses and the state
+    /// digest.
     #[must_use]
     pub fn state_after_retries(&self) -> Value {
         let mut state = json!({"contents": self.expected["contents"], "audit": self.expected["audit"]});
@@ -60,7 +63,7 @@ impl Fixture {
         state
     }
 
-    /// The directory with `node`, `sync` and the backups.
+    /// The directory of the unpacked fixture. It contains the data directories `node` and `sync`, and the backup files.
     #[must_use]
     pub fn dir(&self) -> &Path {
         self.dir.path()
@@ -106,7 +109,7 @@ pub async fn retry(http: &Http, request: &Value) -> Value {
     json!({"status": response.status, "replayed": replayed, "body": body})
 }
 
-/// The wording of an error is not part of the contract.
+/// Removes the human-readable text from an error response, because releases are free to reword it.
 fn remove_wording(problem: &mut Value) {
     let Some(members) = problem.as_object_mut() else { return };
     members.retain(|name, _| name != "title" && name != "detail");
@@ -178,7 +181,7 @@ pub async fn record(bin: &Path, out: &Path) {
     if history.has_archive() {
         expected["archive"] = history.archive_bounds().await;
     }
-    // A crash leaves the tail in the log, whatever a release does on a clean shutdown.
+    // The node is killed, because a clean shutdown might take a snapshot, and the fixture needs log entries after the last snapshot.
     cluster.nodes[0].kill().await;
     let copied =
         Command::new("cp").arg("-a").arg(&cluster.nodes[0].dir).arg(work.path().join("node")).status();
@@ -192,7 +195,7 @@ pub async fn record(bin: &Path, out: &Path) {
         backups.push(cli.json(&[&["backup", "verify"], chain].concat()).await);
     }
     expected["backups"] = json!(backups);
-    // This comes after the last copy of the data, in which the archived records must still be only in the archive.
+    // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
     record_retries(&node, &history, &mut expected).await;
 
     std::fs::rename(&sync.dir, work.path().join("sync")).expect("the view moves");
@@ -201,7 +204,7 @@ pub async fn record(bin: &Path, out: &Path) {
     std::fs::write(out.join(EXPECTED), lines_of_json(&expected, 0) + "\n").expect("the record is written");
 }
 
-/// Adds the response to each retry to `expected`, and what the retries have changed.
+/// Retries every recorded request. Stores in `expected` the responses, the new audit result, and any reads that changed as a result.
 async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
     let mut retries = Vec::new();
     for request in &history.retries {
@@ -222,7 +225,8 @@ async fn compact_log(node: &Http) {
     let index = async |name: &str| node.get("/cluster").await.body[name].as_u64().expect("an index");
     let applied = index("appliedIndex").await;
     node.post("/cluster/snapshot", json!({})).await.expect(200);
-    // The log is kept back to the older of two snapshots. An empty change of settings separates them.
+    // A node compacts its log only up to the older of its two snapshots, so a second snapshot is needed. The empty settings update
+    // adds a log entry between the two.
     node.send(Method::PUT, "/config", &[], Some(json!({}))).await.expect(200);
     node.post("/cluster/snapshot", json!({})).await.expect(200);
     eventually("the log is compacted", || async { (index("purgedIndex").await >= applied).then_some(()) })
@@ -245,7 +249,8 @@ fn work_dir() -> TempDir {
     dir
 }
 
-/// Logs go outside of the data directories, because they name paths of the machine.
+/// Returns the flags for a node or a sync service. Log files are kept out of the data directories, so that local paths do not end up
+/// in the fixture.
 fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
     let flag = |name: &str, path: PathBuf| format!("{name}={}", path.display());
     let key = authenticated.then(|| flag(key_flag, work.join("admin-key")));
@@ -273,7 +278,8 @@ fn without_clock(value: Value) -> Value {
     match value {
         Value::Array(items) => items.into_iter().map(without_clock).collect(),
         Value::Object(fields) => {
-            // Dead letters and API keys store cluster time and show it with the current UTC offset. The ledger stores UTC.
+            // The `at` field of a dead letter or an API key is converted from the cluster's internal clock to UTC on every read, so it
+            // can change between reads. Ledger records store UTC, so their `at` field is stable.
             let shifts = fields.contains_key("deadLetterId") || fields.contains_key("roles");
             let is_clock = |name: &str| CLOCK_FIELDS.contains(&name) || (shifts && name == "at");
             let mask = |(name, value): (String, Value)| {
@@ -303,7 +309,8 @@ fn lines_of_json(value: &Value, depth: usize) -> String {
     format!("{open}\n{indent} {}\n{indent}{close}", members.join(&format!(",\n{indent} ")))
 }
 
-/// The releases up to model version 2 show a retired row's stock as `sellable`. The value is derived, not stored, and the correct one is 0.
+/// Corrects a known bug in recorded responses. Releases up to model version 2 report the stock of a retired (discontinued) row as
+/// `sellable`. This build computes the field on each read and reports 0.
 fn correct_sellable(recorded: &mut Value) {
     match recorded {
         Value::Object(row) if row.get("retired") == Some(&Value::Bool(true)) => row["sellable"] = 0.into(),
@@ -313,8 +320,9 @@ fn correct_sellable(recorded: &mut Value) {
     }
 }
 
-/// The releases up to model version 2 count open holds without a deadline in `total`, but do not list them. Each was also recorded
-/// under its own path, and is expected after the dated ones, in creation order.
+/// Corrects a known bug in recorded responses. Releases up to model version 2 omit open holds that never expire from the list of
+/// holds, although `total` counts them. This function appends those holds in creation order, from their individually recorded
+/// responses.
 fn list_undated_holds(contents: &mut Value) {
     let responses = contents.as_object().expect("responses by path");
     let records: Vec<&Value> =

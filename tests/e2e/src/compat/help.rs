@@ -61,7 +61,8 @@ fn parse(text: &str) -> Help {
         if indent == 0 {
             section = line;
         }
-        // Every form counts, since a released command line may be any of them. A further form that takes a subcommand has its own help.
+        // A command can have several usage lines, and existing scripts may use any of them. Additional lines that end in `<COMMAND>`
+        // are skipped, because each subcommand's help is parsed separately.
         if section.starts_with("Usage:") && (indent == 0 || !line.ends_with("<COMMAND>")) {
             help.required = help.required.max(line.split(' ').filter(|word| word.starts_with('<')).count());
         }

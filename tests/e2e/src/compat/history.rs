@@ -1,4 +1,4 @@
-//! The requests from which a fixture is recorded. They reach every command and action of the model.
+//! The requests that are sent to a release to record its compatibility fixture. They cover every command of the state machine.
 //!
 //! This file has the shared helpers and the requests of model versions 1 and 2. The submodules have those of later versions.
 
@@ -18,18 +18,19 @@ use serde_json::{Value, json};
 use crate::{Http, eventually};
 
 const YEAR_MS: u64 = 365 * 24 * 60 * 60 * 1000;
-/// Open holds outlive any test run by far, so that none expires while a fixture is compared.
+/// A TTL of one year, so that no open hold expires while a test compares a fixture with its recorded responses.
 const LONG_TTL_SECONDS: u64 = 365 * 24 * 60 * 60;
 
-/// Sends requests to one node and notes what a later build must read and retry.
+/// Sends requests to one node, and records which paths a later build must read and which requests it must retry to prove
+/// compatibility.
 pub struct History {
     node: Http,
-    /// The model version at which the release starts a cluster.
+    /// The version of the state machine's rules with which the release starts a new cluster.
     model_version: u32,
-    /// The store that the current round uses.
+    /// The id of the store to which requests are currently sent.
     store: String,
     last_id: u64,
-    /// The paths whose responses make up the contents of the cluster.
+    /// The API paths to read. Together, their responses describe the cluster's whole state.
     pub reads: Vec<String>,
     /// The requests that carry an idempotency key, an event id or the id of a record.
     pub retries: Vec<Value>,
@@ -69,7 +70,7 @@ impl History {
         self.model_version >= ARCHIVE_VERSION
     }
 
-    /// Runs every command that changes stock, holds, transfers or orders, in a store of its own.
+    /// Runs every command that changes stock, holds, transfers or orders, in the new store `store`.
     pub async fn trade(&mut self, store: &str) {
         self.enter(store);
         self.rows().await;
@@ -97,7 +98,7 @@ impl History {
         }
     }
 
-    /// Store events of every type, for the sync service of the current store.
+    /// Returns one store event of every type, to be posted to the sync service.
     pub fn store_events() -> Value {
         let at = minutes_ago(30);
         json!([
@@ -137,7 +138,7 @@ impl History {
         self.keyed(Method::POST, "/ledger/trim", json!({"before": trim_before})).await;
     }
 
-    /// Notes that the whole ledger, which starts at `first_seq`, is to be read.
+    /// Adds the whole ledger, which starts at `first_seq`, to the API paths whose responses are recorded.
     pub fn read_ledger_from(&mut self, first_seq: u64) {
         self.reads.push(format!("/movements?after={}&limit=10000", first_seq - 1));
     }
@@ -244,7 +245,8 @@ impl History {
         self.order("B", 2, LONG_TTL_SECONDS).await;
     }
 
-    /// Lets holds expire on an idle cluster, which logs a tick, and then sells two of them late.
+    /// Lets holds expire while the cluster is idle, so that the leader logs an entry only to advance the clock. Then confirms one
+    /// expired hold and pays one expired order, both of which must reserve their stock again.
     async fn expiry(&mut self) {
         self.create("RETIRED", 9).await;
         let order = self.order("RETIRED", 9, 1).await;
@@ -257,13 +259,15 @@ impl History {
         })
         .await;
         self.post(&format!("{late}/confirm"), json!({"reacquire": true})).await;
-        // Model versions 1 and 2 sell from the retired row.
+        // The row is retired (discontinued) before the late payment. Model versions 1 and 2 sell from it anyway, and the fixture
+        // records that.
         self.post(&self.row("RETIRED/retire"), json!({})).await;
         let payment = json!({"paymentId": "late", "outcome": "SUCCEEDED", "reacquire": true});
         self.post(&format!("{order}/payment"), payment).await;
     }
 
-    /// Model versions 1 and 2 apply the correction of a repeated count twice.
+    /// Sends stock counts that refer to an earlier ledger position (`asOfSeq`). This records a bug of model versions 1 and 2: if such
+    /// a count is sent twice, they correct the stock twice.
     async fn counts_with_a_basis(&mut self) {
         for (item, counted) in [("COUNT-DOWN-TWICE", 7), ("COUNT-UP-TWICE", 15)] {
             let body = json!({"counted": counted, "asOfSeq": self.create(item, 10).await});
@@ -287,7 +291,7 @@ impl History {
         self.unkeyed("/batch", batch).await;
     }
 
-    /// Model versions 1 and 2 apply events in order of arrival, although the second one occurred first.
+    /// Sends pairs of events in which the second has the earlier timestamp. Model versions 1 and 2 apply them in order of arrival.
     async fn events_out_of_order(&mut self) {
         let count = |counted: u64| ("count", json!({"counted": counted}));
         let sale = |qty: u64| ("sale", json!({"qty": qty}));
@@ -330,7 +334,8 @@ impl History {
         json!({"storeId": self.store, "itemId": item, "qty": qty})
     }
 
-    /// A line for the group of both stores, which has the id of the first.
+    /// Builds a line that may be reserved in either the current store or its second store. Their store group has the current store's
+    /// id.
     fn group_line(&self, item: &str, qty: u64) -> Value {
         json!({"groupId": self.store, "itemId": item, "qty": qty})
     }
@@ -341,7 +346,7 @@ impl History {
         self.post("/admin/newSKU", row).await;
     }
 
-    /// Creates a row and returns the sequence of its first movement.
+    /// Creates a stock row, and returns the sequence number of its first ledger record.
     async fn create(&mut self, item: &str, available: u64) -> Value {
         let body = json!({"storeId": self.store, "itemId": item, "available": available});
         self.keyed(Method::POST, "/admin/newSKU", body).await["lastSeq"].clone()
@@ -363,21 +368,21 @@ impl History {
         self.create_at("/orders", ("orderId", "O"), body).await
     }
 
-    /// Creates a hold, a transfer or an order under a new id and a key, and returns its path.
+    /// Creates a hold, a transfer or an order with a new id and an idempotency key, and returns its API path.
     async fn create_at(&mut self, collection: &str, id: (&str, &str), mut body: Value) -> String {
         let path = self.assign_id(collection, id, &mut body);
         self.keyed(Method::POST, collection, body).await;
         path
     }
 
-    /// Like [`Self::create_at`], but only the id identifies a retry.
+    /// Like [`Self::create_at`], but without an idempotency key, so the node can recognise a retry only by the record's id.
     async fn create_by_id(&mut self, collection: &str, id: (&str, &str), mut body: Value) -> String {
         let path = self.assign_id(collection, id, &mut body);
         self.unkeyed(collection, body).await;
         path
     }
 
-    /// Puts a new id into `body`, and notes and returns the path of the record.
+    /// Puts a new id into `body`. Adds the new record's API path to the paths to read, and returns that path.
     fn assign_id(&mut self, collection: &str, (field, prefix): (&str, &str), body: &mut Value) -> String {
         let id = self.id(prefix);
         let path = format!("{collection}/{id}");
@@ -395,7 +400,7 @@ impl History {
         assert!(matches!(response.status, 200 | 201), "POST {path}: {response:?}");
     }
 
-    /// Posts a request whose retry is recognised by an id in it, or by the state that it left.
+    /// Posts a request without an idempotency key. The node must recognise a retry from an id in the body or from the current state.
     async fn unkeyed(&mut self, path: &str, body: Value) -> Value {
         self.write(Method::POST, path, None, body).await
     }
@@ -411,7 +416,7 @@ impl History {
         self.retries.push(json!({"method": "POST", "path": path, "key": key, "body": body}));
     }
 
-    /// Sends a request that must succeed, and notes it as one to retry.
+    /// Sends a request that must succeed, and adds it to the requests that a later build must retry.
     async fn write(&mut self, method: Method, path: &str, key: Option<&str>, body: Value) -> Value {
         self.retries.push(json!({"method": method.as_str(), "path": path, "key": key, "body": body}));
         let headers = Vec::from_iter(key.map(|key| ("Idempotency-Key", key)));

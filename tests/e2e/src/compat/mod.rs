@@ -1,4 +1,4 @@
-//! Records what a release stores and exposes, and compares this build with the record.
+//! Records a release's stored data and public interfaces, and checks that this build is compatible with them.
 //!
 //! `holdfast-record` writes the records under `tests/fixtures`; the `compatibility` test reads them.
 
@@ -33,7 +33,7 @@ pub fn read_json(path: &Path) -> Value {
     serde_json::from_slice(&bytes).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// How many times a sync service has built its view from scratch since it started.
+/// Returns how many times a sync service has rebuilt its local copy of the stock from scratch since it started.
 ///
 /// # Panics
 /// When the service does not report it.
@@ -51,14 +51,14 @@ pub async fn metric(server: &Http, series: &str) -> u64 {
     value.unwrap_or_else(|| panic!("/metrics has no {series}"))
 }
 
-/// Moves all ended records to the archive, and drops them from memory. Orders with a refund due stay. The limit on memory is
-/// restored afterwards.
+/// Moves all completed records from memory to the on-disk archive, by setting their memory limit to 0 and restoring it afterwards.
+/// Orders that still await a refund stay in memory.
 pub async fn archive_everything(leader: &Http) {
     let limit = leader.get("/config").await.expect(200).body["recentHistoryBytes"].clone();
     set_recent_history(leader, &json!(0)).await;
     eventually("every ended record is only in the archive", || async {
         let before = leader.get("/archive").await.expect(200).body;
-        // Repeated, because only a new log entry evicts more records and drops the indexed ones from memory.
+        // Setting the limit again appends a log entry. A node archives records and frees their memory only while it applies an entry.
         set_recent_history(leader, &json!(0)).await;
         let after = leader.get("/archive").await.expect(200).body;
         (after["last"] != 0 && after["last"] == before["last"] && after["covered"] == after["last"])
@@ -68,7 +68,7 @@ pub async fn archive_everything(leader: &Http) {
     set_recent_history(leader, &limit).await;
 }
 
-/// Sets the limit on memory beyond which ended records are archived.
+/// Sets how much memory completed holds, orders and other records may use before the oldest move to the on-disk archive.
 pub async fn set_recent_history(leader: &Http, bytes: &Value) {
     leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
 }

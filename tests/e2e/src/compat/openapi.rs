@@ -19,7 +19,7 @@ enum Direction {
     Response,
 }
 
-/// Lists what a client of `released` would miss in `current`.
+/// Lists the differences in the API document `current` that would break a client written against `released`.
 #[must_use]
 pub fn breaking_changes(released: &Value, current: &Value) -> Vec<String> {
     let documents = Documents { released, current, compatible: RefCell::default() };
@@ -50,7 +50,7 @@ pub fn values_of(document: &Value, name: &str) -> Vec<String> {
 struct Documents<'a> {
     released: &'a Value,
     current: &'a Value,
-    /// The comparisons of schemas that found no change. Every error response has the same large schema.
+    /// A cache of schema pairs that were found compatible. It avoids comparing the large error schema again for every response.
     compatible: RefCell<HashSet<(String, String, Direction, usize)>>,
 }
 
@@ -105,7 +105,8 @@ impl Documents<'_> {
             .collect()
     }
 
-    /// Each released alternative must have a compatible current one; the closest match is reported otherwise.
+    /// Checks that every variant of the `old` schema is compatible with some variant of the `new` one. If a variant has no match,
+    /// returns its differences from the closest candidate.
     fn schema(&self, at: &str, old: &Value, new: &Value, direction: Direction, depth: usize) -> Vec<String> {
         if old.is_null() || depth > MAX_DEPTH {
             return Vec::new();

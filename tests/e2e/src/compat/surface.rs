@@ -1,4 +1,5 @@
-//! The public surface of a build, taken from its running programs, and the check that it contains a released one.
+//! Captures a build's public interfaces (commands, flags, settings, metrics and HTTP APIs) by running its programs, and checks that
+//! nothing from an earlier release is missing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -27,7 +28,7 @@ pub struct Surface {
 }
 
 impl Surface {
-    /// Takes the surface of the programs in `bin` and the scripts in `scripts_dir`.
+    /// Captures the public interfaces of the programs in `bin` and the scripts in `scripts_dir`.
     ///
     /// # Panics
     /// When a program does not run.
@@ -47,7 +48,7 @@ impl Surface {
         surface
     }
 
-    /// Reads the record in `dir`.
+    /// Loads the public interfaces that were recorded in `dir`.
     ///
     /// # Panics
     /// When it is incomplete.
@@ -62,7 +63,7 @@ impl Surface {
         }
     }
 
-    /// Writes the record into `dir`.
+    /// Saves these public interfaces as files in `dir`.
     ///
     /// # Panics
     /// When it cannot be written.
@@ -75,7 +76,7 @@ impl Surface {
         }
     }
 
-    /// Lists what a program written against `released` would miss in this surface.
+    /// Lists the parts of the `released` interfaces that this build has removed or changed incompatibly.
     #[must_use]
     pub fn breaking_changes(&self, released: &Self) -> Vec<String> {
         let mut changes =
@@ -93,7 +94,7 @@ impl Surface {
         changes
     }
 
-    /// Adds the parts of the surface that need running services: OpenAPI documents, metrics, settings and JSON output.
+    /// Captures the interfaces that only running services expose: OpenAPI documents, metrics, settings and the CLI's JSON output.
     async fn add_running(&mut self, bin: &Path, work: &Path) {
         let mut cluster = Cluster::prepare(3, &[]);
         for index in 0..3 {
@@ -102,7 +103,8 @@ impl Surface {
         }
         let node = cluster.leader_http().await;
         let mut order = OrderService::prepare(&cluster, &[]);
-        // The metrics of sinks need a sink, but not a broker: nothing listens at this address.
+        // The sync service exports its broker metrics only if `--sink` is set. The broker need not exist, and nothing listens at this
+        // address.
         let mut sync =
             Sync::prepare(&cluster, &["--sink", &format!("nats://{}:4222/holdfast", own_address())]);
         for service in [&mut *order, &mut *sync] {

@@ -170,7 +170,9 @@ impl Naive {
         Reply { result, seq: reply.seq, replayed: true }
     }
 
-    /// The current row with the balances of the original reply. If the row has been removed, its other fields are defaults.
+    /// Builds the stock row for the response to a retried command. `available`, `reserved`, `version` and `last_seq` come from `then`,
+    /// the row in the first attempt's response. All other fields come from the current row, or are defaults if the row has been
+    /// removed.
     fn replayed_row(&self, then: &RowView) -> RowView {
         let gone = || RowView {
             policy: Policy::default(),

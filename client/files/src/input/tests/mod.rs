@@ -12,7 +12,7 @@ use zip::write::SimpleFileOptions;
 
 use super::{FormatArgs, Record, Table};
 
-/// The tests' tables need the columns `a` and `b`.
+/// Recognises the header row. Every table in these tests must have the columns `a` and `b`.
 fn is_header(names: &[String]) -> bool {
     ["a", "b"].iter().all(|required| names.iter().any(|name| name == required))
 }

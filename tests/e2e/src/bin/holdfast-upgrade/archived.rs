@@ -12,10 +12,10 @@ const ORDERED: u64 = 3;
 const SOLD: u64 = 5;
 const FOUND: u64 = 11;
 
-/// The number of archived records: the order, the event and the key.
+/// The number of records that retries must find in the archive: one order, one sale event and one idempotency key.
 const RECORDS: u64 = 3;
 
-/// Requests that the released nodes have applied.
+/// Writes that the cluster applied while it still ran the old release. They are retried after the upgrade.
 pub struct ReleasedWrites {
     order: String,
     /// The path, idempotency key and body of each request.
@@ -23,7 +23,7 @@ pub struct ReleasedWrites {
 }
 
 impl ReleasedWrites {
-    /// Creates a row, and places and pays an order, records a sale and adjusts the stock.
+    /// Creates a stock row, and then places and pays an order, records a sale and adjusts the stock.
     pub async fn write(leader: &Http) -> Self {
         let row = json!({"storeId": "ARCHIVED", "itemId": "A", "available": OPENING});
         leader.post("/admin/newSKU", row).await.expect(201);
@@ -41,7 +41,8 @@ impl ReleasedWrites {
         writes
     }
 
-    /// Archives all ended records. Every node must then find the order, and the leader must deduplicate each retry from the archive.
+    /// Moves all completed records to the on-disk archive. Then checks that every node still finds the order, and that the leader uses
+    /// the archive to recognise each retried write as a duplicate.
     pub async fn check(&self, cluster: &mut Cluster) {
         let leader = cluster.leader_http().await;
         archive_everything(&leader).await;
@@ -76,7 +77,7 @@ impl ReleasedWrites {
     }
 }
 
-/// The archive hits of all nodes, since any of them may have become the leader.
+/// Sums the successful archive lookups of all nodes, because any node may have been the leader that served a retry.
 async fn hits(cluster: &Cluster) -> u64 {
     let mut total = 0;
     for node in &cluster.nodes {

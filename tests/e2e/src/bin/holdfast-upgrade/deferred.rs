@@ -1,20 +1,22 @@
-//! A deferred order across the upgrade, and the released CLI's use of a row that has committed and blocked units.
+//! Checks that a deferred order (one whose stock leaves at fulfillment, not at payment) survives the upgrade. Also checks that the old
+//! release's CLI can use a stock row in which some units are committed to that order and others are blocked from sale.
 
 use holdfast_e2e::{Cli, Http};
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// The row of `holdfast bench --hot`, which is the only released command that changes an existing row in binary batches.
+/// The store and item that `holdfast bench --hot` writes to. The test uses them because no other command of the old CLI changes an
+/// existing row through the binary batch encoding.
 const STORE: &str = "BENCH";
 const ITEM: &str = "ITEM-0";
 
 const OPENING: u64 = 1_000_000;
 const ORDERED: u64 = 5;
 const BLOCKED: u64 = 2;
-/// The commands in one batch. Every second one confirms the unit that the one before it reserved.
+/// The number of commands in one batch. They come in pairs: one reserves a unit, and the next confirms that reservation.
 const BATCH_SIZE: u64 = 4;
 
-/// The order, its row's block, and the expected stock on hand.
+/// The test's state: the id of the order, the id of the hold that blocks some units from sale, and the expected stock on hand.
 pub struct DeferredOrder {
     order: String,
     block: String,
@@ -33,14 +35,15 @@ impl DeferredOrder {
         }
     }
 
-    /// Checks that a leader of this build refuses the order and changes nothing, while a member runs a release without deferred orders.
+    /// Checks that an upgraded leader refuses the order and changes nothing. Call it while another member still runs a release that
+    /// does not support deferred orders.
     pub async fn expect_refusal(&self, leader: &Http) {
         leader.post("/orders", self.body()).await.expect_problem(422, "model_version");
         leader.get(&format!("/orders/{}", self.order)).await.expect(404);
         self.check_row(leader, 0, 0).await;
     }
 
-    /// Places and pays the order, and blocks more units of its row.
+    /// Places and pays the order, which commits its units. Then blocks other units of the same stock row from sale, as damaged.
     pub async fn commit_and_block(&self, leader: &Http) {
         let placed = leader.post("/orders", self.body()).await.expect(201).body;
         let payment = json!({"paymentId": "p1", "outcome": "SUCCEEDED", "holdId": placed["holdId"]});
@@ -51,7 +54,8 @@ impl DeferredOrder {
         self.check_row(leader, ORDERED, BLOCKED).await;
     }
 
-    /// Sells, adjusts, counts and reads the row. `reserved` includes committed and blocked units.
+    /// Uses the old release's CLI to sell from, adjust, count and read the stock row. The `reserved` quantity that it prints must
+    /// include the units committed to the order and the blocked units.
     pub async fn change_with_released_cli(&mut self, cli: &Cli, leader: &Http) {
         let size = BATCH_SIZE.to_string();
         let load = ["--connections", "1", "--rate", "10", "--seconds", "1"];
@@ -76,7 +80,7 @@ impl DeferredOrder {
         self.check_row(leader, ORDERED, BLOCKED).await;
     }
 
-    /// Fulfils the order and writes off the block.
+    /// Fulfils the order, and writes off the blocked units as lost.
     pub async fn complete(mut self, cli: &Cli, leader: &Http) {
         self.check_row(leader, ORDERED, BLOCKED).await;
         let path = format!("/orders/{}/fulfillments", self.order);

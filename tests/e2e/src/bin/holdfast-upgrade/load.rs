@@ -1,4 +1,4 @@
-//! Customers and stores that keep writing while nodes are replaced, and the balances that their writes must add up to.
+//! Simulates customers and stores that keep writing while nodes are upgraded, and tracks the stock balances that must result.
 
 use std::cell::Cell;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -40,12 +40,13 @@ impl Shelf {
     }
 }
 
-/// The clients. Counts have rows of their own and events are dated in order, so every model version gives the same balances.
+/// The simulated clients that write during the upgrade. Stock counts use separate rows and events have increasing timestamps, so the
+/// expected balances are the same under the old and the new state machine rules.
 pub struct Load {
     nodes: Vec<Http>,
     order: Http,
     sync: Http,
-    /// Absent if the release has no deferred orders.
+    /// The client that places deferred orders (paid now, fulfilled later). `None` if the old release does not support them.
     shop: Option<Shop>,
     sold_directly: Shelf,
     ordered: Shelf,
@@ -122,7 +123,7 @@ impl Load {
         [&self.sold_directly, &self.ordered, &self.reported, &self.counted, &self.counted_as_of]
     }
 
-    /// Sells one unit at a till and one through a hold.
+    /// Sells one unit directly, as a till does, and another by reserving it and confirming the reservation.
     async fn buy(&self, nodes: &[Http]) {
         let sale =
             json!({"qty": 1, "eventId": Uuid::now_v7().to_string(), "occurredAt": "2100-01-01T00:00:00Z"});
@@ -199,7 +200,7 @@ async fn repeat(done: &Cell<bool>, work: impl AsyncFn()) {
     }
 }
 
-/// Sends an idempotent write to one server after another. It retries only what the API tells clients to retry.
+/// Sends an idempotent write, failing over between `servers`. It retries only after errors that the API documents as retryable.
 pub async fn post(servers: &[Http], path: &str, body: Value) -> Value {
     let mut servers = servers.iter().cycle();
     eventually(&format!("a response to POST {path}"), || {

@@ -72,7 +72,7 @@ async fn upgrade(released: PathBuf) -> String {
             assert!(refused.text.contains(member), "{}", refused.text);
         }
     }
-    // API keys need version 2, which every member supports.
+    // API keys need version 2 of the state machine's rules (the model version), which both old and upgraded members support.
     leader.post("/keys", json!({"name": "mixed", "roles": ["sell"]})).await.expect(201);
     if release.has_archive() {
         released_writes.check(&mut rollout.cluster).await;

@@ -1,4 +1,5 @@
-//! Checks that raising the model version migrates a sled ledger to segment files without changing the feed.
+//! Checks that raising the model version (the version of the state machine's rules) migrates the ledger from a sled database to
+//! segment files, and that the change feed returns the same records afterwards.
 
 use holdfast_e2e::{Cluster, Http, Node, eventually};
 use serde_json::Value;
@@ -10,7 +11,7 @@ const SLED_FILES: [&str; 2] = ["db", "conf"];
 
 const PAGE_RECORDS: usize = 1000;
 
-/// The feed as it was before the model version was raised.
+/// The records that the change feed returned before the ledger was migrated.
 pub struct EarlierLedger(Vec<Value>);
 
 impl EarlierLedger {

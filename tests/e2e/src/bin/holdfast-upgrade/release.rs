@@ -3,7 +3,8 @@
 use holdfast_e2e::Http;
 use holdfast_model::ARCHIVE_VERSION;
 
-/// The model version of API keys. 42a3f96 supports it, but starts a cluster at version 1.
+/// The first model version (version of the state machine's rules) that has API keys. Release 42a3f96 supports this version, but starts
+/// new clusters at version 1.
 const API_KEY_VERSION: u32 = 2;
 
 #[derive(Clone, Copy)]
@@ -13,7 +14,7 @@ pub struct Release {
 }
 
 impl Release {
-    /// Identifies the release by a cluster that it has just bootstrapped.
+    /// Determines the old release's capabilities by querying a cluster that the release has just bootstrapped.
     pub async fn of(node: &Http) -> Self {
         let version = node.get("/cluster").await.expect(200).body["modelVersion"].clone();
         let version: u32 = serde_json::from_value(version).expect("the release reports its model version");

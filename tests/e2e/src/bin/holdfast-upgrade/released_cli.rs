@@ -1,4 +1,4 @@
-//! The commands of the released CLI that must work against every mix of nodes.
+//! Runs the commands of the old release's CLI. They must work whichever nodes have been upgraded so far.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -52,7 +52,7 @@ impl ReleasedCli {
             cli.text(&["-o", "json", "watch", "--after", "0", "--store", &store, "--count", "2"]).await;
         assert_eq!(Vec::from_iter(records(&watched).map(|record| record["onHand"].clone())), [10, 20]);
 
-        // `replay` accounts for every unit itself, and fails when one is missing.
+        // `holdfast replay` checks the resulting stock itself, and fails if any unit is unaccounted for.
         for (suffix, flags) in [("HOLDS", &[][..]), ("ORDERS", &["--orders", order_address])] {
             let baskets = (0..40).map(|line| format!("{},{store}-{suffix},P{},2\n", line / 2, line % 5));
             let baskets = String::from_iter(baskets);
@@ -91,7 +91,7 @@ impl ReleasedCli {
     }
 }
 
-/// The records in the JSON output of `holdfast watch`, without its bookmarks.
+/// Parses the JSON output of `holdfast watch` and returns its ledger records. Lines that only report the cursor are skipped.
 fn records(lines: &str) -> impl Iterator<Item = Value> {
     lines.lines().filter_map(|line| serde_json::from_str::<Value>(line).expect("JSON").get("record").cloned())
 }

@@ -1,4 +1,4 @@
-//! Three nodes that are replaced one by one, with the released services and CLI around them.
+//! Upgrades a three-node cluster one node at a time, while the order service, the sync service and the CLI stay on the old release.
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
@@ -74,7 +74,8 @@ impl Rollout {
         let nodes = (0..3).map(|index| cluster.http(index)).collect();
         let [order_http, sync_http] = [order.http(), sync.http()].map(|http| http.with_key(Some(ADMIN_KEY)));
         let shop = if release.has_archive() {
-            // Every record is archived as soon as it ends, so both builds write the archive and look ids up in it.
+            // With a memory limit of 0, each hold or order moves to the on-disk archive as soon as it completes. Both the old and the
+            // new nodes therefore write to the archive and read from it.
             set_recent_history(&leader, &json!(0)).await;
             Some(Shop::open(&leader, &order_http, refunder).await)
         } else {

@@ -1,4 +1,5 @@
-//! A shop that takes deferred orders through the released order service, with an API key that is scoped to its store.
+//! Simulates a shop that uses the old release's order service, with an API key that is restricted to one store. Its orders are
+//! deferred: they are paid first and fulfilled later.
 //!
 //! Each round advances three orders by one stage, so every step of the upgrade falls between the stages of some order.
 
@@ -14,7 +15,7 @@ const STORE: &str = "SHOP";
 const OPENING: u64 = 1_000_000;
 const PRICE_MINOR: u64 = 500;
 
-/// The units of each order. Those that are not fulfilled are cancelled.
+/// The number of units in each order. The shop fulfils some of them and cancels the rest.
 const ORDERED: u64 = 5;
 const FULFILLED: u64 = 3;
 const RETURNED: u64 = 1;
@@ -24,13 +25,14 @@ pub struct Shop {
     service: Http,
     key: String,
     refunder: Refunder,
-    /// Every order, oldest first. The last awaits fulfillment, and the one before it awaits its return.
+    /// The ids of all orders, oldest first. The newest order is paid but not fulfilled. The second newest is fulfilled, and the next
+    /// round returns one of its units.
     orders: RefCell<Vec<String>>,
     on_hand: Cell<u64>,
 }
 
 impl Shop {
-    /// Creates the row and the key. The order service `service` must post its refunds to `refunder`.
+    /// Creates the shop's stock row and API key. The order service `service` must be configured to send refunds to `refunder`.
     pub async fn open(leader: &Http, service: &Http, refunder: Refunder) -> Self {
         leader
             .post("/admin/newSKU", json!({"storeId": STORE, "itemId": "A", "available": OPENING}))
@@ -59,7 +61,8 @@ impl Shop {
         self.orders.borrow_mut().push(order);
     }
 
-    /// Checks the balances, the scope of the key, and that each refund reached the receiver under one key with its amount.
+    /// Checks the stock balances, and that the API key cannot read another store. Also checks that the mock payment provider received
+    /// each refund with the right amount and under a single idempotency key.
     pub async fn check(&self, node: &Http) {
         let (node, orders) = (node.with_key(Some(&self.key)), self.orders());
         let row = node.get(&format!("/inventory/{STORE}/items/A")).await.expect(200).body;
@@ -92,7 +95,8 @@ impl Shop {
         .await;
     }
 
-    /// Retries the placement of an order that has been archived by now, which must be deduplicated, and then returns a unit.
+    /// Places an already archived order again, and checks that the duplicate is recognised. Then records a customer return for the
+    /// order.
     async fn take_back(&self, order: &str) {
         assert_eq!(self.place(order).await["status"], "FULFILLED");
         self.act(order, "returns", json!({"returnId": "r1", "lines": lines(RETURNED)})).await;

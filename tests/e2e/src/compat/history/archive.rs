@@ -1,4 +1,5 @@
-//! Model version 6: records that move to the archive, come back from it, and are trimmed from it.
+//! Fixture requests for the on-disk archive of completed records, which model version 6 introduced. They move records into the
+//! archive, load them back into memory, and delete the oldest.
 
 use std::time::Duration;
 
@@ -10,14 +11,15 @@ use crate::compat::archive_everything;
 use crate::compat::fixture::retry;
 use crate::eventually;
 
-/// The store whose ended records are already archived when the snapshot is taken.
+/// The id of the store whose completed holds, orders and transfers are already archived when the snapshot is taken.
 const ARCHIVED_STORE: &str = "OLD";
 
 /// The minimum retention window for idempotency keys, events and ended records.
 const SHORTEST_WINDOW: Duration = Duration::from_secs(60);
 
 impl History {
-    /// Archives one key that [`Self::archive_again`] trims, and then a record of each kind. This must start the history.
+    /// Archives one idempotency key, and then one record of each kind. Call this before any other request, so that the key is the
+    /// oldest archived record, which [`Self::archive_again`] later deletes.
     pub async fn archive_first_records(&mut self) {
         self.enter(ARCHIVED_STORE);
         let row = json!({"storeId": ARCHIVED_STORE, "itemId": "A", "available": 50});
@@ -39,15 +41,16 @@ impl History {
         self.keyed(Method::PUT, "/config", limits).await;
     }
 
-    /// Retries every request to load its archived record into memory, archives all ended records again, and waits until the oldest is
-    /// trimmed. The ledger must already be trimmed past its first record.
+    /// Retries every request, which loads its archived record into memory, and archives all completed records again. Then waits until
+    /// retention has deleted the oldest archived record. The ledger's first record must already have been trimmed.
     pub async fn archive_again(&mut self) {
         for request in &self.retries {
             retry(&self.node, request).await;
         }
         archive_everything(&self.node).await;
 
-        // Nothing is in memory for the short windows to evict, and the archive is only trimmed as far as the ledger.
+        // Shortening the retention windows deletes only the oldest archived record: no completed record is in memory, and the archive
+        // is never trimmed further than the ledger.
         self.set_windows(SHORTEST_WINDOW.as_millis().try_into().expect("a minute fits")).await;
         tokio::time::sleep(SHORTEST_WINDOW).await;
         eventually("the archive is trimmed", || async {

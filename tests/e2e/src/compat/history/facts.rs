@@ -1,4 +1,5 @@
-//! Model versions 3 and 4: facts that carry a time, reactivated rows and Unicode ids.
+//! Fixture requests for the features of model versions 3 and 4: timestamped sales, receipts and counts, reactivation of retired rows,
+//! and Unicode ids.
 
 use holdfast_api::path_segment;
 use reqwest::Method;
@@ -7,7 +8,8 @@ use serde_json::json;
 use super::{History, LONG_TTL_SECONDS, minutes_ago};
 
 impl History {
-    /// Reports stock changes with a timestamp but no event id. The count arrives late, so the leader attaches a ledger look-up to it.
+    /// Sends a sale, two receipts and a stock count, each with a timestamp but no event id. The count is dated before changes that are
+    /// already applied, so the leader looks those up in the ledger and includes the result in the count's log entry.
     pub(super) async fn timed_facts(&mut self) {
         self.create("TIMED", 20).await;
         let facts = [
@@ -30,7 +32,7 @@ impl History {
         self.hold(json!({"lines": [self.line("REACTIVATED", 1)]})).await;
     }
 
-    /// A store, an item, an event and a payment whose ids need model version 4.
+    /// Uses Unicode ids, which need model version 4, for a store, an item, an event and a payment.
     pub(super) async fn unicode_ids(&mut self) {
         let (store, item) = (format!("{} Zürich", self.store), "TEE/赤/M");
         let rows = format!("/inventory/{}/items", path_segment(&store));

@@ -1,4 +1,5 @@
-//! The order actions of model version 5: checkout, sourcing, fulfillment, refunds for cancelled units, and returns.
+//! Fixture requests for the order features of model version 5: checkout, automatic choice of a store, fulfillment, refunds for
+//! cancelled units, and returns.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -17,7 +18,8 @@ impl History {
         self.keyed(Method::POST, &format!("{order}/extend"), json!({"ttlSeconds": LONG_TTL_SECONDS})).await;
         let hold = self.replace_lines(&order, self.group_line("DEFERRED", 6)).await;
 
-        // The first payment names the lines that were replaced, so it is due for a refund.
+        // The first payment refers to the cart's hold, which the change of lines above replaced. It therefore does not pay for the
+        // order and must be refunded.
         for (payment, seen) in [("stale", id_of(&cart)), ("p1", &hold)] {
             let body = json!({"paymentId": payment, "outcome": "SUCCEEDED", "amountMinor": 6000, "currency": "EUR",
                 "holdId": seen});
@@ -42,12 +44,13 @@ impl History {
         self.unkeyed(&format!("{order}/returns"), damaged).await;
     }
 
-    /// Leaves orders unpaid, awaiting fulfillment, cancelled after payment, and sold at once from a group.
+    /// Creates four orders: one unpaid, one paid but not fulfilled, one cancelled after payment, and one whose stock is sold at
+    /// payment.
     pub(super) async fn orders_in_other_states(&mut self) {
         let lines = [self.group_line("DEFERRED", 1)];
         self.place(json!({"lines": lines, "fulfillment": "DEFERRED", "ttlSeconds": LONG_TTL_SECONDS})).await;
 
-        // The state machine derives the ids of both refunds.
+        // The two cancellations below have no `refundId`, so the state machine generates the refund ids.
         let open = self.paid_order("DEFERRED", 3).await;
         self.keyed(Method::POST, &format!("{open}/cancel"), json!({"lines": [self.line("DEFERRED", 1)]}))
             .await;
@@ -65,7 +68,7 @@ impl History {
         self.create_by_id("/orders", ("orderId", "O"), body).await
     }
 
-    /// Places a deferred order and pays 10 EUR for each unit.
+    /// Places an order that is to be fulfilled later, and pays 10 EUR for each unit.
     pub(super) async fn paid_order(&mut self, item: &str, qty: u64) -> String {
         let order = self.place(json!({"lines": [self.line(item, qty)], "fulfillment": "DEFERRED"})).await;
         self.pay(&order, qty * 1000).await;

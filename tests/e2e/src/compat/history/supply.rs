@@ -1,4 +1,5 @@
-//! Model version 5, apart from orders: groups, carts, blocks, incoming stock, signals and atomic batches.
+//! Fixture requests for the features of model version 5 other than orders: store groups, carts, blocked stock, incoming stock,
+//! low-stock signals and atomic batches.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -6,7 +7,8 @@ use serde_json::{Value, json};
 use super::{History, LONG_TTL_SECONDS, minutes_ago};
 
 impl History {
-    /// Creates the group of both stores, and replaces and deletes another.
+    /// Creates a store group that contains the current store and its second store. Also creates, updates and deletes a temporary
+    /// group.
     pub(super) async fn groups(&mut self) {
         let stores = json!({"storeIds": [self.store, self.other_store()]});
         self.keyed(Method::PUT, &format!("/groups/{}", self.store), stores.clone()).await;
@@ -27,7 +29,8 @@ impl History {
             .await;
     }
 
-    /// Leaves one block open, one released and one written off.
+    /// Blocks stock from sale three times. One block is partly released and partly written off, one is fully released, and one is
+    /// fully written off.
     pub(super) async fn blocks(&mut self) {
         self.create("BLOCKED", 20).await;
         let open = self.block("BLOCKED", 5).await;
@@ -39,7 +42,8 @@ impl History {
         }
     }
 
-    /// Leaves a dated transfer and a supplier's delivery open, and ends a delivery in each way.
+    /// Leaves one transfer and one supplier delivery in transit. Creates three more deliveries, and receives, closes and cancels one
+    /// each.
     pub(super) async fn incoming_stock(&mut self) {
         self.create_in_both_stores("INCOMING", 10).await;
         self.ship(json!({"fromStoreId": self.other_store(), "expectedAt": "2999-01-15T08:00:00Z"})).await;
@@ -52,7 +56,8 @@ impl History {
         }
     }
 
-    /// Crosses a low-stock level and zero in both directions, and removes another row's level.
+    /// Sells one row down past its low-stock threshold until nothing is sellable, and restocks it. Sets and then removes another row's
+    /// threshold.
     pub(super) async fn signals(&mut self) {
         self.create("LOW", 5).await;
         self.keyed(Method::PUT, &self.row("LOW/policy"), json!({"lowStockAt": 3, "safetyStock": 1})).await;
@@ -64,7 +69,7 @@ impl History {
         }
     }
 
-    /// One batch that is applied and one that is rolled back. The key stores either outcome.
+    /// Sends one atomic batch that is applied and one that is rolled back. Both outcomes are stored under their idempotency keys.
     pub(super) async fn atomic_batches(&mut self) {
         let (store, order) = (self.store.clone(), self.id("O"));
         let applied = json!({"atomic": true, "commands": [
@@ -86,7 +91,7 @@ impl History {
         self.refused("/batch", aborted, "batch_aborted").await;
     }
 
-    /// Blocks units, and returns the block's path under `/blocks`.
+    /// Blocks `qty` units of `item` from sale, and returns the block's API path under `/blocks`.
     pub(super) async fn block(&mut self, item: &str, qty: u64) -> String {
         let id = self.id("H");
         let body =

@@ -1,7 +1,8 @@
-//! Sequences to which model version 6 gives wrong results. Its log entries must keep replaying with those results.
+//! Request sequences that trigger known bugs in version 6 of the state machine's rules (model version 6). Later builds must reproduce
+//! the wrong results when they replay log entries of that version.
 //!
-//! Each sequence asserts the wrong result, so the record is known to contain it. A request that version 6 accepts without storing
-//! anything of it has an idempotency key, because corrected rules may treat a retry without one as a new request.
+//! Each sequence asserts the wrong result, to prove that the fixture contains it. Requests that version 6 accepts but ignores are
+//! sent with an idempotency key, because the corrected rules could otherwise apply their retries as new requests.
 
 use reqwest::Method;
 use serde_json::{Value, json};
@@ -41,7 +42,8 @@ impl History {
         assert_eq!(self.read(&self.row("WRITTEN-OFF")).await["onHand"], -2);
     }
 
-    /// One order stays expired after its cancellation, and the others are paid in spite of it.
+    /// Records a version 6 bug: cancelling an expired order has no effect, so a late payment still completes the order. Two of the
+    /// three orders get such a payment.
     async fn late_payment_after_cancelling_an_expired_order(&mut self) {
         for (fulfillment, is_paid) in [("IMMEDIATE", true), ("DEFERRED", true), ("DEFERRED", false)] {
             let body =
@@ -60,7 +62,7 @@ impl History {
         }
     }
 
-    /// Two orders use the same refund id, and both refunds stay due.
+    /// Records a version 6 bug: two orders can use the same refund id, and both refunds become due.
     async fn refund_id_shared_by_two_orders(&mut self) {
         for _ in 0..2 {
             let order = self.paid_order("DEFECTS", 2).await;
@@ -70,7 +72,8 @@ impl History {
         }
     }
 
-    /// One refund takes the whole payment, and another without an amount comes before or after it.
+    /// Records a version 6 bug: an order accepts a refund of its whole payment and a second refund with no stated amount, in either
+    /// order.
     async fn refunds_beyond_the_payment(&mut self) {
         let (whole, unstated) = (json!({"amountMinor": 3000, "currency": "EUR"}), json!({}));
         for amounts in [[&whole, &unstated], [&unstated, &whole]] {
@@ -83,7 +86,7 @@ impl History {
         }
     }
 
-    /// The cancellation succeeds, but its refund is not recorded.
+    /// Records a version 6 bug: cancelling an already cancelled order with a new refund id succeeds, but the new refund is not stored.
     async fn new_refund_id_on_an_ended_order(&mut self) {
         for is_partly_fulfilled in [false, true] {
             let order = self.paid_order("DEFECTS", 2).await;
@@ -98,7 +101,7 @@ impl History {
         }
     }
 
-    /// The move succeeds, but the order does not get the new hold id.
+    /// Records a version 6 bug: replacing a paid order's lines with identical ones succeeds, but the new hold id is ignored.
     async fn move_to_the_same_store(&mut self) {
         let (order, hold) = (self.paid_order("DEFECTS", 2).await, self.id("H"));
         let body = json!({"holdId": hold, "lines": [self.line("DEFECTS", 2)]});
@@ -113,7 +116,7 @@ impl History {
         assert!(left_ms <= LONG_TTL_SECONDS * 1000, "{left_ms}");
     }
 
-    /// The order shows the units that the cart released as cancelled.
+    /// Records a version 6 bug: units that were removed from a cart before checkout appear in the order as cancelled.
     async fn order_from_a_cart_with_released_units(&mut self) {
         let cart = self.hold(json!({"lines": [self.line("DEFECTS", 3)]})).await;
         self.keyed(Method::POST, &format!("{cart}/release"), json!({"lines": [self.line("DEFECTS", 1)]}))
@@ -122,7 +125,7 @@ impl History {
         assert_eq!(self.pay(&order, 2000).await["lines"][0]["released"], 1);
     }
 
-    /// The extension succeeds, although a block has no deadline.
+    /// Records a version 6 bug: a request to extend the TTL of blocked stock succeeds, although blocked stock never expires.
     async fn extension_of_a_block(&mut self) {
         let path = format!("/holds/{}/extend", id_of(&self.block("DEFECTS", 1).await));
         let block = self.keyed(Method::POST, &path, json!({"ttlSeconds": LONG_TTL_SECONDS})).await;

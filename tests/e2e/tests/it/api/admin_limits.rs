@@ -23,7 +23,7 @@ fn recorded_cluster() -> (Fixture, Cluster) {
     (fixture, cluster)
 }
 
-/// Starts two nodes at model version 5, the last version at which the idempotency key table can fill up.
+/// Starts two nodes at model version 5, the last version of the state machine's rules in which the idempotency key table can fill up.
 async fn cluster_at_version_5() -> (Fixture, Cluster) {
     let (fixture, mut cluster) = recorded_cluster();
     // `holdfast recover` replaces the addresses stored in the fixture, at which a second node could not reach the first.
@@ -157,7 +157,8 @@ async fn an_exhausted_memory_budget_does_not_block_administrative_commands() {
         upload.send(&padding).await.expect("the node reads the upload");
         uploads.push(upload);
     }
-    // The probe request is malformed, so the node frees its memory as soon as it has read the body.
+    // This probe request is deliberately malformed, so that it releases its share of the memory budget as soon as its body has been
+    // read.
     eventually("the budget is exhausted", || async {
         (http.post("/admin/newSKU", json!({})).await.code() == "overloaded").then_some(())
     })

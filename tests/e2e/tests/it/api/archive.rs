@@ -16,7 +16,7 @@ use crate::security::authorization::key;
 
 const FILLER: &str = "/inventory/S1/items/filler";
 
-/// HTTP clients for a cluster that archives every record as soon as the record has ended.
+/// HTTP clients for a cluster that moves each hold, order or other record to the on-disk archive as soon as it completes.
 pub struct Archiving {
     nodes: Vec<Http>,
     /// A client of a follower, or of the leader in a single-node cluster.
@@ -32,8 +32,8 @@ impl Archiving {
         Self { nodes, http }
     }
 
-    /// Sends filler writes until every ended record is on disk only. Writes are needed because a node moves records to the archive,
-    /// and drops the indexed ones from memory, only when it applies a log entry.
+    /// Sends dummy writes until every completed record has moved from memory to the on-disk archive. The writes are needed because a
+    /// node archives records only while it applies a log entry.
     pub async fn archive_all(&self) {
         eventually("every node has the ended records only in its archive", || async {
             self.http.post(&format!("{FILLER}/receive"), json!({"qty": 1})).await.expect(200);
@@ -50,7 +50,8 @@ impl Archiving {
         .await;
     }
 
-    /// Archives every ended record, then sends `request` and asserts that serving it caused an archive lookup hit.
+    /// Moves every completed record to the on-disk archive. Then sends `request`, and asserts that the node read the archive to serve
+    /// it.
     pub async fn after_archiving(&self, request: impl Future<Output = HttpResponse>) -> HttpResponse {
         self.archive_all().await;
         let before = self.hits().await;

@@ -203,8 +203,8 @@ async fn the_ledger_is_paged_in_order_filtered_and_trimmed() {
         (&json!(5), &json!([])),
         "the trim keeps records 3 to 7"
     );
-    // The only movement of S2/A was trimmed and the row has not changed since, so a count as of sequence 5 uses its current
-    // balance.
+    // The only ledger record of row S2/A was trimmed. A stock count as of sequence number 5 still works, because the row has not
+    // changed since then and the node can use its current balance.
     let count = json!({"counted": 6, "asOfSeq": 5});
     let counted = http.post("/inventory/S2/items/A/count", count).await.expect(200);
     assert_eq!(counted.body["available"], 6);

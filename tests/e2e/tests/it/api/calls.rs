@@ -87,8 +87,8 @@ async fn an_invalid_call_does_not_fail_the_other_calls_in_its_request() {
     assert_eq!(node.get(ROW).await.expect(200).body["reserved"], 1);
 }
 
-/// A coalescing client creates, confirms and releases whole holds without JSON encoding. That path must give the same results as
-/// the JSON routes.
+/// A client that coalesces requests uses the binary encoding to create a hold, and to confirm or release all of it. The results must
+/// equal those of the JSON routes.
 #[tokio::test]
 async fn a_coalescing_client_gets_the_same_responses_as_a_plain_client() {
     let mut cluster = Cluster::start(3).await;

@@ -228,7 +228,7 @@ async fn an_order_accounts_for_every_unit_from_cart_to_return() {
     cluster.audit().await;
 }
 
-/// Blocks, releases and writes off stock. A block of 2 units stays open on `S1/recalled`.
+/// Blocks stock from sale, releases some of it and writes some off. 2 units of `S1/recalled` remain blocked.
 async fn block_release_and_write_off(http: &Http) {
     create(http, "S1", "recalled", 5).await;
     let cart = http.post("/holds", json!({"lines": [line("S1", "recalled", 2)]})).await.expect(201).body;

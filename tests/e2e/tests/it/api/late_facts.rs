@@ -1,5 +1,5 @@
-//! Sales, receipts and counts that arrive late, twice or out of order, through real nodes and the sync service, and the movements
-//! that they produce.
+//! Tests the ledger records that result when sales, receipts and stock counts arrive late, twice or out of order. The requests go
+//! through real nodes and the sync service.
 
 use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -104,7 +104,8 @@ async fn dead_letters_are_stored_intact_until_they_are_deleted() {
     let page = http.get("/dead-letters?storeId=S1").await.expect(200).body;
     let kept = &page["deadLetters"][0];
     assert_eq!((&kept["bodyBase64"], &kept["status"]), (&json!("AP8K"), &json!("REQUEUED")));
-    // Posting a requeued dead letter again reports a failed replay: its status returns to `DEAD`, with the new reason.
+    // When the sync service fails to reprocess a requeued dead letter, it posts the letter under the same id, as this request does.
+    // The status must change from `REQUEUED` back to `DEAD`, and the new failure reason must replace the old one.
     http.post("/dead-letters", letter(&first, "S1", "still not JSON", "AP8K")).await.expect(201);
     let kept = http.get(&format!("/dead-letters/{first}")).await.expect(200).body;
     assert_eq!((&kept["status"], &kept["reason"]), (&json!("DEAD"), &json!("still not JSON")));

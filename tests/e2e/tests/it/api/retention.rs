@@ -36,8 +36,8 @@ async fn fill_ledger(http: &Http, bytes: u64) {
     .await;
 }
 
-/// Applies the retention `settings` to a ledger of 4 MiB, and waits until more than half of its disk space is free. Returns the
-/// sequence numbers of the oldest retained record and of the last one.
+/// Fills a ledger to 4 MiB, applies the retention `settings`, and waits until the ledger's files have shrunk to less than half their
+/// size. Returns the sequence numbers of the oldest record that remains and of the newest record written.
 async fn trim_with(settings: Value) -> (u64, u64) {
     let mut cluster = Cluster::start(1).await;
     let archiving = Archiving::configure(&mut cluster).await;

@@ -1,4 +1,4 @@
-//! Bulk availability queries, store groups, and how a node chooses the stores for a group line.
+//! Tests bulk availability queries, store groups, and how a node chooses the stores when a request names a group instead of a store.
 
 use futures_util::future::join_all;
 use holdfast_e2e::{Cluster, Http, Sync, eventually};

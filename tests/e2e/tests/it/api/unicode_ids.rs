@@ -200,7 +200,7 @@ async fn an_upgraded_cluster_refuses_unicode_ids_until_its_model_version_is_rais
     assert!(replies[1].result.is_ok(), "{replies:?}");
     assert_eq!(version().await, 2);
 
-    // A request that needs model version 3 raises the cluster to 3 only, which does not enable Unicode ids.
+    // A timestamped sale automatically raises the cluster's model version to 3. Unicode ids need version 4, so they stay disabled.
     http.post("/inventory/U1/items/A/sale", json!({"qty": 1, "occurredAt": OCCURRED_AT})).await.expect(200);
     assert_eq!(version().await, 3);
     assert_eq!(batch().await, [422, 200, 422, 200]);

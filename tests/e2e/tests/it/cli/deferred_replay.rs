@@ -7,7 +7,7 @@ use holdfast_e2e::{Cluster, OrderService, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// Rates at which even a small slice includes moves, cancellations and returns.
+/// Replay flags with rates high enough that even a small data set has orders that are moved to another store, cancelled and returned.
 const BUSY: [&str; 6] = ["--move-percent", "60", "--cancel-percent", "40", "--return-percent", "70"];
 
 /// Runs the replay in `dir`, where it writes its reject file.

@@ -35,7 +35,8 @@ struct Install {
 
 impl Install {
     fn new(programs: &[&str]) -> Self {
-        // Hard links need the target directory's file system. Symbolic links would lead back to all four programs.
+        // The programs are hard-linked, so this directory must be on the same file system as the build output. A symbolic link would
+        // resolve to the build directory, where the CLI would also find the programs that the test leaves out.
         let prefix = TempDir::with_prefix_in("dev prefix ", env!("CARGO_TARGET_TMPDIR")).unwrap();
         for program in programs {
             fs::hard_link(binary(program), prefix.path().join(program)).unwrap();
@@ -224,7 +225,8 @@ fn a_failed_up_names_the_cause() {
     drop(taken);
     assert_eq!(install.files(), [""; 0], "nothing is written or started before the checks pass");
 
-    // The order and sync programs are only in PATH, so getting as far as a node shows that they are found there.
+    // The order and sync programs are installed only in PATH. `dev up` checks for them before it starts a node, so the node's
+    // deliberate crash proves that both were found.
     let mut up = install.dev("up --nodes 1 --base-port PORT");
     up.env("PATH", binary("holdfast").with_file_name("")).env("HOLDFAST_HEARTBEAT_MS", "never");
     let crashed = fails(&mut up, 1, "node 1 has stopped");
@@ -252,7 +254,7 @@ fn files_that_dev_did_not_create_are_neither_overwritten_nor_wiped() {
     assert!(install.path("order/notes").exists());
 }
 
-/// Starts a node as `scripts/cluster` of release 42a3f96 does with its default, relative directory.
+/// Starts a node with a relative data directory, as `scripts/cluster` in release 42a3f96 does by default.
 fn start_as_released_script(install: &Install, cwd: &Path, port: u16) -> KillOnDrop {
     let dir = cwd.join(".holdfast");
     fs::create_dir_all(dir.join("node-1")).unwrap();
@@ -277,7 +279,8 @@ async fn a_process_is_signalled_only_if_it_runs_in_this_directory() {
     let mut node = start_as_released_script(&install, &install.path("checkout"), install.port);
     eventually("the node listens", || async { is_open(install.port).then_some(()) }).await;
 
-    // The PIDs have been reused: by a node with the same relative --dir in another place, and by an unrelated program.
+    // Simulate stale PID files. One PID now belongs to a node with the same relative `--dir` but another working directory, and the
+    // other to an unrelated program.
     let mut unrelated = KillOnDrop(Command::new("sleep").arg("300").spawn().unwrap());
     let stale = [("node-1", node.0.id().to_string()), ("order", unrelated.0.id().to_string())];
     for (name, pid) in stale.into_iter().chain([("sync", "0".to_owned()), ("node-2", "-1".to_owned())]) {

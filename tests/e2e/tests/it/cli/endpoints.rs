@@ -1,4 +1,5 @@
-//! Endpoints as seeds: clients behind a port mapping or load balancer, replaced members, and wrong connection settings.
+//! Tests how clients discover the cluster from their configured endpoints: behind a port mapping or a load balancer, after members are
+//! replaced, and with wrong connection settings.
 
 use std::time::Duration;
 
@@ -41,7 +42,8 @@ fn node_ids(report: &Value) -> Vec<u64> {
 
 #[tokio::test]
 async fn writes_pass_through_a_port_mapping_and_a_load_balancer() {
-    // Nothing listens at the advertised addresses. Only the nodes know how to reach each other.
+    // Nothing listens at the advertised HTTP addresses. The nodes reach each other through `--via` mappings, which clients do not
+    // have.
     let mut cluster = Cluster::prepare(3, &[]);
     let mut via = Vec::new();
     for node in &mut cluster.nodes {
@@ -98,7 +100,7 @@ async fn services_and_commands_follow_the_membership() {
     assert_eq!(succeeds(&seed, "cluster wait").await["nodes"], 3);
     assert_eq!(succeeds(&seed, "audit").await["nodes"].as_array().unwrap().len(), 3);
 
-    // The idle order service refreshes its members every second.
+    // Give the order service time to discover all members. It refreshes its member list every second, even when idle.
     tokio::time::sleep(Duration::from_secs(3)).await;
     let http = cluster.http(1);
     eventually("the seed is removed", || async {

@@ -61,7 +61,7 @@ impl Shop {
         }
     }
 
-    /// Runs a list command and returns one member of each entry.
+    /// Runs a list command, and returns the JSON field `member` of each entry.
     async fn listed(&self, line: &str, member: &str) -> Vec<String> {
         self.json(line).await.as_array().expect(line).iter().map(|entry| id(entry, member)).collect()
     }

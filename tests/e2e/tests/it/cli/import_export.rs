@@ -122,8 +122,8 @@ async fn a_sync_keeps_later_sales_and_is_predicted_by_its_dry_run() {
     shop.run("sku sale S1 A 2", 0).await;
     shop.run(&format!("sku sale S1 B 1 --occurred-at {}", minutes_ago(90)), 0).await;
     shop.run("sku count S1 C 4", 0).await;
-    // A's quantity in the file equals its current balance, but its sale happened after the `--as-of` time and must still be
-    // subtracted.
+    // The file lists 10 units of A, which equals the current balance. But 2 units were sold after the file's `--as-of` time, so the
+    // import must still subtract them.
     shop.write("night.csv", &format!("{HEADER}S1,A,10\nS1,B,40\nS1,C,50\nS1,D,9\nS1,NEW,1\n"));
     let sync = format!("import night.csv --mode set --as-of {}", minutes_ago(60));
 

@@ -19,7 +19,8 @@ impl Shell {
         Self { cli: Cli::new(&current_bin(), &cluster, dir.path()), cluster, dir }
     }
 
-    /// Starts a sync service that polls often and gives up on a webhook at once. Returns it with an admin's client.
+    /// Starts a sync service that polls often and does not retry a failed webhook. Returns the service and an administrator's HTTP
+    /// client.
     pub async fn start_sync(&self, more: &[&str]) -> (Sync, Http) {
         let key = self.dir.path().join("admin-key");
         let key = key.to_str().unwrap();
@@ -34,17 +35,17 @@ impl Shell {
         self.cli.command(&Vec::from_iter(line.split(' ')))
     }
 
-    /// Runs a line with `-o json`, which must succeed.
+    /// Runs a command line with `-o json`, asserts that it succeeds, and returns the parsed output.
     pub async fn json(&self, line: &str) -> Value {
         self.cli.json(&Vec::from_iter(line.split(' '))).await
     }
 
-    /// Runs a list command and returns one member of each entry.
+    /// Runs a list command, and returns the JSON field `member` of each entry.
     pub async fn listed(&self, line: &str, member: &str) -> Vec<String> {
         self.json(line).await.as_array().expect(line).iter().map(|entry| text_of(entry, member)).collect()
     }
 
-    /// Checks a line's exit code, and that its output contains each of `parts`. Returns the output.
+    /// Runs a command line, checks its exit code and that its output contains each of `parts`, and returns the output.
     pub async fn shows(&self, line: &str, code: i32, parts: &[&str]) -> String {
         let text = output(&mut self.command(line), code).await;
         for part in parts {

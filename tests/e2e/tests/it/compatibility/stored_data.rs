@@ -71,8 +71,8 @@ async fn data_directory(commit: &str) {
     check_state(&cluster.leader_http().await, &retried).await;
 }
 
-/// Raises the model version before any retry has loaded the archived records into memory, so the newest version must find them in
-/// the archive.
+/// Checks that retries are still deduplicated after an upgrade. The model version is raised before the first retry, so the newest
+/// state machine rules must find the old release's records in the on-disk archive.
 async fn retries_after_raise(commit: &str) {
     let fixture = Fixture::unpack(&fixture_dir(commit));
     let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
@@ -112,7 +112,7 @@ async fn sync_view(commit: &str) {
     sync.ready().await;
     let http = sync.http().with_key(Some(ADMIN_KEY));
 
-    // The fixture's sync view lacks the records in the node's log tail, so the sync service must catch up through the feed.
+    // The sync service's data in the fixture is older than the node's, so the service must first catch up through the change feed.
     wait_for_view(&http, &node).await;
     let state = http.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body;
     assert_contains("the view", &view["rows"], &state["rows"]);
@@ -144,7 +144,7 @@ async fn check_state(node: &Http, expected: &Value) {
     assert_contains("the audit", &audit, &node.get("/audit").await.expect(200).body);
 }
 
-/// Checks the archive's bounds. Data from a release that had no archive must open with an empty archive.
+/// Checks the positions of the archive's oldest and newest records. If the release had no archive, the archive must be empty.
 async fn check_archive(node: &Http, expected: &Value) {
     let bounds = expected.get("archive").cloned().unwrap_or_else(|| json!({"last": 0}));
     assert_contains("the archive", &bounds, &node.get("/archive").await.expect(200).body);

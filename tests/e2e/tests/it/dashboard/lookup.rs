@@ -72,7 +72,7 @@ async fn orders_holds_and_transfers_are_found_by_id_and_reference() {
     browser.resize(390, 800, true).await;
     assert_eq!(browser.run("return document.documentElement.scrollWidth <= innerWidth;").await, true);
 
-    // The search starts at the oldest retained record once the ledger is trimmed.
+    // After the ledger is trimmed, the search must still work, starting from the oldest record that remains.
     http.post("/ledger/trim", json!({"before": 3})).await.expect(200);
     assert_eq!(find(&browser, MARKUP).await, json!([order, transfer, block]));
     assert!(browser.text("#records").await.contains("The ledger is trimmed"));
@@ -92,7 +92,7 @@ async fn every_row_and_every_store_is_listed() {
     http.post("/batch", json!({"commands": rows.chain(stores).collect::<Vec<_>>()})).await.expect(200);
     sync.run();
     sync.ready().await;
-    // A store is listed once the view has a movement of it.
+    // The dashboard lists a store only after the sync service has seen a stock change in it, so make one sale in each store.
     for store in 0..30 {
         http.post(&format!("/inventory/S{store}/items/I0/sale"), json!({"qty": 1})).await.expect(200);
     }

@@ -54,7 +54,7 @@ impl StorePage {
         self.shows("#store-live", "Live").await;
     }
 
-    /// Places and pays a deferred order, and returns its path.
+    /// Places and pays an order that is to be fulfilled later, and returns its API path.
     pub async fn paid_order(&self, reference: &str, lines: &[Value]) -> String {
         let order = json!({"fulfillment": "DEFERRED", "reference": reference, "lines": lines});
         let placed = self.admin.post("/orders", order).await.expect(201);
@@ -129,7 +129,7 @@ impl StorePage {
         self.click("dialog [type=submit]").await;
     }
 
-    /// Submits the open sheet, and waits until it has closed with a confirmation that contains `text`.
+    /// Submits the open dialog, and waits until it has closed with a confirmation that contains `text`.
     pub async fn save(&self, text: &str) {
         self.submit().await;
         self.has("dialog", 0).await;

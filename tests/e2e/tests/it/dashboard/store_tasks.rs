@@ -56,7 +56,7 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
         .await
         .expect(201);
 
-    // This key may also fulfil the lines of S2, so only the page keeps them out.
+    // This API key is authorized for both stores, so it is the page itself that must leave out the order lines of S2.
     let key = page.create_key("area", &["stock", "sell"], &["S1", "S2"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
     page.has(".s-cards > li", 4).await;
@@ -86,7 +86,8 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     assert_eq!(page.fields(&refunded, &["status", "refundDue"]).await, json!(["CANCELLED", true]));
     assert_eq!(page.fields(TEA, &["onHand", "sellable"]).await, json!([0, 0]));
 
-    // A key that cannot count is not offered a cancellation, which would put the missing units back on sale.
+    // This API key may not correct stock counts, so the page must not offer to cancel the units that the picker could not find.
+    // Without a corrected count, cancelling would put those missing units back on sale.
     let till = page.create_key("till", &["sell"], &["S1"]).await;
     page.open(&till, "#view=store&store=S1&tab=pick").await;
     page.click("[aria-label='Short pick uncounted']").await;
@@ -97,7 +98,7 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     assert_eq!(units(&page, &uncounted, "S1", "POT").await, json!([2, 1, 0]));
     assert_eq!(page.fields("/inventory/S1/items/POT", &["sellable"]).await, json!([7]));
 
-    // Another client fulfils the order while the sheet is open.
+    // Another client fulfils the order while the dialog is open.
     page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 picked").await;
     page.click("[aria-label='Fulfil uncounted']").await;
     page.admin
@@ -108,7 +109,8 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     page.shows("dialog .said", CHANGED).await;
     page.cancel().await;
 
-    // Another paid order may have units set aside, so the picker must state them. A colleague then saves the same short pick first.
+    // The picker finds fewer units than ordered. Another paid order has the same item, so the page also asks how many units are set
+    // aside for that order. Before the picker submits, a colleague records the same partial fulfillment.
     let twice = page.paid_order("twice", &[line("S1", "POT", 3)]).await;
     page.paid_order("waiting", &[line("S1", "POT", 2)]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
@@ -162,7 +164,8 @@ async fn count(page: &StorePage) {
     browser.until("the focus moves on", "document.activeElement.type === 'submit'").await;
     assert_eq!(page.fields(TEA, &["onHand"]).await, json!([20]));
 
-    // One sale happens after the count started. The other happened long before, so the count already reflects it.
+    // Two sales arrive while the user is counting stock. The first happens now, after the count started. The second is dated long
+    // before the count, so the counted quantity already reflects it.
     page.admin.post(&format!("{TEA}/sale"), json!({"qty": 3})).await.expect(200);
     let late = json!({"qty": 1, "occurredAt": "2020-01-01T00:00:00Z"});
     page.admin.post(&format!("{TEA}/sale"), late).await.expect(200);
@@ -212,7 +215,8 @@ async fn receive(page: &StorePage) {
     page.save("received 10 × TEA").await;
     assert_eq!(page.fields(TEA, &["onHand", "incoming"]).await, json!([19, 6]));
 
-    // The response is lost and the page reloaded. Starting the task again leads to the retry, not to a second receipt.
+    // The response to a receipt is lost and the page is reloaded. Opening the same delivery again must offer to retry that request
+    // instead of recording a second receipt.
     let from_store = "[aria-label='Receive TEA from S2']";
     page.browser.run(LOSE_NEXT_RESPONSE).await;
     page.click(from_store).await;
@@ -227,7 +231,8 @@ async fn receive(page: &StorePage) {
     page.has(".s-banner", 0).await;
     assert_eq!(page.fields(&transfer, &["received", "inTransit"]).await, json!([2, 4]));
 
-    // A colleague books a unit while the sheet is open. Entering it again would fit the transfer, and count it twice.
+    // A colleague records one received unit while the dialog is open. The transfer has enough units left to accept the user's entry
+    // too, so the page must detect the change to avoid recording that unit twice.
     page.shows(".s-qty", "4 ×").await;
     page.click(from_store).await;
     page.fill("[name=qty]", "1").await;
@@ -262,7 +267,8 @@ async fn announce_delivery(page: &StorePage, item: &str, qty: u64) -> String {
     format!("/transfers/{}", delivery["transferId"].as_str().expect("an id"))
 }
 
-/// Submits the open sheet, and lets a colleague post `body` after the page's reread and before its write, which must be refused.
+/// Submits the open dialog, and posts `body` as another user between the page's last read and its write. Checks that the page's write
+/// is refused.
 async fn lose_race(page: &StorePage, path: &str, body: Value) {
     page.browser.run(DELAY_NEXT_WRITE).await;
     page.submit().await;
@@ -282,7 +288,8 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     let key = page.create_key("floor", &["stock", "sell"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
 
-    // Each of these writes would still be valid after the colleague's, so only its precondition can refuse it.
+    // Each write below would still be valid after the other user's concurrent write. It is refused only because the page sends a
+    // precondition on the state that it read.
     page.click("[data-action=short-pick]").await;
     page.fill("[name=found-0]", "1").await;
     let first = json!({"fulfillmentId": "first", "lines": [line("S1", "TEA", 1)]});
@@ -290,7 +297,7 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     assert_eq!(units(&page, &order, "S1", "TEA").await, json!([3, 1, 0]));
     assert_eq!(page.fields(TEA, &["onHand"]).await, json!([19]), "the count is refused too");
 
-    // The order is sourced again, to the same store, so only its hold differs.
+    // Another user moves the order to store S2 and back. Its lines end up the same, and only its hold id changes.
     page.shows(".s-qty", "3 ×").await;
     page.click("[data-action=fulfil]").await;
     let elsewhere = json!({"storeId": "S2", "itemId": "TEA", "available": 3});
@@ -396,7 +403,7 @@ async fn a_mistake_is_undone_and_both_views_show_the_reversal_with_its_sign() {
     page.has("[data-action=undo]", 1).await;
     assert_eq!(units(&page, &order, "S1", "TEA").await, json!([2, 0, 0]));
 
-    // The count has already corrected the mistaken receipt.
+    // A later stock count has already corrected the mistaken receipt, so undoing the receipt must not change the stock on hand.
     page.click("[aria-label^='Undo: Delivery received']").await;
     page.fill("[name=reason]", "never came").await;
     page.save("Undone: 20 on hand").await;

@@ -148,7 +148,7 @@ async fn late_responses_are_dropped(page: &StorePage) {
     page.browser.until("the scan is held back", &format!("window.held.length > {held}")).await;
     page.scan_at_full_speed("TEA").await;
     page.shows_item("TEA").await;
-    // The released responses are handled in microtasks, so before the timer fires.
+    // The page handles the delayed responses in microtasks, so it has processed all of them by the time the timer fires.
     let release = "window.held.forEach((release) => release());
         setTimeout(() => arguments[0](document.querySelector('#store-item h2')?.textContent));";
     assert_eq!(page.browser.run_async(release).await, "TEA");
@@ -208,7 +208,8 @@ async fn the_item_screen_shows_a_consistent_balance_and_stays_live_across_a_rest
     assert!(!activity.contains("elsewhere"), "{activity}");
 }
 
-/// Checks what is on screen with axe in both themes, and its width and touch targets.
+/// Checks the current screen's accessibility with axe-core in both colour themes. Also checks its width and the size of its touch
+/// targets.
 async fn audit(page: &StorePage, name: &str) {
     let browser = &page.browser;
     browser.until("all animations have finished", "document.getAnimations().length === 0").await;

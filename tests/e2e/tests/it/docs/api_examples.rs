@@ -211,7 +211,8 @@ impl Deployment {
             && request.method == Method::POST
             && request.path.ends_with("/subscriptions")
         {
-            // Wait for the initial reset, so that later changes arrive as movements after it.
+            // A new subscription first receives the store's current balances. Wait for that message, so that later changes arrive
+            // separately.
             self.webhooks(1).await;
         }
         response

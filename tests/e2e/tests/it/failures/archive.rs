@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::api::archive::{Archiving, metric, payment};
 use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, row};
 
-/// A cluster of three with one paid order, which is in the archive only.
+/// A three-node cluster with one paid order that has moved from memory to the on-disk archive.
 struct Archived {
     cluster: Cluster,
     order: String,
@@ -48,7 +48,7 @@ impl Archived {
         self.cluster.leader().await;
     }
 
-    /// Checks that a member serves the order from its own archive. Reads leave the order there.
+    /// Checks that a member serves the order from its own on-disk archive. Reading the order does not load it back into memory.
     async fn expect_served_by(&self, index: usize) {
         let http = self.cluster.http(index);
         assert_eq!(available(|| http.get(&self.order)).await.expect(200).body["status"], "PAID");
@@ -118,7 +118,8 @@ async fn a_deleted_archive_is_fetched_from_the_other_members() {
 #[tokio::test]
 async fn a_new_member_receives_the_archive() {
     let mut archived = Archived::start().await;
-    // The log is purged up to the older of two snapshots, so the new member cannot derive the archive from it.
+    // A node compacts its log only up to the older of its two snapshots. Take two, so that the new member cannot rebuild the archive
+    // by replaying the log.
     for item in ["B", "C"] {
         create(&archived.cluster.leader_http().await, "S1", item, 1).await;
         archived.cluster.equal_digests().await;

@@ -55,7 +55,8 @@ async fn restart_leader_with_corrupt_log(corrupt: fn(&Path)) {
     cluster.audit().await;
 }
 
-/// If the leader resumed its term, it would write different entries at indexes where its followers still hold the ones it lost.
+/// If the restarted leader continued in the same term, it would write new entries at the indexes that it lost, while its followers
+/// still hold the old entries with the same index and term.
 #[tokio::test]
 async fn a_leader_that_lost_its_log_tail_does_not_resume_its_term() {
     restart_leader_with_corrupt_log(corrupt_log_tail).await;

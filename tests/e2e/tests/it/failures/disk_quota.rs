@@ -95,7 +95,8 @@ async fn a_node_elected_while_low_on_disk_space_transfers_leadership() {
 
     cluster.equal_digests().await;
     let before = cluster.http(full).get("/cluster").await.expect(200).body["term"].as_u64().expect("a term");
-    // The response is ignored, because it may arrive after the target has already transferred leadership again.
+    // Transfer leadership to the node that is low on disk space. The response is ignored, because that node may hand leadership to
+    // another before the response arrives.
     let to = json!({"to": cluster.nodes[full].id});
     cluster.leader_http().await.post("/cluster/leader", to).await;
     let http = cluster.http(full);

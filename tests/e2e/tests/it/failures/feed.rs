@@ -155,8 +155,8 @@ async fn compact_log_past(cluster: &Cluster, away: usize) {
     write_and_compact(&others, ["E", "F", "G"]).await;
 }
 
-/// Writes and snapshots until the log is compacted past its current last index. This happens on all of `others`, because either may
-/// be the leader by then.
+/// Writes and takes snapshots until the log is compacted past its current last index. It does so on every node in `others`, because
+/// any of them may be the leader that later brings the lagging node up to date.
 async fn write_and_compact(others: &[Http], items: [&'static str; 3]) {
     let mut before = None;
     for node in others {

@@ -85,7 +85,7 @@ async fn a_write_during_an_election_is_served_by_the_new_leader() {
     assert_eq!(row(&cluster, follower, "A").await["reserved"], 2);
 }
 
-/// Both survivors get a count, so one count waits on the node that then becomes the leader.
+/// The test sends a stock count to each surviving node during the election, so one of the requests waits on the future leader.
 #[tokio::test]
 async fn a_count_as_of_an_earlier_sequence_succeeds_during_an_election() {
     let mut cluster = Cluster::start(3).await;
@@ -204,7 +204,8 @@ async fn two_wiped_nodes_do_not_bootstrap_a_second_cluster() {
     }
     let http = cluster.http(0);
     assert_eq!(http.get("/readyz").await.status, 503);
-    // When member 3 returns, the wiped nodes learn that it knows them by other data directories, and they exit.
+    // When member 3 returns, it still has the ids of the other members' original data directories. The wiped nodes detect the mismatch
+    // and exit.
     cluster.start_node(2);
     for index in 0..2 {
         assert_ne!(cluster.nodes[index].wait().await, 0);

@@ -68,7 +68,7 @@ async fn sync_fails_over_from_a_partitioned_node_and_never_understates_its_lag()
     assert_eq!(feed.final_error().await["code"], "no_leader");
     cluster.http(isolated).get("/feed").await.expect_problem(503, "no_leader");
 
-    // Without a quorum, no node can confirm that the view is current.
+    // Without a quorum, the sync service cannot confirm that its copy of the stock is current, so it must report that it is not ready.
     links.iter().for_each(|(_, link)| link.cut(true));
     eventually("sync is not ready", || async { (view.get("/readyz").await.status == 503).then_some(()) })
         .await;

@@ -13,33 +13,34 @@ use holdfast_oracles::chain::{Central, Chain, Day, Habits, ITEMS, Observed, Repo
 use serde_json::{Value, json};
 use uuid::Uuid;
 
-/// The simulated chain runs in real time, because a central operation takes effect at the cluster time at which it commits.
+/// The parameters of one simulated day of store activity. The simulation runs in real time, because the cluster timestamps the head
+/// office's commands with its own clock when it commits them.
 const DAY: Day = Day { happenings: 600, max_gap_ms: 3, undated_counts: false, online: None };
 
 const ONLINE: Day =
     Day { happenings: 500, online: Some(Habits { ttl_seconds: None, damages_shelves: true }), ..DAY };
 
-/// The number of report batches between leader kills. Each kill is concurrent with a delivery.
+/// The number of event batches that stores send between two leader kills. Each kill happens while a batch is in flight.
 const BATCHES_PER_KILL: u32 = 30;
 
-/// The chain's head office, which sends commands directly to the cluster.
+/// The head office of the simulated retail chain. It sends commands directly to the cluster, bypassing the sync service.
 struct HeadOffice {
     cluster: Cluster,
     /// The node that receives the head office's requests. It is never the one that was just killed.
     node: usize,
-    /// The ids that the node generated for the blocks of damaged returns.
+    /// The ids that the node generated when it blocked damaged returned goods from sale.
     blocks: BTreeMap<u64, Value>,
 }
 
 impl HeadOffice {
-    /// Applies commands once, and returns the outcome of the last.
+    /// Sends `commands` as one batch, with an idempotency key so that retries are safe. Returns the outcome of the last command.
     async fn commit(&self, commands: Value) -> Value {
         let (key, body) = (Uuid::now_v7().to_string(), json!({"commands": commands}));
         let response = self.cluster.write(self.node, "/batch", &key, &body).await.expect(200);
         response.body["outcomes"].as_array().unwrap().last().unwrap().clone()
     }
 
-    /// Reads the cluster's UTC time by making a movement on a dummy row that the oracle does not track.
+    /// Reads the cluster's clock, by writing to a dummy stock row and returning the timestamp of the resulting ledger record.
     async fn now_ms(&self) -> i64 {
         self.commit(json!([{"op": "receive", "storeId": "clock", "itemId": "clock", "qty": 1}])).await;
         let history =
@@ -47,7 +48,8 @@ impl HeadOffice {
         time::parse(history.expect(200).body["movements"][0]["at"].as_str().unwrap()).unwrap().0
     }
 
-    /// Waits until the cluster's clock has passed the chain's, as if all tills had correct clocks.
+    /// Waits until the cluster's clock is ahead of the simulated stores' clock, so that no store event appears to come from the
+    /// future.
     async fn catch_up_with(&self, chain: &Chain) {
         eventually("the cluster's time passes", || async {
             (self.now_ms().await > chain.now_ms()).then_some(())
@@ -55,14 +57,15 @@ impl HeadOffice {
         .await;
     }
 
-    /// Commits online operations, and checks their outcomes and then the cluster's balances against the oracle.
+    /// Sends the online shop's operations to the cluster. Checks their outcomes and the resulting balances against the simulation.
     async fn trade(&mut self, operations: &[Operation], chain: &mut Chain) {
         let commands: Vec<Value> =
             operations.iter().map(|operation| self.online_command(operation, chain.shelves())).collect();
         let (key, body) =
             (Uuid::now_v7().to_string(), json!({"atomic": commands.len() > 1, "commands": commands}));
         let first = self.cluster.http(self.node).post_with_key("/batch", &key, body.clone()).await;
-        // If the first attempt's outcome is unknown, a replayed outcome comes from that attempt and does not indicate a duplicate.
+        // After a timeout or a 503, the first attempt may have been applied. The retry is then marked as replayed, which must not be
+        // mistaken for a duplicate operation.
         let is_retry = matches!(first.status, 0 | 503);
         let response =
             if is_retry { self.cluster.write(self.node, "/batch", &key, &body).await } else { first };

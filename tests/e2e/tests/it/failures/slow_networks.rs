@@ -90,7 +90,7 @@ async fn members_60_ms_apart_elect_a_leader_over_tls() {
     let first = write_and_read(&mut cluster, "A").await;
     cluster.nodes[first].kill().await;
     write_and_read(&mut cluster, "B").await;
-    // An idle leader keeps its lease through heartbeats alone, and each takes longer than the heartbeat interval.
+    // An idle leader must keep its lease through heartbeats alone, although each round trip takes longer than the heartbeat interval.
     tokio::time::sleep(Duration::from_secs(1)).await;
     write_and_read(&mut cluster, "C").await;
 }

@@ -14,7 +14,7 @@ fn payment() -> Value {
     json!({"paymentId": "p1", "outcome": "SUCCEEDED", "amountMinor": 3000, "currency": "EUR"})
 }
 
-/// Sells one unit, and writes until that order is only on disk. Returns the order's path.
+/// Places and pays `order`, and sends dummy writes until it has moved from memory to the on-disk archive. Returns the order's path.
 async fn sell_and_archive(leader: &Http, order: &Value) -> String {
     let path = paid_order(leader, order.clone()).await;
     let write = || async { put(leader, "/config", json!({"recentHistoryBytes": 0})).await.expect(200) };
@@ -29,7 +29,7 @@ async fn sell_and_archive(leader: &Http, order: &Value) -> String {
     path
 }
 
-/// Retries the order and its payment, which must sell nothing, and then returns its unit.
+/// Retries the order and its payment, and checks that no stock is sold twice. Then records a customer return for the order.
 async fn retry_and_return(cluster: &mut Cluster, order: &Value, path: &str) {
     for index in 0..3 {
         assert_eq!(cluster.http(index).get(path).await.expect(200).body["status"], "PAID");

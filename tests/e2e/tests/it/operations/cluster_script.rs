@@ -23,11 +23,12 @@ impl Script {
         let compiled = Command::new("cc").arg("-pthread").arg(source).arg("-o").arg(&node).status();
         assert!(compiled.expect("a C compiler is installed").success());
         std::fs::hard_link(&node, dir.path().join("holdfast-sync")).unwrap();
-        // Like the holdfast of release 42a3f96, this one has no dev command, so the script must use that of another profile.
+        // This stub simulates the `holdfast` binary of release 42a3f96, which has no `dev` command. The script must fall back to the
+        // binary of another Cargo profile.
         symlink("/bin/false", dir.path().join("holdfast")).unwrap();
         std::fs::create_dir_all(dir.path().join("target/other")).unwrap();
         symlink(binary("holdfast"), dir.path().join("target/other/holdfast")).unwrap();
-        // Any attempt to build fails.
+        // `cargo` is replaced by a stub that fails, so that the script cannot build anything.
         symlink("/bin/false", dir.path().join("cargo")).unwrap();
         std::fs::write(dir.path().join("env"), "").unwrap();
         Self { dir, base_port: free_base_port() }

@@ -244,7 +244,7 @@ async fn restore_warns_of_an_earlier_record_and_of_revoked_keys() {
             .expect(201);
     }
     let before = http.get("/cluster").await.body["appliedSeq"].as_u64().unwrap();
-    // One command that writes two records.
+    // This reservation writes two ledger records in one command, so a restore cannot stop between them.
     cli.text(&["reserve", "S1/A=1", "S1/B=1"]).await;
     cli.text(&["key", "revoke", "till-4"]).await;
     cli.text(&["backup", "full"]).await;

@@ -69,7 +69,7 @@ fn check_manual_pages(man: &Path, words: &[&str]) -> usize {
         .skip_while(|line| *line != "Commands:")
         .skip(1)
         .take_while(|line| !line.is_empty())
-        // A wrapped description is indented further, which leaves an empty name.
+        // The continuation line of a wrapped description is indented further, so it yields an empty name and is filtered out.
         .filter_map(|line| line.strip_prefix("  ")?.split(' ').next())
         .filter(|name| !name.is_empty() && *name != "help")
         .map(|name| check_manual_pages(man, &[words, &[name]].concat()))
@@ -145,7 +145,8 @@ fn the_documented_command_packages_the_sdk_and_its_dependencies() {
     let target = TempDir::new().unwrap();
     let command = documented("cargo package ");
     let arguments: Vec<&str> = command.split(' ').skip(1).collect();
-    // Verifying would compile every dependency again. Resolving still fails if a crate is not in the list.
+    // `--no-verify` avoids compiling every dependency again. Dependency resolution still fails if the documented command omits a
+    // crate.
     stdout(
         Command::new(env!("CARGO"))
             .args(&arguments)

@@ -10,7 +10,7 @@ fn every_unit_can_read_its_secrets_and_retries_a_failed_start() {
         for setting in ["SupplementaryGroups=holdfast", "Restart=on-failure", "StartLimitIntervalSec=0"] {
             assert!(unit.lines().any(|line| line == setting), "{name} lacks {setting}");
         }
-        // A process exits with 2 while its listen address is not assigned yet.
+        // A process exits with code 2 if its listen address is not assigned yet, so systemd must restart it after that exit code too.
         assert!(!unit.contains("RestartPreventExitStatus"), "{name} gives up on a failed start");
     }
 }

@@ -36,7 +36,7 @@ async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
     let webhook = json!({"url": receiver.url(), "secret": secret});
     sync.http().post("/stores/S1/subscriptions", webhook).await.expect(201);
 
-    // With an idempotency key and no order id, the cluster derives the id.
+    // The order is placed twice. Without an idempotency key the order service generates the order id, and with a key the cluster does.
     for key in [None, Some("a key")] {
         let order = json!({"lines": [{"storeId": "S1", "itemId": "A", "qty": 1}]});
         let placed = match key {
@@ -53,7 +53,8 @@ async fn an_order_is_one_trace_from_its_service_to_the_webhook() {
         let spans = eventually("the collector has the complete trace", || async {
             let mut spans = collector.spans();
             spans.retain(|span| span.trace == uuid(&id).as_bytes());
-            // The node's span for the placement joins the order's trace only if the order id was known before the request.
+            // The trace id is the order id. If the cluster generates that id, the node's `POST /orders` span starts before the id is
+            // known, so the span is not part of the trace.
             let expected = EXPECTED.iter().filter(|(_, name)| key.is_none() || *name != "POST /orders");
             expected.clone().all(|expected| has(&spans, expected)).then_some(spans)
         })

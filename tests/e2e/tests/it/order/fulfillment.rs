@@ -32,7 +32,7 @@ fn path_of(order: &Value) -> String {
     format!("/orders/{}", order["orderId"].as_str().unwrap())
 }
 
-/// Places a deferred order and pays 900 cents for it as payment `p1`. Returns the order's path.
+/// Places an order that is to be fulfilled later, and pays 900 cents for it with the payment id `p1`. Returns the order's path.
 async fn paid_order(shop: &Http, qty: u64) -> String {
     let body = json!({"lines": lines(qty), "fulfillment": "DEFERRED", "reference": "web 7"});
     let path = path_of(&shop.post("/orders", body).await.expect(201).body);

@@ -1,4 +1,4 @@
-//! Availability and row details on the sync service, compared with a node's at the same sequence number.
+//! Checks that the sync service reports the same availability and stock details as a node at the same sequence number.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -103,7 +103,8 @@ async fn availability_matches_the_node_when_live_after_a_restart_and_after_a_reb
         assert_eq!(view_rebuilds(&http).await, u64::from(stage != "restart"), "{stage}");
     }
 
-    // The rebuilt view knows these transfers only from its snapshot.
+    // The sync service has rebuilt its copy of the stock, so it knows these transfers from a snapshot and never saw them being
+    // created.
     node.post(&format!("{undated}/close"), json!({"reason": "lost"})).await.expect(200);
     node.post(&format!("{late}/cancel"), json!({})).await.expect(200);
     node.post(&format!("{early}/receive"), json!({})).await.expect(200);
@@ -210,14 +211,14 @@ async fn a_scoped_key_must_cover_every_store_in_the_query() {
 
 #[tokio::test]
 async fn concurrent_transfers_never_change_the_total() {
-    /// The number of distinct view states to check.
+    /// The number of different states of the sync service's copy of the stock in which the test checks the total.
     const STATES: usize = 100;
     let cluster = Cluster::start(1).await;
     let node = cluster.http(0);
     for store in ["S1", "S2"] {
         create(&node, store, "A", 1_000_000).await;
     }
-    // With one record per feed read, the two movements of every transfer arrive separately.
+    // The sync service reads one feed record at a time, so a transfer's debit and its credit arrive separately.
     let sync = Sync::start(&cluster, &["--batch", "1"]).await;
     let is_over = Arc::new(AtomicBool::new(false));
     let writers = [("S1", "S2", 3), ("S2", "S1", 5)].map(|(from, to, qty)| {
@@ -251,7 +252,7 @@ async fn concurrent_transfers_never_change_the_total() {
 async fn a_transfer_from_before_model_version_5_is_backfilled_without_a_reset() {
     let (fixture, cluster) = upgraded_cluster().await;
     let node = cluster.http(0);
-    // The recorded subscriptions have no receiver in this test.
+    // Delete the fixture's webhook subscriptions, because nothing listens at their URLs.
     for subscription in node.get("/subscriptions").await.expect(200).body["subscriptions"].as_array().unwrap()
     {
         let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().unwrap());

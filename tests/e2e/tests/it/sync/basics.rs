@@ -46,13 +46,14 @@ async fn rows(http: &Http, path: &str) -> BTreeMap<String, Value> {
     }
 }
 
-/// Whether every field of the view's row has the same value in the cluster's row.
+/// Whether every field of the sync service's copy of a stock row has the same value in the cluster's row.
 fn agrees(view: &Value, cluster: &Value) -> bool {
     let fields = view.as_object().expect("a row");
     fields.iter().all(|(name, value)| cluster[name] == *value)
 }
 
-/// Waits for the view to catch up, and compares every row of these stores with the cluster's. Returns the number of rows.
+/// Waits for the sync service to catch up, and compares its copy of every row of `stores` with the cluster's. Returns the number of
+/// rows.
 async fn assert_equal(cluster: &mut Cluster, sync: &Sync, stores: &BTreeSet<String>) -> usize {
     let leader = cluster.leader_http().await;
     caught_up(&leader, sync).await;
@@ -269,7 +270,8 @@ async fn an_unresponsive_store_delays_no_other_and_gets_a_reset_when_it_recovers
         (mirror.resets.last().map(String::as_str), mirror.rows["A"]["available"].as_i64()),
         (Some("DEAD_LETTER"), Some(998))
     );
-    // A replay delivers the missed message unchanged. Its sequence number shows the store that it predates the reset.
+    // Replaying the dead letter delivers the missed message unchanged. From its sequence number, the store can tell that the message
+    // is older than the full set of balances that it received above.
     let id = letter["letterId"].as_str().unwrap();
     let replayed = http.post(&format!("/dlq/{id}/replay"), json!({})).await.expect(200);
     assert_eq!(replayed.body["result"]["status"], "DELIVERED");

@@ -1,4 +1,4 @@
-//! No store can fill the dead-letter queue for the others.
+//! Checks that one store cannot fill the dead-letter queue and leave no space for other stores.
 
 use futures_util::future::join_all;
 use holdfast_e2e::{Cluster, Http, Sync};
@@ -36,7 +36,7 @@ async fn one_store_cannot_exceed_its_share_of_the_dead_letter_queue() {
     let sync = Sync::start(&cluster, &[]).await;
     let http = sync.http();
 
-    // One large batch gets half of the queue. Resending a stored letter needs no space.
+    // A single store can fill at most half of the queue. Resending an event that is already in the queue succeeds even at that limit.
     assert_eq!(send_invalid(&http, "S1", 0..200).await, 40);
     assert_eq!(send_invalid(&http, "S1", 39..41).await, 1);
 
@@ -75,7 +75,7 @@ async fn concurrent_undelivered_webhooks_are_limited_by_size_across_leaders() {
     let http = cluster.leader_http().await;
     http.post("/dead-letters", letter("S1")).await.expect_problem(503, "dead_letters_full");
 
-    // A removal frees space for the next command of its batch.
+    // Removing a dead letter frees space for the next command in the same batch.
     let mut keep = letter("S1");
     keep["op"] = json!("deadLetter");
     let remove = json!({"op": "removeDeadLetter", "deadLetterId": stored[0].body["deadLetterId"]});

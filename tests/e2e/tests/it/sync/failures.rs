@@ -61,7 +61,8 @@ async fn last_seq(leader: &Http) -> u64 {
     leader.get("/cluster").await.expect(200).body["appliedSeq"].as_u64().expect("a sequence number")
 }
 
-/// Waits for the view to catch up, and compares every row of these stores with the cluster's. Returns the number of rows.
+/// Waits for the sync service to catch up, and compares its copy of every row of `stores` with the cluster's. Returns the number of
+/// rows.
 async fn assert_equal(leader: &Http, sync: &Sync, stores: &BTreeSet<String>) -> usize {
     let (http, last) = (sync.http(), last_seq(leader).await);
     eventually("the view has caught up", || async {
@@ -113,7 +114,7 @@ impl Subscriber {
         .await;
     }
 
-    /// Waits until the service has recorded the delivery of the store's initial reset.
+    /// Waits until the sync service has recorded that it delivered the store's initial balances.
     async fn wait_for_initial_reset(&self, sync: &Sync) {
         let (http, path) = (sync.http(), format!("/stores/{}/subscriptions", self.store));
         eventually("the initial reset is delivered", || async {
@@ -210,7 +211,7 @@ async fn the_view_is_rebuilt_after_a_ledger_trim_a_deletion_and_corruption() {
     let stores = BTreeSet::from(["S1".to_owned()]);
 
     sync.kill().await;
-    // A trim drops only whole ledger blocks, so write enough movements to fill several.
+    // The ledger is trimmed in whole storage blocks, so write enough records to fill several blocks.
     for n in 0..300 {
         adjust(&leader, "S1", &format!("I{}", n % 30), -1).await;
     }
@@ -356,7 +357,7 @@ async fn a_store_feed_starts_with_the_balances_and_resumes_from_its_cursor() {
         let (name, _, data) = reader.next().await.unwrap();
         assert_eq!((name.as_str(), data["seq"].as_u64()), ("movement", Some(*seq)));
     }
-    // A reader that is further behind than the outbox retains gets a reset.
+    // A reader that has missed more changes than the service retains for its store gets the current balances (a reset) instead.
     for n in 0..700 {
         adjust(&leader, "S1", &format!("I{}", n % 600), -1).await;
     }

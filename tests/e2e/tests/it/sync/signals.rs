@@ -1,4 +1,4 @@
-//! Signal filters on the sync service's webhooks and store feeds.
+//! Tests filtering the sync service's webhooks and store feeds by stock signal, such as a row falling to its low-stock threshold.
 
 use holdfast_e2e::{Cluster, Http, Receiver, Stream, Sync, eventually};
 use reqwest::Method;
@@ -23,7 +23,7 @@ async fn adjust(node: &Http, delta: i64) -> u64 {
     adjusted.expect(200).body["lastSeq"].as_u64().unwrap()
 }
 
-/// Waits until the store's only subscription has passed `seq`, and returns it.
+/// Waits until the delivery position of the store's only subscription has reached `seq`, and returns the subscription.
 async fn wait_for_position(sync: &Http, seq: u64) -> Value {
     eventually("the subscription has advanced", || async {
         let listed = sync.get(SUBSCRIPTIONS).await.body["subscriptions"][0].clone();
@@ -56,7 +56,7 @@ async fn next_event(stream: &mut Stream) -> (String, String, Value) {
     (name, id, data)
 }
 
-/// The sequence number and signals of the next movement.
+/// Reads the next stock change from the stream, and returns its sequence number and its signals, such as low stock.
 async fn next_movement(stream: &mut Stream) -> Value {
     loop {
         let (name, _, data) = next_event(stream).await;
@@ -141,7 +141,7 @@ async fn a_filtered_stream_skips_a_backlog_and_sends_a_bookmark() {
     let mut live = open_feed(&sync, "signal=OUT_OF_STOCK").await;
     let (name, start, _) = next_event(&mut live).await;
     assert_eq!(name, "reset");
-    // These 240 movements are more than the stream reads from the view in one batch.
+    // These 240 stock changes are more than the sync service reads in one batch for a stream.
     for delta in [1, -1].repeat(120) {
         adjust(&node, delta).await;
     }

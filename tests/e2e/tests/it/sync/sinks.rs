@@ -1,5 +1,5 @@
-//! Sinks publish to running brokers. Every record must arrive, in order per row and per order, although the sync service and the
-//! broker are killed.
+//! Tests the sync service's sinks, which publish ledger records to real message brokers. Every record must arrive, and the records of
+//! each stock row or customer order must stay in sequence, even though the service and the broker are killed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 /// The rows that the test sells from. One item id contains dots, which are separators in subjects and routing keys.
 const ROWS: [(&str, &str); 4] = [("S1", "A"), ("S1", "B.1..x"), ("S2", "A"), ("S2", "C")];
 
-/// The first sale takes a row down to this level.
+/// The low-stock threshold. It is just below the opening stock, so that a row's first sale triggers a low-stock signal.
 const LOW_STOCK_AT: u64 = 999_999;
 
 /// How many times the broker and the sync service are each killed.

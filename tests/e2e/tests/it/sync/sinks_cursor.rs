@@ -1,4 +1,5 @@
-//! A sink continues where it stopped in ordinary broker deployments, and an operator can see and set its cursor.
+//! Checks that the sync service resumes publishing to a message broker where it stopped, under common broker configurations, and that
+//! an operator can read and set the publishing position (the cursor).
 
 use std::time::Duration;
 
@@ -11,7 +12,7 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
 
-/// One node with a row in each of two stores, and a sync service with one sink.
+/// One node with a stock row in each of two stores, and a sync service that publishes to one message broker.
 struct Deployment {
     sync: Sync,
     leader: Http,
@@ -19,7 +20,8 @@ struct Deployment {
 }
 
 impl Deployment {
-    /// Writes record 1 for S2 and record 2 for S1. The sync service does not run yet.
+    /// Starts a node and creates a row in S2 (ledger record 1) and a row in S1 (record 2). The sync service is configured but not
+    /// started.
     async fn prepare(broker: &impl Broker) -> Self {
         let mut cluster = Cluster::start(1).await;
         let leader = cluster.leader_http().await;
@@ -75,7 +77,7 @@ impl Deployment {
         assert_eq!(value, expected, "{prefix}");
     }
 
-    /// Starts the stopped service after writing some records, and checks that it publishes only those.
+    /// Writes `records` ledger records while the sync service is stopped. Then starts it, and checks that it publishes only those.
     async fn expect_resume(&mut self, records: u64) {
         self.write("S1", records).await;
         self.sync.run();
@@ -83,13 +85,14 @@ impl Deployment {
         self.expect_counter("records", records).await;
     }
 
-    /// Deletes the service's directory, so that only the broker has the sink's position, as after an upgrade from a version without
-    /// cursor files.
+    /// Deletes the sync service's data directory, so that the publishing position survives only in the broker. The same happens after
+    /// an upgrade from a release that did not store the position locally.
     fn lose_directory(&self) {
         std::fs::remove_dir_all(&self.sync.dir).expect("the directory is removed");
     }
 
-    /// Checks that the service resumes with its directory, and then without it.
+    /// Restarts the sync service twice, first with its data directory and then without it. Checks that publishing resumes correctly
+    /// both times.
     async fn expect_resume_both_ways(&mut self, mut disturb_broker: impl AsyncFnMut()) {
         for is_lost in [false, true] {
             self.sync.kill().await;
@@ -111,7 +114,7 @@ impl Deployment {
     }
 }
 
-/// The sequence numbers of the feed records in the broker, in its order.
+/// Returns the sequence numbers of the ledger records in the broker, in the order in which the broker stores them.
 async fn published_seqs(broker: &mut impl Broker) -> Vec<u64> {
     broker.published().await.iter().filter_map(|(_, record)| record["seq"].as_u64()).collect()
 }
@@ -126,7 +129,8 @@ async fn kafka_resumes_despite_compressed_batches_and_other_producers() {
     let mut deployment = Deployment::start(&broker).await;
     for codec in ["gzip", "snappy", "lz4", "zstd"] {
         deployment.sync.kill().await;
-        // The mock broker does not recompress, so kcat publishes the next record as a compressed topic would store it.
+        // The mock broker cannot compress messages itself. To simulate a compressed topic, kcat publishes a compressed message with
+        // the cursor headers that the sync service would have set.
         let after = format!("holdfast-after={}", deployment.head().await);
         deployment.write("S1", 1).await;
         let cursor = format!("holdfast-cursor={}", deployment.head().await);
@@ -273,7 +277,8 @@ async fn an_operator_can_list_and_set_the_cursor() {
     assert_eq!(deployment.cli(&["set", id, "oldest"]).await.1["cursor"], json!(Cursor { seq: 3, ..head }));
     deployment.expect_counter("records", 11).await;
 
-    // A rebuild of the view keeps the cursor, even if the broker claims another position.
+    // Rebuilding the sync service's copy of the stock must keep the locally stored publishing position, even if the broker has
+    // another.
     deployment.sync.kill().await;
     broker.produce(&["-p", "0", "-H", "holdfast-after=other.1"], "{}\n").await;
     for view in deployment.sync.views() {

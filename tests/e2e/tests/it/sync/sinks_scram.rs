@@ -47,12 +47,12 @@ impl Connection {
         while self.request(API_VERSIONS).await.0 > 0 {
             self.respond(&[0, UNSUPPORTED_VERSION, 0, 0, 0, 0]).await;
         }
-        // No error, then a list of three APIs with their lowest and highest versions.
+        // The ApiVersions response: error code 0, and a list of three APIs with their lowest and highest versions.
         let versions = [0, 0, 3, METADATA, 0, 4, SASL_HANDSHAKE, 1, 1, SASL_AUTHENTICATE, 0, 0];
         self.respond(&versions.map(i16::to_be_bytes).concat()).await;
         let (_, requested) = self.request(SASL_HANDSHAKE).await;
         assert_eq!(&requested[2..], mechanism.as_bytes());
-        // No error, then a list with that one mechanism.
+        // The SaslHandshake response: error code 0, and a list that contains only the requested mechanism.
         self.respond(&[&[0_u8, 0, 0, 0, 0, 1][..], &requested[..]].concat()).await;
     }
 
@@ -63,7 +63,7 @@ impl Connection {
 
     async fn write_token(&mut self, token: &str) {
         let size = (token.len() as u32).to_be_bytes();
-        // No error code and a null error message.
+        // The SaslAuthenticate response: error code 0, a null error message, and the length-prefixed token.
         self.respond(&[&[0_u8, 0, 0xff, 0xff][..], &size[..], token.as_bytes()].concat()).await;
     }
 }

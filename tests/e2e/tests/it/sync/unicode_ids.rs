@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 use crate::api::admin_limits::upgraded_cluster;
 use crate::api::client_ids::{create_row, hashed, ids, longest_id};
 
-/// The time of a row's last movement, which is recent enough for an event.
+/// Returns the timestamp of a row's last change. It is recent enough for the cluster to accept as an event's `occurredAt`.
 async fn last_change(node: &Http, store: &str, item: &str) -> Value {
     let path = format!("/inventory/{}/items/{}/movements", path_segment(store), path_segment(item));
     node.get(&path).await.expect(200).body["movements"][0]["at"].clone()
@@ -103,7 +103,7 @@ async fn a_scoped_key_reaches_only_its_own_store() {
 async fn events_that_need_a_newer_model_version_do_not_block_other_events() {
     let (fixture, cluster) = upgraded_cluster().await;
     let node = cluster.http(0);
-    // The recorded subscriptions have no receiver in this test.
+    // Delete the fixture's webhook subscriptions, because nothing listens at their URLs.
     let recorded = node.get("/subscriptions").await.expect(200).body;
     for subscription in recorded["subscriptions"].as_array().unwrap() {
         let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().unwrap());

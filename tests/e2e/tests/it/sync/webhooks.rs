@@ -139,7 +139,7 @@ async fn a_410_disables_the_subscription_until_it_is_enabled() {
     let path = format!("/stores/S1/subscriptions/{}", request["subscriptionId"].as_str().unwrap());
     wait_for_status(&http, "S1", |status| status["deliveredSeq"].is_u64()).await;
 
-    // Each method of enabling the subscription resumes delivery with the movement that got the 410.
+    // A 410 response disables the subscription. Each of the four ways to re-enable it must resend the message that was rejected.
     for method in ["route", "subscribe again", "replay", "delete the letter"] {
         receiver.behave(Behaviour::Reject(410));
         let before = receiver.received().len();
@@ -264,7 +264,8 @@ async fn an_allow_list_stops_both_services_from_calling_an_unlisted_receiver() {
             http.post("/stores/S2/subscriptions", json!({"url": format!("http://{host}:{port}/hook")})).await;
         assert!(refused.expect_problem(400, "malformed").text.contains("allow-list"), "{host}");
     }
-    // A host name is checked when it is resolved. A subscription that was created directly on a node is checked at delivery.
+    // The allow-list also applies at delivery time: to the address that a host name resolves to, and to a subscription that was
+    // created directly on a node and so bypassed the sync service's check.
     http.post("/stores/S2/subscriptions", json!({"url": by_name})).await.expect(201);
     let on_node = json!({"storeId": "S3", "url": by_address, "secret": Receiver::secret()});
     node.post("/subscriptions", on_node).await.expect(201);

@@ -49,7 +49,7 @@ impl Shop {
         members.map(|member| row[member].as_i64().unwrap_or_else(|| panic!("{row} has no {member}")))
     }
 
-    /// Places a deferred order in S1, pays 1000 cents for each unit, and returns the order's id.
+    /// Places an order in store S1 that is to be fulfilled later, pays 1000 cents for each unit, and returns the order's id.
     async fn paid_order(&self, qty: u64) -> String {
         let placed =
             self.post("/orders", json!({"lines": lines("S1", qty), "fulfillment": "DEFERRED"})).await;

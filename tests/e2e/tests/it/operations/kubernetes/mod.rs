@@ -75,7 +75,8 @@ async fn lost_volumes_are_replaced_and_scaling_adds_members() {
     let cluster = status(&pods, 1).await["clusterId"].clone();
     register_key(&pods, "order").await;
 
-    // The pod that bootstraps loses its volume while the others are down. It must wait for them.
+    // Pod 1, which bootstraps new clusters, loses its volume while pods 2 and 3 are down. It must wait for them instead of
+    // bootstrapping.
     lose_volume(&mut pods, 1).await;
     pods.kill(&pod(2)).await;
     pods.kill(&pod(3)).await;
@@ -116,7 +117,8 @@ async fn lost_volumes_are_replaced_and_scaling_adds_members() {
         assert!(keys.await.text.contains("order"), "pod {ordinal} lacks the data");
     }
 
-    // Every seed loses its volume. The two survivors keep them from bootstrapping a second cluster.
+    // All three seed pods lose their volumes. The two other members still have their data, and must keep the seeds from bootstrapping
+    // a second cluster.
     for ordinal in 1..=3 {
         lose_volume(&mut pods, ordinal).await;
     }
@@ -134,7 +136,7 @@ async fn volumes_with_ordinal_ids_keep_working_and_the_services_run() {
     let mut pods = Pods::new();
     let members = [1, 2, 3].map(|id| format!("{id}={0}:8087/{0}:8082", pods.host(&pod(id)))).join(",");
     for ordinal in 1..=3 {
-        // The settings of the released manifest.
+        // Configure the pod as the earlier release's manifest did: with a fixed node id and member list instead of seeds.
         let mut command = node_command(&pods, ordinal);
         command.env_remove("HOLDFAST_SEEDS");
         command.env("HOLDFAST_ID", ordinal.to_string()).env("HOLDFAST_CLUSTER", &members);

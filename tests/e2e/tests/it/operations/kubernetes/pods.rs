@@ -120,7 +120,7 @@ impl Pods {
     }
 
     pub fn spawn(&mut self, pod: &str, mut command: Command) {
-        // A new ext4 volume is not empty.
+        // Simulate a new ext4 volume, which already contains a `lost+found` directory.
         fs::create_dir_all(self.volume(pod).join("lost+found")).unwrap();
         let log = fs::File::create(self.volume(pod).with_extension("log")).unwrap();
         let child = command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap();
