@@ -72,8 +72,8 @@ impl History {
         }
     }
 
-    /// Records a version 6 bug: an order accepts a refund of its whole payment and a second refund with no stated amount, in either
-    /// order.
+    /// Records a version 6 bug: an order accepts a refund of its whole payment and a second refund with no stated amount,
+    /// whichever comes first.
     async fn refunds_beyond_the_payment(&mut self) {
         let (whole, unstated) = (json!({"amountMinor": 3000, "currency": "EUR"}), json!({}));
         for amounts in [[&whole, &unstated], [&unstated, &whole]] {
