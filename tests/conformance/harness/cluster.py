@@ -176,9 +176,10 @@ def _run(command: list[str], environment: dict[str, str]) -> None:
 
 def _free_base_port() -> int:
     """Picks a port below the ephemeral range, so that no outgoing connection takes a killed node's port."""
-    for base in random.sample(range(20000, 30000), 50):
+    first = int(os.environ.get("HOLDFAST_FIRST_PORT", "20000"))
+    for base in random.sample(range(first, first + 3000), 50):
         with contextlib.suppress(OSError), contextlib.ExitStack() as sockets:
             for offset in (0, 5, 100, 105, 200, 205):
                 sockets.enter_context(socket.socket()).bind(("127.0.0.1", base + offset))
             return base
-    raise Failure("found no free ports between 20000 and 30000")
+    raise Failure(f"found no free ports between {first} and {first + 3000}")

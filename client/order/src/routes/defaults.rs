@@ -1,4 +1,4 @@
-//! What the service adds to a request: deadlines, the policy for late payments, and ids that make its own retries safe.
+//! The service's defaults for a request: deadlines, the policy for late payments, and ids that make its own retries safe.
 //!
 //! A request with an idempotency key gets no generated id. Its caller's retry would get another one, and so count as a different
 //! request under the same key.

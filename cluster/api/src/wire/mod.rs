@@ -1,4 +1,4 @@
-//! What the resources share: the macros that declare their bodies, routes and batch operations, and the conversion of common fields.
+//! Code shared by all resources: the macros that declare their bodies, routes and batch operations, and the conversion of common fields.
 
 pub mod idempotency;
 pub mod lines;

@@ -1,4 +1,4 @@
-//! What a route is, and the macro with which each resource declares its routes.
+//! The types that define a route, and the macro with which each resource declares its routes.
 
 use std::fmt::Display;
 
