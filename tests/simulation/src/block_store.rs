@@ -279,7 +279,7 @@ impl SimStore {
             Change::Remove(first) => Some(*first),
             Change::Notes(_) => None,
         };
-        // sled reads a page before it changes it.
+        // This store imitates sled, which reads a page before it changes it, so a write can detect corruption too.
         if let Some(first) = first.filter(|_| inner.corruption.is_some_and(|it| !it.is_repairable)) {
             self.verify(&mut inner, first)?;
         }

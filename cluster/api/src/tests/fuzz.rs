@@ -16,7 +16,7 @@ use crate::{
     SnapshotLine, TransferLeadership, WireAnswer, WireBatch, WireCall, WireCalls,
 };
 
-/// The memory allowed per input byte for a body with typed fields.
+/// The memory allowed per input byte for an ordinary body, which decodes into structs without long lists.
 const TYPED: u64 = 16;
 
 /// The memory allowed per input byte for a body with a list of ids, where three bytes of JSON can become a 24-byte element of a

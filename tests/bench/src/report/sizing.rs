@@ -24,8 +24,8 @@ const MICROS: f64 = 1e6;
 const GIB: f64 = (1_u64 << 30) as f64;
 const MIB: f64 = (1_u64 << 20) as f64;
 
-/// The numbers of stores for which yearly growth is estimated, followed by each store's workload. `sizing.md` states the same
-/// assumptions.
+/// The chain sizes, in stores, for which yearly growth is estimated. The constants below give one store's workload. `sizing.md`
+/// states the same assumptions.
 const CHAIN_STORES: [f64; 3] = [50.0, 500.0, 5000.0];
 const STORE_ROWS: f64 = 10_000.0;
 const STORE_EVENTS_PER_DAY: f64 = 10_000.0;
