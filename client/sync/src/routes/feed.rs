@@ -34,6 +34,8 @@ const CHUNK: usize = 200;
 const CHUNK_BYTES: usize = 64 << 10;
 /// The number of stock rows per event during a reset, which sends a full copy of a store's rows.
 const RESET_ROWS: usize = 500;
+/// Tells reverse proxies not to buffer the stream. By default, nginx holds events back until its buffer is full.
+const UNBUFFERED: (&str, &str) = ("x-accel-buffering", "no");
 
 pub async fn feed(
     State(app): State<App>,
@@ -46,7 +48,7 @@ pub async fn feed(
         let event = reader.next().await?;
         Some((Ok::<_, Infallible>(event), reader))
     });
-    Ok(Sse::new(events).into_response())
+    Ok(([UNBUFFERED], Sse::new(events)).into_response())
 }
 
 /// The state of one client's stream.

@@ -1,4 +1,5 @@
 //! The sync service disconnects a stalled reader of a store feed and frees its slot, but keeps an idle reader that does read.
+//! It tells proxies not to buffer the feed.
 
 use std::time::Duration;
 
@@ -85,4 +86,19 @@ async fn an_idle_stream_stays_open_beyond_the_stall_timeout() {
     let path = format!("/inventory/S1/items/{:0>64}/adjust", 1);
     cluster.leader_http().await.post(&path, json!({"delta": 1, "reason": "found"})).await.expect(200);
     while !reader.line().await.expect("the stream stays open").starts_with("event: movement") {}
+}
+
+#[tokio::test]
+async fn the_store_feed_tells_proxies_not_to_buffer_it() {
+    let cluster = Cluster::start(1).await;
+    let sync = Sync::start(&cluster, &[]).await;
+    for query in ["", "?after=0", "?signal=OUT_OF_STOCK"] {
+        let path = format!("{FEED}{query}");
+        let stream = eventually("the feed opens", || {
+            Stream::try_open_with(&sync.address, &path, &[("accept", EVENTS)])
+        })
+        .await;
+        assert_eq!(stream.header("x-accel-buffering"), "no", "{path}");
+        assert_eq!(stream.header("content-type"), EVENTS, "{path}");
+    }
 }
