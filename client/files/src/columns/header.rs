@@ -2,16 +2,17 @@
 
 use std::str::FromStr;
 
+use super::vocabulary::likelihood;
 use super::warnings::quoted;
 
 /// The most column names that an error message lists.
 const MAX_LISTED_COLUMNS: usize = 30;
 
 /// Keys of columns that identify a store. Like every list of keys, it is separated by spaces.
-const STORE: &str = "store storecode storenumber storeno location locationid locationcode warehouse warehouseid \
+pub const STORE: &str = "store storecode storenumber storeno location locationid locationcode warehouse warehouseid \
     warehousecode site siteid sitecode branch branchid branchcode shop shopid outlet outletid sourcecode filiale";
 /// Keys of columns that identify a store only if nothing better does.
-const STORE_NAME: &str = "storename locationname warehousename sitename branchname shopname outletname";
+pub const STORE_NAME: &str = "storename locationname warehousename sitename branchname shopname outletname";
 /// Keys of columns that identify an item.
 pub const SKU: &str = "sku skuid skucode skunumber variantsku itemsku productsku itemcode itemnumber itemno \
     productcode productnumber productno articlenumber articleno articlecode partnumber partno stockcode \
@@ -131,6 +132,25 @@ impl Header {
         self.position(keys).is_some()
     }
 
+    /// Returns whether a column is spelled exactly like `name`.
+    pub fn has_spelling(&self, name: &str) -> bool {
+        self.names.iter().any(|spelled| spelled == name)
+    }
+
+    /// Returns the columns that have a key from one of the `lists`, apart from those that `--column` names.
+    pub fn unclaimed(&self, lists: &[&str]) -> Vec<usize> {
+        let taken: Vec<usize> = self.choices.iter().flat_map(|choice| self.named(&choice.header)).collect();
+        self.columns(|column| {
+            lists.iter().any(|keys| is_listed(keys, &self.keys[column])) && !taken.contains(&column)
+        })
+    }
+
+    /// Returns whether `--column` names this column for a field other than the quantity.
+    pub fn is_claimed_for_other(&self, column: usize) -> bool {
+        let mut others = self.choices.iter().filter(|choice| choice.field != Field::Quantity);
+        others.any(|choice| self.named(&choice.header).contains(&column))
+    }
+
     /// Returns whether `--column` was given for `field`.
     pub fn is_chosen(&self, field: Field) -> bool {
         self.choice(field).is_some()
@@ -157,13 +177,20 @@ impl Header {
 
     /// Returns the column of a field, if it has one. Fails if several compete, or if `--column` names one that is absent.
     pub fn find(&self, names: &Names) -> Result<Option<usize>, String> {
-        let field = names.field.name();
-        match self.candidates(names)[..] {
-            [] => match self.choice(names.field) {
+        self.pick(names.field, self.candidates(names))
+    }
+
+    /// Returns the column that `--column` names for a field, or else the only one of the `candidates`. Fails like `find`.
+    pub fn pick(&self, wanted: Field, candidates: Vec<usize>) -> Result<Option<usize>, String> {
+        let field = wanted.name();
+        let mut candidates = self.choice(wanted).map_or(candidates, |header| self.named(header));
+        candidates.sort_unstable();
+        match candidates[..] {
+            [] => match self.choice(wanted) {
                 Some(header) if !header.is_empty() => Err(format!(
                     "the header has no column {}, which --column names for {field}; its columns are {}",
                     quoted(header),
-                    self.listed(0..self.width())
+                    self.likely_first(wanted)
                 )),
                 _ => Ok(None),
             },
@@ -183,14 +210,27 @@ impl Header {
 
     /// Returns the column of a required field. `usual` is the name that an error gives it.
     pub fn require(&self, names: &Names, usual: &str) -> Result<usize, String> {
-        self.find(names)?.ok_or_else(|| {
-            let or_store = if names.field == Field::Store { ", or give the store with --store" } else { "" };
-            format!(
-                "the header has no column {usual}; its columns are {}. Name one with --column {}=HEADER{or_store}",
-                self.listed(0..self.width()),
-                names.field.name()
-            )
-        })
+        self.find(names)?.ok_or_else(|| self.missing(names.field, usual))
+    }
+
+    /// Returns the message for a required field that has no column.
+    pub fn missing(&self, field: Field, usual: &str) -> String {
+        let remedy = match field {
+            Field::Store => "Give the store with --store, or name its column",
+            _ => "Name one",
+        };
+        format!(
+            "the header has no column {usual}; its columns are {}. {remedy} with --column {}=HEADER",
+            self.likely_first(field),
+            field.name()
+        )
+    }
+
+    /// Lists all columns, starting with those whose names fit `field`, so that the end of a long list hides none of them.
+    fn likely_first(&self, field: Field) -> String {
+        let mut columns: Vec<usize> = (0..self.width()).collect();
+        columns.sort_by_cached_key(|column| likelihood(field, &self.names[*column]));
+        self.listed(columns.into_iter())
     }
 
     /// Lists the names of `columns` for a message.
@@ -205,14 +245,13 @@ impl Header {
         self.choices.iter().find(|choice| choice.field == field).map(|choice| choice.header.as_str())
     }
 
-    fn candidates(&self, names: &Names) -> Vec<usize> {
+    /// Returns the columns of the best tier that matches, or those that `--column` names.
+    pub fn candidates(&self, names: &Names) -> Vec<usize> {
         if let Some(header) = self.choice(names.field) {
             return self.named(header);
         }
-        let taken: Vec<usize> = self.choices.iter().flat_map(|choice| self.named(&choice.header)).collect();
         for tier in names.tiers {
-            let is_in_tier = |column: usize| tier.iter().any(|keys| is_listed(keys, &self.keys[column]));
-            let found = self.columns(|column| is_in_tier(column) && !taken.contains(&column));
+            let found = self.unclaimed(tier);
             let exact: Vec<usize> =
                 found.iter().copied().filter(|column| is_listed(names.exact, &self.names[*column])).collect();
             if !found.is_empty() {

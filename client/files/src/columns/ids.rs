@@ -8,7 +8,7 @@ use holdfast_model::StoreId;
 use super::header::key;
 use super::number::is_digits;
 use super::warnings::{Warnings, quoted};
-use crate::input::{Cell, CellKind};
+use crate::input::{Cell, CellKind, UNCALCULATED};
 
 /// The most stores that `Stores` remembers, which bounds its memory. Further stores are still read.
 const MAX_REMEMBERED_STORES: usize = 10_000;
@@ -48,6 +48,7 @@ impl IdRules {
             CellKind::Text | CellKind::Number => {}
             CellKind::Boolean => return reject("is a Boolean, not an ID; write it as text"),
             CellKind::Date => return reject("is a date, not an ID; format the column as text"),
+            CellKind::Uncalculated => return Err(format!("{column} {UNCALCULATED}")),
             CellKind::Other => return reject("cannot be used as an ID"),
         }
         let without_zero = strip_point_zero(text);

@@ -1,15 +1,20 @@
 //! Gives meaning to the tables that `crate::input` reads: which column holds which field, what number or ID a cell holds, and
 //! which records are not data. `import` uses `StockReader`, and `replay` uses `SaleReader`.
 
+mod candidates;
+mod content;
 mod header;
 mod ids;
 mod layout;
+mod locations;
 mod number;
+mod plan;
 mod sales;
 mod source;
 mod stock;
 #[cfg(test)]
 mod tests;
+mod vocabulary;
 mod warnings;
 
 use clap::Args;

@@ -8,8 +8,9 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use super::StockArgs;
-use super::header::{Field, Header, ITEM_NAME, Names, SKU};
-use super::layout::{Layout, StoreSource, store_source};
+use super::header::{Field, Header, ITEM_NAME, Names, SKU, STORE_NAMES};
+use super::layout::Layout;
+use super::plan::StoreSource;
 use super::source::{Mapping, Source};
 use crate::FileError;
 
@@ -171,7 +172,7 @@ fn find_columns(
 ) -> Result<([usize; 3], StoreSource, Option<usize>), String> {
     header.check_choices(&[Field::Basket, Field::Store, Field::Item, Field::Quantity])?;
     let basket = header.require(&BASKET, "basket_id")?;
-    let (store, replaced) = store_source(header, store, "store_id")?;
+    let (store, replaced) = StoreSource::choose(header, store, header.find(&STORE_NAMES)?, "store_id")?;
     let columns = [basket, header.require(&ITEM, "product_id")?, header.require(&QUANTITY, "quantity")?];
     Ok((columns, store, replaced))
 }

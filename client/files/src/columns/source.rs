@@ -10,14 +10,16 @@ use indicatif::ProgressBar;
 use serde_json::{Value, json};
 
 use super::StockArgs;
+use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
 use super::ids::{IdRules, Stores, is_one_of, is_total_label, product_code, text_formula};
-use super::layout::{Layout, StoreSource};
+use super::layout::Layout;
 use super::number::{DecimalMark, NumberError, proven_mark, whole};
+use super::plan::StoreSource;
 use super::warnings::{Warnings, quoted};
 use crate::FileError;
 use crate::cell_text::unescape;
-use crate::input::{Cell, CellKind, FormatArgs, Record, Table};
+use crate::input::{Cell, CellKind, FormatArgs, Record, Table, UNCALCULATED};
 
 /// The label of rows that sum up others.
 pub const TOTAL_ROW: &str = "total row";
@@ -58,6 +60,8 @@ pub struct Source {
     given_mark: Option<DecimalMark>,
     /// The decimal mark that the whole file proves. The outer `None` means that no value has needed it yet.
     file_mark: Option<Option<DecimalMark>>,
+    /// Whether the layout says that `12.000` is twelve.
+    pub has_three_decimals: bool,
     pub header: Header,
     pub record: Record,
     pub mapping: Mapping,
@@ -83,6 +87,7 @@ impl Source {
             stores: Stores::default(),
             given_mark: args.decimal_mark,
             file_mark: None,
+            has_three_decimals: false,
             header: Header::new(table.header(), &args.columns),
             record: Record::default(),
             mapping: Mapping::default(),
@@ -154,11 +159,12 @@ impl Source {
 
     /// Reads a cell as a whole number.
     pub fn whole(&mut self, column: usize) -> Result<i64, String> {
+        self.check_calculated(column)?;
         let mut result = self.whole_with(column, self.given_mark);
-        if result == Err(NumberError::Ambiguous)
-            && let Some(mark) = self.file_mark()
-        {
-            result = self.whole_with(column, Some(mark));
+        if result == Err(NumberError::Ambiguous) {
+            let is_decided = self.has_three_decimals && self.text(column).contains('.');
+            let mark = if is_decided { Some(DecimalMark::Point) } else { self.file_mark() };
+            result = self.whole_with(column, mark);
         }
         result.map_err(|error| {
             let (name, text) = (self.header.name(column), self.text(column));
@@ -185,6 +191,7 @@ impl Source {
 
     /// Reads a cell as true or false.
     pub fn flag(&self, column: usize) -> Result<bool, String> {
+        self.check_calculated(column)?;
         match self.text(column) {
             text if is_one_of(&["true", "yes", "y", "t", "1", "1.0", "wahr"], text) => Ok(true),
             text if is_one_of(&["false", "no", "n", "f", "0", "0.0", "falsch"], text) => Ok(false),
@@ -225,6 +232,28 @@ impl Source {
         Ok(is_total.then_some(TOTAL_ROW))
     }
 
+    /// Summarises the values that the first records have in each of the `columns`.
+    pub fn sample(&self, columns: &[usize]) -> Vec<Content> {
+        let mut contents = vec![Content::default(); columns.len()];
+        if columns.is_empty() {
+            return contents;
+        }
+        let mut records = 0;
+        // If the file is unreadable, the main pass reports that when it gets there.
+        let _ = self.scan(|record| {
+            for (content, &column) in contents.iter_mut().zip(columns) {
+                let cell = record.cell(column).filter(|cell| cell.kind != CellKind::Uncalculated);
+                let text = cell.map_or("", |cell| cell.text.trim());
+                if text != self.header.name(column) {
+                    content.add(text);
+                }
+            }
+            records += 1;
+            if records < SAMPLE_RECORDS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        });
+        contents
+    }
+
     /// Checks that the column that `--store` replaces names only one store. Merging several by accident would overwrite their stock.
     pub fn check_single_store(&self, column: usize) -> Result<(), FileError> {
         let name = self.header.name(column);
@@ -245,7 +274,7 @@ impl Source {
             _ => return Ok(()),
         };
         Err(self.failure(&format!(
-            "the column {} {found}. Omit --store to keep them apart, or add --column store= to put every row in one store",
+            "the column {} {found}. If they are stores, omit --store to keep them apart. If they are bins or shelves of one store, add --column store= to put every row in it",
             quoted(name)
         )))
     }
@@ -292,12 +321,23 @@ impl Source {
         (0..self.header.width()).filter(|at| !is_used(*at) && !self.header.name(*at).is_empty()).collect()
     }
 
+    fn check_calculated(&self, column: usize) -> Result<(), String> {
+        match self.record.cell(column) {
+            Some(Cell { kind: CellKind::Uncalculated, .. }) => {
+                Err(format!("{} {UNCALCULATED}", self.header.name(column)))
+            }
+            _ => Ok(()),
+        }
+    }
+
     fn whole_with(&self, column: usize, mark: Option<DecimalMark>) -> Result<i64, NumberError> {
         let cell = self.record.cell(column).ok_or(NumberError::Invalid)?;
         match cell.kind {
             CellKind::Text => whole(cell.text.trim(), mark),
             CellKind::Number => whole(cell.text, Some(DecimalMark::Point)),
-            CellKind::Boolean | CellKind::Date | CellKind::Other => Err(NumberError::Invalid),
+            CellKind::Boolean | CellKind::Date | CellKind::Uncalculated | CellKind::Other => {
+                Err(NumberError::Invalid)
+            }
         }
     }
 
@@ -308,9 +348,15 @@ impl Source {
             return mark;
         }
         let numbers = &[Field::Quantity, Field::SafetyStock, Field::BackorderLimit];
+        let mut columns: Vec<usize> = self.mapping.columns_of(numbers).collect();
+        if self.has_three_decimals {
+            // Every quantity of such a file may be ambiguous, but its prices have two decimals.
+            let is_money = |key: &str| key == "cost" || key.starts_with("price");
+            columns.extend((0..self.header.width()).filter(|column| is_money(self.header.key(*column))));
+        }
         let mut proof: Option<(DecimalMark, u64, String)> = None;
         let scanned = self.scan(|record| {
-            let cells = self.mapping.columns_of(numbers).filter_map(|column| record.cell(column));
+            let cells = columns.iter().filter_map(|column| record.cell(*column));
             for cell in cells.filter(|cell| cell.kind == CellKind::Text) {
                 let Some(mark) = proven_mark(cell.text.trim()) else { continue };
                 if proof.get_or_insert_with(|| (mark, record.line(), quoted(cell.text))).0 != mark {

@@ -6,9 +6,11 @@ use holdfast_model::StoreId;
 use indicatif::ProgressBar;
 use serde_json::Value;
 
+use super::candidates::is_header;
 use super::header::Field;
 use super::ids::{is_one_of, product_code};
-use super::layout::{Layout, NOT_STOCKED, PARENT, Plan, StoreSource, UNTRACKED, Uncarried, is_header};
+use super::layout::{Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
+use super::plan::{Plan, StoreSource, Uncarried};
 use super::source::{Mapping, Source, TOTAL_ROW};
 use super::warnings::quoted;
 use super::{StockArgs, StockLine, StockOutcome, StockRow};
@@ -34,12 +36,7 @@ impl StockReader {
     /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
     pub fn open(path: &Path, args: &StockArgs, bar: &ProgressBar) -> Result<Self, FileError> {
         let mut source = Source::open(path, args, is_header, bar)?;
-        let plan =
-            Plan::new(&source.header, args.store.as_ref()).map_err(|reason| source.failure(&reason))?;
-        if let Some(column) = plan.replaced_store {
-            source.check_single_store(column)?;
-        }
-        source.mapping = mapping(&plan);
+        let plan = match_columns(&mut source, args.store.as_ref())?;
         source.id_rules.trusts_text |= plan.layout == Layout::Holdfast && !source.is_spreadsheet();
         Ok(Self { source, plan, store: args.store.clone(), next_slot: usize::MAX })
     }
@@ -100,15 +97,34 @@ impl StockReader {
         self.source.warnings.texts()
     }
 
+    /// Says where the stores' names come from, and how to import into other stores.
+    pub fn store_hint(&self) -> String {
+        let header = &self.source.header;
+        match self.plan.slots[0].store {
+            StoreSource::Column(column) => {
+                let origin = format!("the names come from the column {}", quoted(header.name(column)));
+                let key = header.key(column);
+                if key.starts_with("store") || key.starts_with("shop") {
+                    format!("{origin}; to use others, correct the file, or rename a file's only store with --store STORE")
+                } else {
+                    format!(
+                        "{origin}; if it names bins or shelves of one store, avoid this with --store STORE --column store= --sum-duplicates"
+                    )
+                }
+            }
+            StoreSource::Fixed(_) if self.store.is_some() => {
+                "the name comes from --store; to use an existing store, spell its ID exactly".to_owned()
+            }
+            StoreSource::Fixed(_) => {
+                "the names come from the header; to import one location into another store, pass --store STORE --column quantity=HEADER".to_owned()
+            }
+        }
+    }
+
     /// Plans again if the current record has JSON keys that no earlier one had.
     fn match_new_columns(&mut self) -> Result<(), FileError> {
         if self.source.refresh_header() {
-            let plan = Plan::new(&self.source.header, self.store.as_ref());
-            self.plan = plan.map_err(|reason| self.source.failure(&reason))?;
-            if let Some(column) = self.plan.replaced_store {
-                self.source.check_single_store(column)?;
-            }
-            self.source.mapping = mapping(&self.plan);
+            self.plan = match_columns(&mut self.source, self.store.as_ref())?;
         }
         Ok(())
     }
@@ -127,7 +143,10 @@ impl StockReader {
             return Some(StockOutcome::Skipped(TOTAL_ROW));
         }
         let rule = self.plan.skip_rules.iter().find(|rule| {
-            rule.conditions.iter().all(|(column, values)| is_one_of(values, source.text(*column)))
+            rule.conditions.iter().all(|&(column, condition)| match condition {
+                Condition::OneOf(values) => is_one_of(values, source.text(column)),
+                Condition::Filled => !source.text(column).is_empty(),
+            })
         })?;
         let quantity = source.text(self.plan.slots[0].quantity);
         if rule.label == PARENT && quantity.contains(|c: char| matches!(c, '1'..='9')) {
@@ -168,8 +187,9 @@ impl StockReader {
             return Ok(StockOutcome::Skipped("virtual location"));
         }
         let on_hand = source.whole(slot.quantity)?;
+        let item = item_column(source, plan);
         let row = StockRow {
-            item: source.item(plan.item)?,
+            item: source.item(item)?,
             store: source.store(&slot.store)?,
             on_hand,
             safety_stock: filled(source, plan.safety_stock)
@@ -188,6 +208,33 @@ impl StockReader {
     }
 }
 
+/// Plans how to read the file with its current header, and prepares `source` for that.
+fn match_columns(source: &mut Source, store: Option<&StoreId>) -> Result<Plan, FileError> {
+    let plan = Plan::new(&source.header, store, &|columns| source.sample(columns));
+    let plan = plan.map_err(|reason| source.failure(&reason))?;
+    if let Some(column) = plan.replaced_store {
+        source.check_single_store(column)?;
+    }
+    if let Some(warning) = &plan.unread_warning {
+        source.warnings.once("unread columns", || warning.clone());
+    }
+    source.mapping = mapping(&plan);
+    source.has_three_decimals = plan.layout.writes_three_decimals();
+    Ok(plan)
+}
+
+/// Returns the column that identifies the current record's item.
+fn item_column(source: &mut Source, plan: &Plan) -> usize {
+    let lacks_code = |_: &usize| is_one_of(&["", "n/a"], source.text(plan.item));
+    let Some(fallback) = plan.item_fallback.filter(lacks_code) else { return plan.item };
+    let (line, header) = (source.record.line(), &source.header);
+    source.warnings.once("item fallback", || {
+        let [code, other] = [plan.item, fallback].map(|column| quoted(header.name(column)));
+        format!("line {line} is the first without a {code}; such items are identified by their {other}")
+    });
+    fallback
+}
+
 /// Returns an optional column if the current record has a value in it.
 fn filled(source: &Source, column: Option<usize>) -> Option<usize> {
     column.filter(|column| !source.text(*column).is_empty())
@@ -204,7 +251,8 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
         });
     }
     for &Uncarried { column, state, consequence } in &plan.uncarried {
-        if source.text(column).contains(|c: char| matches!(c, '1'..='9')) {
+        let text = source.text(column);
+        if text.contains(|c: char| matches!(c, '1'..='9')) || is_one_of(&["yes", "y", "true"], text) {
             source
                 .warnings
                 .once(state, || format!("line {line} is the first with {state} units; {consequence}"));
@@ -228,6 +276,7 @@ fn mapping(plan: &Plan) -> Mapping {
         columns.push((Field::Store, column, None));
     }
     columns.push((Field::Item, plan.item, None));
+    columns.extend(plan.item_fallback.map(|column| (Field::Item, column, None)));
     columns.extend(plan.slots.iter().map(|slot| (Field::Quantity, slot.quantity, slot.store.fixed())));
     for (field, column) in [
         (Field::SafetyStock, plan.safety_stock),

@@ -20,6 +20,8 @@ pub enum CellKind {
     Boolean,
     /// A date or a time in ISO 8601 notation.
     Date,
+    /// A formula in a workbook that has no calculated value.
+    Uncalculated,
     /// A value that must not be used as an id or a number: a nested JSON value, a spreadsheet error, a repeated JSON key or text in
     /// a doubtful encoding. The text describes it for an error message.
     Other,

@@ -1,5 +1,6 @@
 //! Reads one sheet of an xlsx workbook cell by cell, so that memory does not depend on the sheet's dimensions.
 
+use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{BufReader, Seek};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
@@ -7,6 +8,7 @@ use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 use calamine::{DataRef, ExcelDateTime, Reader, SheetType, SheetVisible, Xlsx, XlsxCellReader};
 
 use super::Detected;
+use super::formulas::Formulas;
 use super::header::{self, Candidate};
 use super::record::{CellKind, MAX_COLUMNS, MAX_RECORD_BYTES, Record, too_long, too_wide};
 use super::workbook_limits::{self, corrupt};
@@ -35,7 +37,7 @@ impl WorkbookReader {
         detected: &mut Detected,
     ) -> Result<(Self, Vec<String>), String> {
         let mut file = BufReader::new(file);
-        workbook_limits::check(&mut file)?;
+        let formulas = workbook_limits::check(&mut file)?;
         file.rewind().map_err(|error| error.to_string())?;
         let mut workbook = Workbook::new(file).map_err(corrupt)?;
         let (name, Candidate { names, skipped_rows, .. }) = choose_sheet(&mut workbook, sheet, is_header)?;
@@ -44,8 +46,9 @@ impl WorkbookReader {
         detected.skipped_title_rows = skipped_rows;
 
         let (sender, batches) = sync_channel(1);
+        let body = Body { sheet: name, skipped_rows: skipped_rows + 1, width: names.len(), formulas };
         let parse = move || {
-            let end = send_rows(&mut workbook, &name, skipped_rows + 1, &sender).map(|()| Vec::new());
+            let end = send_rows(&mut workbook, &body, &sender).map(|()| Vec::new());
             // Sending fails only if the reader was dropped, and then nobody needs the result.
             let _ = sender.send(end);
         };
@@ -117,18 +120,26 @@ fn choose_sheet(
     Ok((name, candidate))
 }
 
-/// Sends the rows after the first `skipped_rows`, until the sheet ends or the receiver is dropped.
-fn send_rows(
-    workbook: &mut Workbook,
-    sheet: &str,
+/// The part of a sheet below its header.
+struct Body {
+    sheet: String,
+    /// The number of rows with content above it, including the header.
     skipped_rows: usize,
-    sender: &SyncSender<Batch>,
-) -> Result<(), String> {
-    let mut rows = Rows::new(workbook, sheet)?;
+    /// The number of columns in the header.
+    width: usize,
+    formulas: Formulas,
+}
+
+/// Sends the rows of `body`, until the sheet ends or the receiver is dropped.
+fn send_rows(workbook: &mut Workbook, body: &Body, sender: &SyncSender<Batch>) -> Result<(), String> {
+    let mut uncalculated = body.formulas.uncalculated(workbook, &body.sheet)?;
+    let mut rows = Rows::new(workbook, &body.sheet)?;
     let mut record = Record::default();
-    for _ in 0..skipped_rows {
+    for _ in 0..body.skipped_rows {
         rows.read(&mut record)?;
     }
+    uncalculated.retain(|&(row, column)| u64::from(row) >= record.line() && (column as usize) < body.width);
+    rows.uncalculated = uncalculated;
     loop {
         let (mut batch, mut bytes) = (Vec::new(), 0);
         while batch.len() < BATCH_ROWS && bytes < MAX_RECORD_BYTES && rows.read(&mut record)? {
@@ -146,13 +157,15 @@ struct Rows<'a> {
     cells: XlsxCellReader<'a, BufReader<File>>,
     /// The first cell of the next row, with its style.
     pending: Option<(calamine::Cell<DataRef<'a>>, usize)>,
+    /// The positions of the formulas without a value that are still to come.
+    uncalculated: VecDeque<(u32, u32)>,
     is_done: bool,
 }
 
 impl<'a> Rows<'a> {
     fn new(workbook: &'a mut Workbook, sheet: &str) -> Result<Self, String> {
         let cells = workbook.worksheet_cells_reader(sheet).map_err(corrupt)?;
-        Ok(Self { cells, pending: None, is_done: false })
+        Ok(Self { cells, pending: None, uncalculated: VecDeque::new(), is_done: false })
     }
 
     /// Reads the next row that is not empty.
@@ -177,6 +190,11 @@ impl<'a> Rows<'a> {
             }
             if index >= MAX_COLUMNS {
                 return Err(too_wide(line));
+            }
+            if self.uncalculated.front() == Some(&(row, column)) {
+                self.uncalculated.pop_front();
+                record.set(index, "(formula)", CellKind::Uncalculated);
+                continue;
             }
             let format = self.cells.styles().get(style).and_then(|style| style.number_format.as_ref());
             set_cell(

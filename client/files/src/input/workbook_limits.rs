@@ -6,6 +6,7 @@ use std::io::{Read, Seek};
 
 use zip::ZipArchive;
 
+use super::formulas::Formulas;
 use super::record::MAX_RECORD_BYTES;
 
 /// The maximum size of all XML parts together, which fits a million rows of twenty columns. Sheets are streamed.
@@ -31,8 +32,8 @@ struct Part {
     limit: Option<PartLimit>,
 }
 
-/// Fails unless the archive is an xlsx workbook within the limits.
-pub fn check(file: impl Read + Seek) -> Result<(), String> {
+/// Fails unless the archive is an xlsx workbook within the limits. Returns what it saw of formulas on the way.
+pub fn check(file: impl Read + Seek) -> Result<Formulas, String> {
     let mut archive = ZipArchive::new(file).map_err(corrupt)?;
     let mut parts = Vec::new();
     let mut description = "a zip archive, not an xlsx workbook; extract the table first";
@@ -55,6 +56,7 @@ pub fn check(file: impl Read + Seek) -> Result<(), String> {
     if total_bytes > MAX_XML_BYTES {
         return Err(too_large(&format!("it expands to more than the limit of {} MiB", MAX_XML_BYTES >> 20)));
     }
+    let mut formulas = Formulas::default();
     for part in &parts {
         if let Some(limit) = part.limit.filter(|limit| part.declared_bytes > limit.bytes) {
             let mebibytes = limit.bytes >> 20;
@@ -64,9 +66,9 @@ pub fn check(file: impl Read + Seek) -> Result<(), String> {
             )));
         }
         let entry = archive.by_index(part.index).map_err(corrupt)?;
-        scan(entry, part)?;
+        scan(entry, part, &mut formulas)?;
     }
-    Ok(())
+    Ok(formulas)
 }
 
 /// Returns the message for a workbook that cannot be parsed.
@@ -87,8 +89,9 @@ fn limit_of(name: &str) -> Option<PartLimit> {
 }
 
 /// Decompresses a part without keeping it, to verify its declared size and to find oversized text.
-fn scan(mut entry: impl Read, part: &Part) -> Result<(), String> {
+fn scan(mut entry: impl Read, part: &Part, formulas: &mut Formulas) -> Result<(), String> {
     let mut buffer = vec![0; CHUNK_BYTES];
+    let mut overlapping = Vec::new();
     let (mut bytes, mut tags, mut text_bytes) = (0_u64, 0_usize, 0_usize);
     loop {
         let read = entry.read(&mut buffer).map_err(corrupt)?;
@@ -96,6 +99,9 @@ fn scan(mut entry: impl Read, part: &Part) -> Result<(), String> {
             return Ok(());
         }
         let chunk = &buffer[..read];
+        overlapping.drain(..overlapping.len().saturating_sub(Formulas::OVERLAP_BYTES));
+        overlapping.extend_from_slice(chunk);
+        formulas.observe(&part.name, &overlapping);
         bytes += read as u64;
         if bytes > part.declared_bytes {
             return Err(corrupt(format!("{:?} is larger than it declares", part.name)));

@@ -10,7 +10,10 @@ use parquet::data_type::{ByteArray, ByteArrayType, Int64Type};
 use parquet::file::writer::SerializedFileWriter;
 use parquet::schema::parser::parse_message_type;
 
-use super::{assert_refused, gzip, is_header, read, read_with, rows, text_row, workbook, zip_archive};
+use super::{
+    assert_refused, gzip, is_header, read, read_with, rows, text_row, workbook, workbook_with, zip_archive,
+};
+use crate::columns::{StockArgs, StockOutcome, StockReader};
 use crate::input::{CellKind, FormatArgs, Record, Table};
 
 fn sheet(value: &str) -> String {
@@ -45,6 +48,35 @@ fn workbook_cells_keep_their_types_in_a_sparse_sheet() {
     let kinds = [0, 1, 2, 3].map(|index| records[0].cell(index).unwrap().kind);
     assert_eq!(kinds, [CellKind::Text, CellKind::Number, CellKind::Date, CellKind::Other]);
     assert_eq!((records[1].line(), records[1].problem().is_some()), (1_048_576, true));
+}
+
+#[test]
+fn a_formula_without_a_calculated_value_rejects_its_row() {
+    let quantities =
+        ["<f>6*7</f>", "<f>6*7</f><v/>", "<f>6*7</f><v>0</v>", "<f>6*7</f><v>42</v>", "<v>0</v>"];
+    let mut sheet = "<row><c><f>TODAY()</f></c></row>".to_owned() + &text_row(&["SKU", "Qty", "Worth"]);
+    for quantity in quantities {
+        sheet +=
+            &format!(r#"<row><c s="1"><v>7</v></c><c>{quantity}</c><c><f>B3*2</f></c><c><f>1</f></c></row>"#);
+    }
+    sheet += "<row><c><f>A3</f></c><c><v>1</v></c></row>";
+    for (settings, saved_zero) in [("", "00007: 0"), (r#"<calcPr fullCalcOnLoad="1"/>"#, "Qty")] {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(file.path(), workbook_with(&[("Stock", sheet.as_str())], settings)).unwrap();
+        let args = StockArgs::of(&["--store", "S1"]);
+        let mut reader = StockReader::open(file.path(), &args, &ProgressBar::hidden()).unwrap();
+        let mut outcomes = Vec::new();
+        while let Some(line) = reader.next().unwrap() {
+            outcomes.push(match line.outcome {
+                StockOutcome::Row(row) => format!("{}: {}", row.item, row.on_hand),
+                StockOutcome::Rejected(why) => {
+                    why.split_once(" is a formula without a calculated value").expect(&why).0.to_owned()
+                }
+                StockOutcome::Skipped(label) => label.to_owned(),
+            });
+        }
+        assert_eq!(outcomes, ["Qty", "Qty", saved_zero, "00007: 42", "00007: 0", "SKU"]);
+    }
 }
 
 #[test]

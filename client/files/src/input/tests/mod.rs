@@ -68,6 +68,11 @@ fn zip_archive(files: &[(String, String)]) -> Vec<u8> {
 
 /// Builds a workbook from sheet names and the XML of their rows. Style 1 is the format `00000` and style 2 is a date.
 fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
+    workbook_with(sheets, "")
+}
+
+/// Builds a workbook like `workbook`, with the XML `settings` after its list of sheets.
+fn workbook_with(sheets: &[(&str, &str)], settings: &str) -> Vec<u8> {
     const TYPES: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
     let (mut list, mut relationships, mut files) = (String::new(), String::new(), Vec::new());
     for (id, (name, rows)) in (1..).zip(sheets) {
@@ -86,7 +91,10 @@ fn workbook(sheets: &[(&str, &str)]) -> Vec<u8> {
     let parts = [
         ("_rels/.rels", format!("<Relationships>{root}</Relationships>")),
         ("xl/_rels/workbook.xml.rels", format!("<Relationships>{relationships}</Relationships>")),
-        ("xl/workbook.xml", format!(r#"<workbook xmlns:r="{TYPES}"><sheets>{list}</sheets></workbook>"#)),
+        (
+            "xl/workbook.xml",
+            format!(r#"<workbook xmlns:r="{TYPES}"><sheets>{list}</sheets>{settings}</workbook>"#),
+        ),
         ("xl/styles.xml", styles.to_owned()),
     ];
     files.extend(parts.map(|(name, content)| (name.to_owned(), content)));

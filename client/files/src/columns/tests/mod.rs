@@ -1,5 +1,8 @@
 //! Reads small files of each kind and checks the values that come out.
 
+mod ambiguity;
+mod vendors;
+
 use clap::Parser;
 use indicatif::ProgressBar;
 
@@ -85,7 +88,22 @@ fn an_export_keeps_its_low_stock_level_and_warns_of_units_that_an_import_cannot_
     for (line, state) in [(2, "blocked"), (3, "committed"), (3, "incoming")] {
         assert!(warnings.contains(&format!("line {line} is the first with {state} units")), "{warnings}");
     }
-    assert_eq!(check("sku,location,quantity,committed\nA,S1,9,2\n", &[], &["S1|A|9"]), "");
+}
+
+#[test]
+fn blocked_and_committed_units_give_a_warning_in_every_layout() {
+    for (header, ids) in [
+        ("On hand,Blocked,Committed,Store,SKU", "S1,A"),
+        ("Qty,Blocked qty,qty_committed,Store,SKU", "S1,A"),
+        (
+            "On hand (current),Unavailable (not editable),Committed (not editable),Location,SKU,Handle",
+            "S1,A,a",
+        ),
+    ] {
+        let warnings = check(&format!("{header}\n9,4,2,{ids}\n"), &[], &["S1|A|9"]);
+        assert!(warnings.contains("blocked units") && warnings.contains("committed units"), "{warnings}");
+        assert_eq!(check(&format!("{header}\n9,0,,{ids}\n"), &[], &["S1|A|9"]), "");
+    }
 }
 
 #[test]

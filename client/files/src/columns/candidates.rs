@@ -1,0 +1,143 @@
+//! Decides which columns of a stock file hold the store, the item and the quantity. `--column` decides first, then the layout.
+//! Without either, two plausible columns for a field are an error.
+
+use super::content::Sampler;
+use super::header::{Field, Header, ITEM_NAME, Names, SKU, STORE, STORE_NAME, STORE_NAMES, is_listed};
+use super::layout::Layout;
+use super::vocabulary::{Likelihood, likelihood};
+
+pub const ON_HAND: &str = "onhand onhandcurrent onhandquantity onhandqty quantityonhand qtyonhand stockonhand \
+    unitsonhand qoh soh";
+pub const AVAILABLE: &str = "available availablenoteditable availablequantity availableqty quantityavailable \
+    qtyavailable availablestock stockavailable";
+pub const QUANTITY: &str = "quantity qty stock stockquantity stockqty stocklevel quantityinstock qtyinstock \
+    unitsinstock currentstock currentquantity inventory inventoryquantity inventoryqty variantinventoryqty \
+    bestand lagerbestand menge";
+/// These often mean something else, such as a unit of measure or a yes or no.
+pub const VAGUE_QUANTITY: &str = "count units instock inventoriedquantity onhandnew";
+/// Quantity columns that other files use for a yes or no.
+const FLAG_OR_QUANTITY: &str = "available instock stock";
+/// These hold either the item's code or the number of its record in another database.
+const RECORD_ID: &str = "itemid productid";
+/// These hold either the item's code or that of a document.
+const REFERENCE: &str = "reference référence ref productreference itemreference";
+
+const ITEM_NAMES: Names = Names {
+    field: Field::Item,
+    exact: "itemId",
+    tiers: &[&["itemid"], &[SKU, "productid"], &[ITEM_NAME, REFERENCE]],
+};
+const QUANTITY_NAMES: Names =
+    Names { field: Field::Quantity, exact: "", tiers: &[&[ON_HAND, AVAILABLE, QUANTITY], &[VAGUE_QUANTITY]] };
+const HOLDFAST_QUANTITY_NAMES: Names =
+    Names { field: Field::Quantity, exact: "onHand available", tiers: &[&[ON_HAND], &["available"]] };
+
+/// Returns whether a row is the header of a stock file. The store is not required, because `--store` can supply it.
+pub fn is_header(header: &Header) -> bool {
+    (header.offers(&ITEM_NAMES) && header.offers(&QUANTITY_NAMES)) || Layout::of(header) != Layout::Plain
+}
+
+/// Returns the store's column, if the file has one.
+pub fn store(header: &Header, layout: Layout) -> Result<Option<usize>, String> {
+    let mut found = by_layout(header, layout.store_keys());
+    if found.is_empty() && layout != Layout::ShopifyLocations {
+        found = header.candidates(&STORE_NAMES);
+        if !has_holdfast_name(header, "storeId") {
+            // `Store name` describes the same thing as `Store ID`, but `Location` may not.
+            let subjects: Vec<&str> = found.iter().map(|column| subject(header.key(*column))).collect();
+            let mut rivals = header.unclaimed(&[STORE, STORE_NAME]);
+            rivals.retain(|column| !subjects.contains(&subject(header.key(*column))));
+            found.extend(rivals);
+        }
+        // PrestaShop's `Warehouse` is a setting of the product, and is 0 in most shops.
+        found.retain(|column| !(layout.is_prestashop() && header.key(*column) == "warehouse"));
+    }
+    header.pick(Field::Store, found)
+}
+
+/// Returns the item's column.
+pub fn item(header: &Header, layout: Layout) -> Result<usize, String> {
+    let mut found = by_layout(header, layout.item_keys());
+    if found.is_empty() {
+        found = header.candidates(&ITEM_NAMES);
+        let is_record_id = |column: &usize| is_listed(RECORD_ID, header.key(*column));
+        if found.iter().any(is_record_id) && !has_holdfast_name(header, "itemId") {
+            found = header.unclaimed(&[RECORD_ID, SKU, REFERENCE]);
+        }
+    }
+    header.pick(Field::Item, found)?.ok_or_else(|| header.missing(Field::Item, "itemId"))
+}
+
+/// Returns the quantity's column.
+pub fn quantity(header: &Header, layout: Layout, sample: Sampler<'_>) -> Result<usize, String> {
+    let mut found = by_layout(header, layout.quantity_keys());
+    if found.is_empty() && !header.is_chosen(Field::Quantity) {
+        let is_spelled = |names: &[&str]| names.iter().any(|name| header.has_spelling(name));
+        let is_holdfast = layout == Layout::Holdfast
+            || (is_spelled(&["storeId"]) && is_spelled(&["itemId"]) && is_spelled(&["available", "onHand"]));
+        found = if is_holdfast {
+            header.candidates(&HOLDFAST_QUANTITY_NAMES)
+        } else {
+            plausible_quantities(header, sample)
+        };
+    }
+    header.pick(Field::Quantity, found)?.ok_or_else(|| {
+        let missing = header.missing(Field::Quantity, "available");
+        if layout == Layout::ShopifyProducts {
+            format!(
+                "{missing}. A Shopify shop with several locations has its quantities in the inventory export"
+            )
+        } else {
+            missing
+        }
+    })
+}
+
+fn plausible_quantities(header: &Header, sample: Sampler<'_>) -> Vec<usize> {
+    let is_in = |keys: &str, column: usize| is_listed(keys, header.key(column));
+    let mut found = header.candidates(&QUANTITY_NAMES);
+    // Beside on hand, available is the same stock less the reserved units.
+    if found.iter().any(|column| is_in(ON_HAND, *column)) {
+        found.retain(|column| !is_in(AVAILABLE, *column));
+    }
+    if found.len() > 1 {
+        let contents = found.iter().zip(sample(&found));
+        let numeric: Vec<usize> =
+            contents.filter(|(_, content)| !content.is_yes_or_no()).map(|(column, _)| *column).collect();
+        if !numeric.is_empty() {
+            found = numeric;
+        }
+    }
+    let [best] = found[..] else { return found };
+
+    // A column with a vaguer name competes only if it holds counts.
+    let mut rivals = header.unclaimed(&[VAGUE_QUANTITY]);
+    rivals.retain(|column| *column != best && header.key(*column) != "onhandnew");
+    if is_in(FLAG_OR_QUANTITY, best) {
+        let is_likely = |column: &usize| {
+            *column != best && likelihood(Field::Quantity, header.name(*column)) == Likelihood::Likely
+        };
+        let likely: Vec<usize> = (0..header.width()).filter(is_likely).collect();
+        if !likely.is_empty() && sample(&[best])[0].may_be_flag() {
+            rivals = likely;
+        }
+    }
+    let contents = rivals.iter().zip(sample(&rivals));
+    found.extend(contents.filter(|(_, content)| content.has_counts()).map(|(column, _)| *column));
+    found
+}
+
+/// Returns the columns of the first of a layout's lists of keys that matches any.
+fn by_layout(header: &Header, lists: &[&str]) -> Vec<usize> {
+    lists.iter().map(|keys| header.unclaimed(&[keys])).find(|found| !found.is_empty()).unwrap_or_default()
+}
+
+/// Returns whether the file names an ID as Holdfast does: in its exact spelling, or in any spelling for both IDs.
+fn has_holdfast_name(header: &Header, name: &str) -> bool {
+    header.has_spelling(name) || (header.has("storeid") && header.has("itemid"))
+}
+
+/// Returns the key of a store column without an ending such as `id` or `name`.
+fn subject(key: &str) -> &str {
+    ["id", "code", "number", "no", "name"].iter().find_map(|ending| key.strip_suffix(ending)).unwrap_or(key)
+}

@@ -1,0 +1,139 @@
+//! Finds the quantity columns of exports that have one for each location, and the stores that they stand for.
+
+use std::collections::HashSet;
+
+use holdfast_model::StoreId;
+
+use super::content::Sampler;
+use super::header::{Header, is_listed, key};
+use super::layout::Layout;
+use super::vocabulary::is_attribute;
+use super::warnings::quoted;
+
+/// The columns of Shopify's export with one column per location that are not locations, apart from the options.
+const SHOPIFY_DETAILS: &str = "handle title sku hscode coo barcode binname";
+
+/// The columns of an export that stand for locations.
+#[derive(Default)]
+pub struct Locations<'a> {
+    /// Each quantity column, with the name of its location.
+    pub columns: Vec<(usize, &'a str)>,
+    /// The columns that are in the place of a location, but hold a property of the item.
+    pub attributes: Vec<usize>,
+}
+
+impl<'a> Locations<'a> {
+    /// Finds the locations that `layout` would have in this header.
+    pub fn of(header: &'a Header, layout: Layout) -> Self {
+        match layout {
+            Layout::ShopifyLocations => Self::split(shopify_columns(header), is_attribute),
+            Layout::Square => {
+                Self::prefixed(header, "currentquantity", &["newquantity", "stockalertenabled"])
+            }
+            Layout::LightspeedX => Self::prefixed(header, "inventory", &["reorderpoint", "restocklevel"]),
+            Layout::Loyverse => {
+                let mut columns = prefixed_columns(header, "instock");
+                columns.retain(|(column, _)| header.name(*column).ends_with(']'));
+                Self { columns, attributes: Vec::new() }
+            }
+            _ => Self::default(),
+        }
+    }
+
+    /// Finds the columns that are named `prefix` and a location. A second column for the location, under one of the `companions`,
+    /// proves that it is one, whatever its name.
+    fn prefixed(header: &'a Header, prefix: &str, companions: &[&str]) -> Self {
+        Self::split(prefixed_columns(header, prefix), |name| {
+            is_attribute(name) && !companions.iter().any(|start| header.has(&format!("{start}{}", key(name))))
+        })
+    }
+
+    fn split(columns: Vec<(usize, &'a str)>, is_attribute: impl Fn(&str) -> bool) -> Self {
+        let (attributes, columns): (Vec<_>, _) =
+            columns.into_iter().partition(|(_, name)| is_attribute(name));
+        Self { columns, attributes: attributes.into_iter().map(|(column, _)| column).collect() }
+    }
+
+    /// Sets aside the columns that hold only text, and checks that the others hold stock. This is needed where nothing in a
+    /// column's name marks it as a location.
+    pub fn check_content(&mut self, header: &Header, sample: Sampler<'_>) -> Result<(), String> {
+        let columns: Vec<usize> = self.columns.iter().map(|(column, _)| *column).collect();
+        let contents = sample(&columns);
+        let has_stock = contents.iter().any(|content| !content.is_only_text());
+        let mut doubtful = Vec::new();
+        for (column, content) in columns.into_iter().zip(contents) {
+            if has_stock && content.is_only_text() {
+                self.columns.retain(|(other, _)| *other != column);
+                self.attributes.push(column);
+            } else if content.is_unlike_stock() {
+                doubtful.push(column);
+            }
+        }
+        if doubtful.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "the file has one column per location, but the values in {} do not look like stock; remove every column that is not a location",
+            header.listed(doubtful.into_iter())
+        ))
+    }
+
+    /// Keeps only the location that `--store` names, unless there is only one, which `--store` renames.
+    pub fn select(&mut self, header: &Header, store: &StoreId) -> Result<(), String> {
+        let all = header.listed(self.columns.iter().map(|(column, _)| *column));
+        if self.columns.len() > 1 {
+            self.columns.retain(|(_, name)| key(name) == key(store.as_str()));
+        }
+        if self.columns.len() == 1 {
+            return Ok(());
+        }
+        Err(format!(
+            "the file has one column per location, and --store {} does not select one of them: {all}. Pass the name of a location, or add --column quantity=HEADER to import that column into this store",
+            quoted(store.as_str())
+        ))
+    }
+
+    /// Returns each column with the store that is named after its location.
+    pub fn stores(&self, header: &Header) -> Result<Vec<(usize, StoreId)>, String> {
+        let mut stores = Vec::new();
+        let mut seen = HashSet::new();
+        for &(quantity, name) in &self.columns {
+            let column = quoted(header.name(quantity));
+            let store = StoreId::new(name).map_err(|error| format!("the column {column}: {error}"))?;
+            if !seen.insert(store.clone()) {
+                return Err(format!("the header has the column {column} twice; remove or rename one"));
+            }
+            stores.push((quantity, store));
+        }
+        Ok(stores)
+    }
+}
+
+/// Returns the columns whose key starts with `prefix`, each with the rest of its name.
+fn prefixed_columns<'a>(header: &'a Header, prefix: &str) -> Vec<(usize, &'a str)> {
+    let location = |column: usize| {
+        if !header.key(column).starts_with(prefix) {
+            return None;
+        }
+        let name = header.name(column);
+        let mut letters = name.char_indices().filter(|(_, c)| c.is_alphanumeric());
+        let (at, last) = letters.nth(prefix.len() - 1)?;
+        let rest = name[at + last.len_utf8()..].trim_start_matches(['_', '-', ':']).trim();
+        let rest = rest.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(rest);
+        (!rest.is_empty()).then_some((column, rest))
+    };
+    (0..header.width()).filter_map(location).collect()
+}
+
+/// Returns the columns of a Shopify export that Shopify does not name itself.
+fn shopify_columns(header: &Header) -> Vec<(usize, &str)> {
+    let is_location = |column: &usize| {
+        let key = header.key(*column);
+        let is_option = key.starts_with("option") && (key.ends_with("name") || key.ends_with("value"));
+        !key.is_empty()
+            && !is_option
+            && !is_listed(SHOPIFY_DETAILS, key)
+            && !header.is_claimed_for_other(*column)
+    };
+    (0..header.width()).filter(is_location).map(|column| (column, header.name(column))).collect()
+}

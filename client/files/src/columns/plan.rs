@@ -1,0 +1,236 @@
+//! Plans which columns of a stock file to read and which records to skip.
+
+use holdfast_model::StoreId;
+
+use super::candidates::{self, QUANTITY};
+use super::content::Sampler;
+use super::header::{Field, Header, Names};
+use super::layout::{Condition, Layout, RuleByKeys};
+use super::locations::Locations;
+use super::warnings::quoted;
+
+const SAFETY_STOCK: Names =
+    Names { field: Field::SafetyStock, exact: "safetyStock", tiers: &[&["safetystock"]] };
+const BACKORDER_LIMIT: Names =
+    Names { field: Field::BackorderLimit, exact: "backorderLimit", tiers: &[&["backorderlimit"]] };
+const LOW_STOCK_AT: Names =
+    Names { field: Field::LowStockAt, exact: "lowStockAt", tiers: &[&["lowstockat"]] };
+const RETIRED: Names = Names { field: Field::Retired, exact: "retired", tiers: &[&["retired"]] };
+
+/// The states of units that belong to records that an import does not create, each with its names and the consequence.
+const UNCARRIED: [(&str, &[&str], &str); 3] = [
+    (
+        "blocked",
+        &["blocked", "unavailable", "damaged", "quarantine", "quarantined"],
+        "import creates no blocks, so they go on sale unless this cluster blocks them too (holdfast block create)",
+    ),
+    (
+        "committed",
+        &["committed", "allocated"],
+        "import creates no orders, so they go on sale again unless this cluster has the paid orders too",
+    ),
+    (
+        "incoming",
+        &["incoming"],
+        "import creates no transfers, so announce any that this cluster lacks (holdfast transfer expect)",
+    ),
+];
+/// What a column's key may have before or after the name of a state.
+const STATE_AFFIXES: [&str; 6] = ["", "qty", "quantity", "units", "stock", "noteditable"];
+
+/// A column of units that an import cannot carry over.
+pub struct Uncarried {
+    pub column: usize,
+    pub state: &'static str,
+    pub consequence: &'static str,
+}
+
+/// Where the store of a row comes from.
+pub enum StoreSource {
+    Fixed(StoreId),
+    Column(usize),
+}
+
+impl StoreSource {
+    /// Decides between `--store` and the file's store column. Also returns that column if `--store` replaces it. `usual` is the
+    /// name that an error gives the column.
+    pub fn choose(
+        header: &Header,
+        store: Option<&StoreId>,
+        column: Option<usize>,
+        usual: &str,
+    ) -> Result<(Self, Option<usize>), String> {
+        match (store, column) {
+            (Some(store), _) => Ok((Self::Fixed(store.clone()), column)),
+            (None, Some(column)) => Ok((Self::Column(column), None)),
+            (None, None) => Err(header.missing(Field::Store, usual)),
+        }
+    }
+
+    /// Returns the store if it is the same for all rows.
+    pub fn fixed(&self) -> Option<StoreId> {
+        match self {
+            Self::Fixed(store) => Some(store.clone()),
+            Self::Column(_) => None,
+        }
+    }
+}
+
+/// A quantity column and its store. Each record yields one row per slot.
+pub struct Slot {
+    pub store: StoreSource,
+    pub quantity: usize,
+}
+
+/// Skips the records in which each of the columns meets its condition.
+pub struct SkipRule {
+    pub conditions: Vec<(usize, Condition)>,
+    pub label: &'static str,
+}
+
+/// The columns to read from a stock file.
+pub struct Plan {
+    pub layout: Layout,
+    pub item: usize,
+    /// The column that identifies an item whose cell in `item` is empty.
+    pub item_fallback: Option<usize>,
+    /// Never empty.
+    pub slots: Vec<Slot>,
+    pub safety_stock: Option<usize>,
+    pub backorder_limit: Option<usize>,
+    pub low_stock_at: Option<usize>,
+    pub retired: Option<usize>,
+    pub uncarried: Vec<Uncarried>,
+    pub skip_rules: Vec<SkipRule>,
+    /// The file's own store column, if `--store` replaces it.
+    pub replaced_store: Option<usize>,
+    /// The unread columns in which a shop's users enter new counts.
+    pub new_counts: Vec<usize>,
+    /// The columns `available` and `reserved` of Holdfast's own export, if on hand is read from `onHand`.
+    pub balance: Option<(usize, usize)>,
+    /// A warning about columns that could be expected to hold stock, but are not read.
+    pub unread_warning: Option<String>,
+}
+
+impl Plan {
+    /// Plans how to read a table. `store` is the value of `--store`.
+    pub fn new(header: &Header, store: Option<&StoreId>, sample: Sampler<'_>) -> Result<Self, String> {
+        use Field::{BackorderLimit, Item, LowStockAt, Quantity, Retired, SafetyStock, Store};
+        header.check_choices(&[Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired])?;
+        let layout = Layout::of(header);
+        let mut locations = Locations::of(header, layout);
+        if header.is_chosen(Quantity) {
+            let chosen = candidates::quantity(header, layout, sample)?;
+            locations.columns.retain(|(column, _)| *column == chosen);
+        }
+        let (item, slots, replaced_store) = if locations.columns.is_empty() || header.is_chosen(Store) {
+            // A missing store is reported last: --store, which its message suggests, would not repair the other faults.
+            let quantity = candidates::quantity(header, layout, sample)?;
+            let item = candidates::item(header, layout)?;
+            let column = candidates::store(header, layout)?;
+            if layout.is_prestashop() && store.is_none() && column.is_none() {
+                return Err(
+                    "a PrestaShop export does not say where its stock is. Give the store with --store"
+                        .to_owned(),
+                );
+            }
+            let (store, replaced) = StoreSource::choose(header, store, column, "storeId")?;
+            (item, vec![Slot { store, quantity }], replaced)
+        } else {
+            let slots = location_slots(header, layout, &mut locations, store, sample)?;
+            (candidates::item(header, layout)?, slots, None)
+        };
+        let is_new_count = |column: &usize| {
+            let key = header.key(*column);
+            (key == "onhandnew" || key.starts_with("newquantity"))
+                && slots.iter().all(|slot| slot.quantity != *column)
+        };
+        let new_counts = (0..header.width()).filter(is_new_count).collect();
+        let is_balanced = layout == Layout::Holdfast && !header.is_chosen(Quantity);
+        let item_fallback = layout.item_fallback_key().and_then(|key| header.position(key));
+        Ok(Self {
+            layout,
+            item,
+            item_fallback: item_fallback.filter(|column| *column != item && !header.is_chosen(Item)),
+            safety_stock: header.find(&SAFETY_STOCK)?,
+            backorder_limit: header.find(&BACKORDER_LIMIT)?,
+            low_stock_at: header.find(&LOW_STOCK_AT)?,
+            retired: header.find(&RETIRED)?,
+            uncarried: uncarried(header),
+            skip_rules: skip_rules(header, layout),
+            replaced_store,
+            new_counts,
+            balance: header.position("available").zip(header.position("reserved")).filter(|_| is_balanced),
+            unread_warning: unread_warning(header, &locations, slots[0].quantity),
+            slots,
+        })
+    }
+}
+
+/// Turns location columns into slots. `--store` selects the location of that name, or renames the only one.
+fn location_slots(
+    header: &Header,
+    layout: Layout,
+    locations: &mut Locations<'_>,
+    store: Option<&StoreId>,
+    sample: Sampler<'_>,
+) -> Result<Vec<Slot>, String> {
+    if let Some(store) = store {
+        locations.select(header, store)?;
+    }
+    if layout == Layout::ShopifyLocations && !header.is_chosen(Field::Quantity) {
+        locations.check_content(header, sample)?;
+    }
+    let stores = match store {
+        Some(store) => vec![(locations.columns[0].0, store.clone())],
+        None => locations.stores(header)?,
+    };
+    Ok(stores
+        .into_iter()
+        .map(|(quantity, store)| Slot { store: StoreSource::Fixed(store), quantity })
+        .collect())
+}
+
+fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -> Option<String> {
+    if header.is_chosen(Field::Quantity) {
+        return None;
+    }
+    if !locations.attributes.is_empty() {
+        return Some(format!(
+            "these columns were not read as stores, because they seem to hold money, a measure, a level or another property of the item: {}",
+            header.listed(locations.attributes.iter().copied())
+        ));
+    }
+    let rival = *header.unclaimed(&[QUANTITY]).first().filter(|_| header.name(quantity) == "available")?;
+    Some(format!(
+        "the quantity was read from \"available\", which is Holdfast's name for it, and not from {}",
+        quoted(header.name(rival))
+    ))
+}
+
+fn uncarried(header: &Header) -> Vec<Uncarried> {
+    let mut found = Vec::new();
+    for (state, names, consequence) in UNCARRIED {
+        let is_state = |column: &usize| {
+            let key = header.key(*column);
+            let mut affixes =
+                names.iter().filter_map(|name| key.strip_prefix(name).or(key.strip_suffix(name)));
+            affixes.any(|affix| STATE_AFFIXES.contains(&affix))
+        };
+        found.extend((0..header.width()).filter(is_state).map(|column| Uncarried {
+            column,
+            state,
+            consequence,
+        }));
+    }
+    found
+}
+
+fn skip_rules(header: &Header, layout: Layout) -> Vec<SkipRule> {
+    let resolve = |&(conditions, label): &RuleByKeys| {
+        let conditions =
+            conditions.iter().map(|(keys, condition)| Some((header.position(keys)?, *condition)));
+        Some(SkipRule { conditions: conditions.collect::<Option<_>>()?, label })
+    };
+    layout.skip_rules().iter().filter_map(resolve).collect()
+}
