@@ -1,5 +1,7 @@
 //! Reads the cluster's state of the rows that a file names, from linearizable snapshots.
 
+use std::collections::BTreeMap;
+
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::model::StoreId;
@@ -25,14 +27,19 @@ pub struct CurrentRow {
     pub has_moved: bool,
 }
 
-/// The cluster's rows, by their position in the file's table. It stays empty if none of them exists.
-#[derive(Default)]
-pub struct CurrentRows(Vec<Option<CurrentRow>>);
+/// What the cluster has of a file's rows and stores.
+pub struct CurrentRows {
+    /// The rows, by their position in the file's table. It stays empty if none of them exists.
+    rows: Vec<Option<CurrentRow>>,
+    /// The file's stores in which the cluster has no row at all, by their ID.
+    new_stores: BTreeMap<String, StoreId>,
+}
 
 impl CurrentRows {
     /// Reads every row of `table` that exists.
     pub async fn fetch(client: &Client, table: &StockTable) -> Result<Self, Error> {
-        let mut current = Self::default();
+        let new_stores = table.stores().map(|store| (store.as_str().to_owned(), store.clone())).collect();
+        let mut current = Self { rows: Vec::new(), new_stores };
         if table.stores().len() > MAX_STORE_SNAPSHOTS {
             match current.add_snapshot(client, table, None).await {
                 // A key that is limited to some stores must name each of them.
@@ -48,7 +55,12 @@ impl CurrentRows {
 
     /// Returns the row at `position` of the table, if it exists.
     pub fn get(&self, position: usize) -> Option<CurrentRow> {
-        self.0.get(position).copied().flatten()
+        self.rows.get(position).copied().flatten()
+    }
+
+    /// Returns the stores that the import creates, ordered by ID.
+    pub fn new_stores(&self) -> Vec<StoreId> {
+        self.new_stores.values().cloned().collect()
     }
 
     async fn add_snapshot(
@@ -70,10 +82,11 @@ impl CurrentRows {
                 }
                 Err(error) => return Err(error),
             };
+            self.new_stores.remove(row.store_id.as_str());
             let Some(position) = table.position(&row.store_id, &row.item_id) else { continue };
             let state = RowState::from(&row);
-            self.0.resize(table.rows.len(), None);
-            self.0[position] = Some(CurrentRow {
+            self.rows.resize(table.rows.len(), None);
+            self.rows[position] = Some(CurrentRow {
                 state,
                 counted: row.counted,
                 last_seq: row.last_seq,

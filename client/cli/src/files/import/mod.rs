@@ -6,6 +6,7 @@ mod commands;
 mod create_mode;
 mod current;
 mod history;
+mod new_stores;
 mod rejections;
 mod report;
 mod set_mode;
@@ -21,6 +22,7 @@ use holdfast_sdk::model::UtcMillis;
 use self::as_of::AsOf;
 pub use self::commands::{BATCH, create};
 use self::current::CurrentRows;
+use self::new_stores::NewStores;
 use self::rejections::Rejections;
 use self::report::{Report, Tally};
 use self::table::StockTable;
@@ -92,16 +94,20 @@ impl Import {
         for line in reader.describe().lines() {
             out.note(line);
         }
-        let detected = reader.detected();
+        let (detected, store_hint) = (reader.detected(), reader.store_hint());
         warnings.extend_from_slice(reader.warnings());
         drop(reader);
         for warning in &warnings {
             out.note(&format!("warning: {warning}"));
         }
 
+        let current = CurrentRows::fetch(client, &table).await?;
+        let new_stores = NewStores::new(current.new_stores(), store_hint);
+        new_stores.announce(out, self.dry_run, self.max_listed);
+
         let mut tally =
             Tally::new(self.dry_run, self.max_listed, out.progress(table.rows.len() as u64, "import"));
-        let applied = self.apply(client, &table, as_of, &mut tally).await;
+        let applied = self.apply(client, &table, &current, as_of, &mut tally).await;
         rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock)?;
         applied?;
 
@@ -114,6 +120,7 @@ impl Import {
             skipped_by_reason: &table.skipped,
             summed: table.summed,
             as_of: as_of.map(rfc3339),
+            new_stores,
             detected,
             warnings,
         };
@@ -133,18 +140,18 @@ impl Import {
         &self,
         client: &Client,
         table: &StockTable,
+        current: &CurrentRows,
         as_of: Option<UtcMillis>,
         tally: &mut Tally,
     ) -> CliResult {
-        let current = CurrentRows::fetch(client, table).await?;
         match (as_of, self.dry_run) {
-            (None, false) => create_mode::apply(client, &table.rows, &current, tally).await,
+            (None, false) => create_mode::apply(client, &table.rows, current, tally).await,
             (None, true) => {
-                create_mode::preview(&table.rows, &current, tally);
+                create_mode::preview(&table.rows, current, tally);
                 Ok(())
             }
-            (Some(as_of), false) => set_mode::apply(client, &table.rows, &current, as_of, tally).await,
-            (Some(as_of), true) => set_mode::preview(client, &table.rows, &current, as_of, tally).await,
+            (Some(as_of), false) => set_mode::apply(client, &table.rows, current, as_of, tally).await,
+            (Some(as_of), true) => set_mode::preview(client, &table.rows, current, as_of, tally).await,
         }
     }
 }

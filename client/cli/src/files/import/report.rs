@@ -10,6 +10,7 @@ use indicatif::ProgressBar;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::new_stores::NewStores;
 use super::table::{FileRow, RowState};
 use crate::output::Output;
 use crate::output::failure::CliResult;
@@ -145,6 +146,8 @@ pub struct Report<'a> {
     pub summed: u64,
     /// The time of the counts, in `--mode set`.
     pub as_of: Option<String>,
+    #[serde(flatten)]
+    pub new_stores: NewStores,
     pub detected: Value,
     pub warnings: Vec<String>,
 }

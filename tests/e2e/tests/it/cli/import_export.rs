@@ -115,6 +115,36 @@ async fn the_default_mode_reports_differences_duplicates_and_unusable_files() {
 }
 
 #[tokio::test]
+async fn every_run_names_the_stores_that_it_creates() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1 OTHER 1", 0).await;
+    shop.write("bins.csv", "SKU,Location,Qty\nA,Shelf 2,5\nA,Back room,7\nB,S1,1\n");
+    for mode in ["create", "set"] {
+        let report = shop.json(&format!("import bins.csv --dry-run --mode {mode}"), 0).await;
+        assert_eq!(report["newStores"], json!(["Back room", "Shelf 2"]));
+    }
+    let (_, stderr) = shop.run("import bins.csv --dry-run", 0).await;
+    assert!(stderr.contains("would create 2 new stores: \"Back room\", \"Shelf 2\""), "{stderr}");
+
+    let (_, advice) = stderr.trim().split_once("avoid this with ").expect(&stderr);
+    let report = shop.json(&format!("import bins.csv {}", advice.replace("STORE", "S1")), 0).await;
+    assert_eq!((&report["newStores"], &report["newStoresHint"]), (&json!([]), &Value::Null));
+    assert_eq!(shop.on_hand("A").await, 12);
+
+    let (_, stderr) = shop.run("import bins.csv", 0).await;
+    assert!(stderr.contains("will create 2 new stores"), "{stderr}");
+    let (_, stderr) = shop.run("import bins.csv", 0).await;
+    assert!(!stderr.contains("new store"), "{stderr}");
+
+    // With this many stores, the import reads one snapshot of all rows.
+    let lines: String = (1..=20).map(|number| format!("S{number},C,1\n")).collect();
+    shop.write("chain.csv", &format!("{HEADER}{lines}"));
+    let report = shop.json("import chain.csv --max-listed 1", 0).await;
+    let stores = report["newStores"].as_array().unwrap();
+    assert!(stores.len() == 19 && !stores.contains(&json!("S1")), "{stores:?}");
+}
+
+#[tokio::test]
 async fn a_sync_keeps_later_sales_and_is_predicted_by_its_dry_run() {
     let shop = Fixture::start().await;
     shop.write("opening.csv", &format!("{HEADER}S1,A,12\nS1,B,7\nS1,C,5\nS1,D,9\n"));
@@ -179,7 +209,7 @@ async fn a_missing_future_or_unreachable_time_is_handled_safely() {
     assert_eq!(shop.on_hand("A").await, 19);
 
     let last = shop.json("sku sale S1 A 1", 0).await["lastSeq"].clone();
-    shop.run(&format!("ledger trim {last}"), 0).await;
+    shop.run(&format!("ledger trim {last} --yes"), 0).await;
     shop.write("late.csv", "storeId,itemId,available,note\nS1,OTHER,1,\nS1,A,-30,aisle 4\n");
     let sync = format!("import late.csv --mode set --as-of {}", minutes_ago(30));
     for line in [format!("{sync} --dry-run"), sync] {
