@@ -5,7 +5,6 @@ use std::process::ExitCode;
 
 use holdfast_node::{Command, Config, Parsed, command_line, run};
 use holdfast_process::{EXIT_CANNOT_START, EXIT_STOPPED, Outcome, print_stderr, run_process, write_stdout};
-use holdfast_replica::Member;
 
 /// Requests make many small allocations that one thread allocates and another frees, which mimalloc handles well.
 #[global_allocator]
@@ -16,14 +15,13 @@ const PROGRAM: &str = "holdfast-node";
 fn main() -> ExitCode {
     match Parsed::from_env() {
         Ok(Parsed { command: Some(Command::Recover(recover)), .. }) => {
-            let member = Member { id: recover.id, peer: recover.peer.clone(), http: recover.http.clone() };
             if !recover.accept_data_loss {
                 print_stderr(recover.explanation());
                 return ExitCode::from(EXIT_CANNOT_START);
             }
-            match holdfast_replica::force_new_cluster(&recover.dir, &member) {
+            match recover.run() {
                 Ok(done) => print_result(&done, ExitCode::SUCCESS),
-                Err(error) => cannot_start(&error.to_string()),
+                Err(error) => cannot_start(&error),
             }
         }
         Ok(Parsed { command: Some(Command::VerifyBackup(verify)), .. }) => match verify.run() {

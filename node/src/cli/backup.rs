@@ -1,7 +1,7 @@
 //! The `verify-backup` and `restore` subcommands. They check backups and create the data directories of a new cluster from
 //! them, without a running cluster.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use holdfast_api::time;
@@ -10,6 +10,7 @@ use holdfast_replica::Member;
 use holdfast_replica::backup::{Chain, Checked, Restored, Target, check_file, restore};
 use serde_json::{Value, json};
 
+use super::ownership::{Owner, with_handover};
 use crate::config::parse_members;
 
 /// How many API keys the warning of `restore` names. The JSON report lists all of them.
@@ -91,8 +92,10 @@ impl Restore {
         };
         let chain = Chain::open(&self.files).map_err(|error| error.to_string())?;
         let random = || uuid::Uuid::new_v4().as_u128();
+        let (owner, created) = (Owner::of_nearest(&self.into), self.directories_to_create(&members));
         let restored =
-            restore(&chain, target, &members, &self.into, random).map_err(|error| error.to_string())?;
+            restore(&chain, target, &members, &self.into, random).map_err(|error| error.to_string());
+        let restored = with_handover(restored, owner.map_or(Ok(()), |owner| owner.adopt_created(&created)))?;
         let warnings: Vec<String> = early_stop_warning(target, &restored)
             .into_iter()
             .chain(trimmed_archive_warning(&restored))
@@ -105,6 +108,16 @@ impl Restore {
             holdfast_process::print_stderr(format_args!("warning: {warning}"));
         }
         Ok(restored_text(&restored, &members))
+    }
+
+    /// Returns the topmost directories that the restore creates, including those that it leaves behind if it fails.
+    fn directories_to_create(&self, members: &[Member]) -> Vec<PathBuf> {
+        let is_missing = |dir: &Path| !dir.as_os_str().is_empty() && dir.symlink_metadata().is_err();
+        if let Some(topmost) = self.into.ancestors().take_while(|dir| is_missing(dir)).last() {
+            return vec![topmost.to_owned()];
+        }
+        let dirs = members.iter().map(|member| self.into.join(format!("node-{}", member.id)));
+        dirs.flat_map(|dir| [dir.with_extension("partial"), dir]).filter(|dir| is_missing(dir)).collect()
     }
 }
 

@@ -1,12 +1,11 @@
 //! The subcommands of `holdfast-node`, which `main` dispatches. An operator runs them on backups or on the data directory
 //! of a stopped node.
 
-use std::path::PathBuf;
-
-use clap::{Args, Subcommand};
+use clap::Subcommand;
 use holdfast_process::Manual;
 
 use super::backup::{Restore, VerifyBackup};
+use super::recover::Recover;
 
 /// The subcommands, which run instead of a node.
 #[derive(Debug, Subcommand)]
@@ -23,37 +22,4 @@ pub enum Command {
     /// Generates shell completions or manual pages.
     #[command(flatten)]
     Manual(Manual),
-}
-
-/// The arguments of `recover`.
-#[derive(Debug, Args)]
-pub struct Recover {
-    /// ID of this node
-    #[arg(long, env = "HOLDFAST_ID")]
-    pub id: u64,
-    /// Data directory of this node, which must be stopped
-    #[arg(long, env = "HOLDFAST_DIR")]
-    pub dir: PathBuf,
-    /// Peer address of this node in the new cluster, host:port
-    #[arg(long, env = "HOLDFAST_PEER", default_value = "127.0.0.1:8087")]
-    pub peer: String,
-    /// Client address of this node in the new cluster, host:port
-    #[arg(long, env = "HOLDFAST_HTTP", default_value = "127.0.0.1:8082")]
-    pub http: String,
-    /// Perform the recovery; without this flag the command only explains the consequences
-    #[arg(long)]
-    pub accept_data_loss: bool,
-}
-
-impl Recover {
-    /// The warning that is printed when `--accept-data-loss` is not given.
-    #[must_use]
-    pub fn explanation(&self) -> String {
-        format!(
-            "This makes node {} the only member of a new cluster, with the data in its log. Do this only if the old cluster \
-             has permanently lost its quorum: acknowledged writes that were not replicated to this node are lost, and nodes of \
-             the old cluster must never be started again. To proceed, run the command again with --accept-data-loss.",
-            self.id
-        )
-    }
 }

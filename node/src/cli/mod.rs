@@ -2,6 +2,8 @@
 
 mod backup;
 mod command;
+mod ownership;
+mod recover;
 
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser};
