@@ -1033,6 +1033,40 @@ tests:
               runbook: docs/operating/monitoring.md#alerts
       - alertname: HoldfastNoBackup
         eval_time: 331m
+  - name: incremental backups succeed, and the node with the only full one returns after more than a day
+    interval: 15m
+    input_series:
+      - series: 'holdfast_backup_last_success_timestamp_seconds{job="holdfast-node",instance="n1"}'
+        values: '60+900x107'
+      - series: 'holdfast_backup_last_full_success_timestamp_seconds{job="holdfast-node",instance="n1"}'
+        values: '0x107'
+      - series: 'holdfast_backup_last_full_success_timestamp_seconds{job="holdfast-node",instance="n2"}'
+        values: '_x105 60x2'
+    alert_rule_test:
+      - alertname: HoldfastNoFullBackup
+        eval_time: 25h
+      - alertname: HoldfastNoFullBackup
+        eval_time: 1570m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "Incremental backups have completed, but no node reports a full one."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastFullBackupStale
+        eval_time: 1570m
+      - alertname: HoldfastFullBackupStale
+        eval_time: 1591m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+            exp_annotations:
+              summary: "The last completed full backup is 1d 2h 30m 0s old."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastNoFullBackup
+        eval_time: 1591m
+      - alertname: HoldfastBackupStale
+        eval_time: 1591m
   - name: no backup was ever taken
     interval: 1m
     input_series:

@@ -349,3 +349,20 @@ groups:
         annotations:
           summary: "No node reports a completed backup."
           runbook: docs/operating/monitoring.md#alerts
+      # Incremental backups can succeed while every full one fails.
+      - alert: HoldfastFullBackupStale
+        expr: time() - (max(max_over_time(holdfast_backup_last_full_success_timestamp_seconds[26h])) > 0) > 26 * 3600
+        for: 10m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The last completed full backup is {{ $value | humanizeDuration }} old."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastNoFullBackup
+        expr: max(max_over_time(holdfast_backup_last_full_success_timestamp_seconds[26h])) == 0 and max(max_over_time(holdfast_backup_last_success_timestamp_seconds[26h])) > 0
+        for: 26h
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Incremental backups have completed, but no node reports a full one."
+          runbook: docs/operating/monitoring.md#alerts

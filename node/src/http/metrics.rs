@@ -223,4 +223,9 @@ fn backups(out: &mut Text, app: &App, status: &Status) {
         "Unix time at which a backup from this node was last completed, or 0 if none was. Take the maximum across nodes.",
         app.last_backup().unix_seconds(status.cluster_id.as_deref().unwrap_or_default()),
     );
+    out.gauge(
+        "holdfast_backup_last_full_success_timestamp_seconds",
+        "Unix time at which a full backup from this node was last completed, or 0 if none was. Take the maximum across nodes.",
+        app.last_backup().full_unix_seconds(status.cluster_id.as_deref().unwrap_or_default()),
+    );
 }

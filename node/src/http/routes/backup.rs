@@ -32,17 +32,17 @@ pub async fn backup(State(app): State<App>, parts: Parts) -> Response {
 
 /// Records that the client has stored a backup.
 pub async fn backup_stored(State(app): State<App>, parts: Parts) -> Response {
-    let recorded = record_completion(&app).await;
+    let recorded = record_completion(&app, app.last_backup().take_confirmation()).await;
     let response = json(200, &serde_json::json!({"recorded": recorded}));
     Audited::new(&parts).write(&response);
     response
 }
 
 /// Returns false if this node belongs to no cluster, and so cannot have served a backup.
-async fn record_completion(app: &App) -> bool {
+async fn record_completion(app: &App, is_full: bool) -> bool {
     let Some(cluster) = app.replica().status().cluster_id else { return false };
     let app = app.clone();
-    blocking(move || app.last_backup().record(&cluster)).await.is_ok()
+    blocking(move || app.last_backup().record(&cluster, is_full)).await.is_ok()
 }
 
 async fn begin(app: &App, parts: &Parts) -> Result<Response, Problem> {
@@ -96,8 +96,13 @@ impl BackupStream {
         }
         let part = blocking(move || backup.next_part().map(|part| (part, backup))).await.map_err(failed)?;
         let (part, backup) = part.map_err(std::io::Error::other)?;
-        if part.is_none() && !self.awaits_confirmation {
-            record_completion(&self.app).await;
+        if part.is_none() {
+            let is_full = backup.head().base.is_none();
+            if self.awaits_confirmation {
+                self.app.last_backup().await_confirmation(is_full);
+            } else {
+                record_completion(&self.app, is_full).await;
+            }
         }
         self.backup = Some(backup);
         self.patience.mark_yielded();
