@@ -2,6 +2,7 @@
 
 use std::ffi::OsString;
 use std::fs::{File, Permissions};
+use std::io;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
@@ -22,16 +23,19 @@ pub struct AtomicFile {
 impl AtomicFile {
     /// Creates the temporary file for `path` with the permissions `mode`.
     pub fn create(path: &Path, mode: u32) -> Result<Self, Failure> {
-        let Some(name) = path.file_name() else {
-            return Err(Failure::file(path, &"the path does not end in a file name"));
-        };
+        Self::begin(path, mode).map_err(|error| Failure::file(path, &error))
+    }
+
+    /// Like [`Self::create`], for callers that need the kind of the error.
+    pub fn begin(path: &Path, mode: u32) -> io::Result<Self> {
+        let name =
+            path.file_name().ok_or_else(|| io::Error::other("the path does not end in a file name"))?;
         let mut prefix = OsString::from(name);
         prefix.push("#");
-        let made = Builder::new()
+        let file = Builder::new()
             .prefix(&prefix)
             .permissions(Permissions::from_mode(mode))
-            .tempfile_in(dir_of(path));
-        let file = made.map_err(|error| Failure::file(path, &error))?;
+            .tempfile_in(dir_of(path))?;
         Ok(Self { file, path: path.to_owned() })
     }
 
@@ -42,11 +46,15 @@ impl AtomicFile {
 
     /// Fsyncs the file, renames it over any existing file at the target path, and fsyncs the directory.
     pub fn finish(self) -> CliResult {
-        let Self { file, path } = self;
-        let failed = |error: std::io::Error| Failure::file(&path, &error);
-        file.as_file().sync_all().map_err(failed)?;
-        file.persist(&path).map_err(|error| failed(error.error))?;
-        File::open(dir_of(&path)).and_then(|dir| dir.sync_all()).map_err(failed)
+        let path = self.path.clone();
+        self.commit().map_err(|error| Failure::file(&path, &error))
+    }
+
+    /// Like [`Self::finish`], for callers that need the kind of the error.
+    pub fn commit(self) -> io::Result<()> {
+        self.file.as_file().sync_all()?;
+        self.file.persist(&self.path)?;
+        File::open(dir_of(&self.path))?.sync_all()
     }
 }
 

@@ -3,6 +3,7 @@
 
 mod atomic_file;
 mod bucket;
+mod compression;
 mod copies;
 mod header;
 mod names;
@@ -10,7 +11,10 @@ mod program;
 pub mod recover;
 mod repository;
 pub mod restore;
+mod retention;
 mod schedule;
+mod upload;
+mod verification;
 mod writer_lock;
 
 use std::ffi::OsString;
@@ -20,12 +24,15 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
+use bytes::Bytes;
 use clap::{Args, Subcommand};
+use futures_util::{Stream, TryStreamExt, stream};
 use holdfast_sdk::{Client, Download};
-use serde_json::json;
+use serde_json::{Value, json};
 
 pub use self::atomic_file::AtomicFile;
 use self::atomic_file::{SECRET_MODE, dir_of};
+use self::compression::Compression;
 pub use self::header::BackupHeader;
 use self::names::{BackupName, chains, orphans};
 pub use self::repository::{LocalFiles, Repository};
@@ -50,6 +57,8 @@ pub struct Backup {
     /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
     #[arg(long, value_name = "NODE")]
     node: Option<String>,
+    #[command(flatten)]
+    compression: Compression,
 }
 
 /// Subcommands of `holdfast backup`.
@@ -69,8 +78,9 @@ enum BackupCommand {
     /// Take full and incremental backups on a schedule, until interrupted
     ///
     /// Each backup is read back and verified. If the cluster or the destination is unreachable, the error is reported once and
-    /// the backup is retried. All state is kept with the backups, so the process can be stopped, killed or moved to another
-    /// machine at any time.
+    /// the backup is retried. If the destination is full, the oldest backups are deleted, but never the newest chain that passes
+    /// verification. All state is kept with the backups, so the process can be stopped, killed or moved to another machine at any
+    /// time.
     Schedule(Schedule),
 }
 
@@ -90,7 +100,7 @@ impl Backup {
         let nodes = nodes(client, self.node.as_deref()).await;
         let download = client.backup_to_confirm(&nodes, since.as_ref().map(BackupHeader::line)).await?;
         let node = download.node().to_owned();
-        let size = write(download, &file, out).await?;
+        let size = write(self.compression.apply(chunks(download)), &file, out).await?;
         confirm(client, &node, out).await;
         report(out, &file, &node, size, begun.elapsed().as_secs_f64())
     }
@@ -158,9 +168,27 @@ async fn confirm(client: &Client, node: &str, out: &Output) {
     }
 }
 
-/// Writes `download` to a temporary file, fsyncs it and renames it to `path`, so that a file at `path` is always complete and
+/// Returns the rest of a download as a stream.
+fn chunks(download: Download) -> impl Stream<Item = Result<Bytes, Failure>> {
+    stream::try_unfold(download, |mut download| async move {
+        Ok(download.next().await?.map(|part| (part, download)))
+    })
+}
+
+/// Prints an event of the scheduler as one line of text or JSON.
+fn report_event(out: &Output, text: &str, value: &Value) -> CliResult {
+    let line = if out.is_json() { format!("{value}\n") } else { format!("{text}\n") };
+    out.raw(line.as_bytes())
+}
+
+/// Writes `parts` to a temporary file, fsyncs it and renames it to `path`, so that a file at `path` is always complete and
 /// durable. Returns the backup's size in bytes.
-async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64, Failure> {
+async fn write(
+    parts: impl Stream<Item = Result<Bytes, Failure>>,
+    path: &Path,
+    out: &Output,
+) -> Result<u64, Failure> {
+    let mut parts = std::pin::pin!(parts);
     let failed = |error: std::io::Error| Failure::file(path, &error);
     let partial = path.with_file_name(match path.file_name() {
         Some(name) => format!("{}.partial", name.display()),
@@ -172,7 +200,7 @@ async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64,
     let bar = out.byte_progress(0, "backup");
     let mut size = 0;
     let written = loop {
-        match download.next().await {
+        match parts.try_next().await {
             Ok(Some(part)) => {
                 size += part.len() as u64;
                 bar.set_length(size);
@@ -182,7 +210,7 @@ async fn write(mut download: Download, path: &Path, out: &Output) -> Result<u64,
                 }
             }
             Ok(None) => break file.sync_all().map_err(failed),
-            Err(error) => break Err(error.into()),
+            Err(error) => break Err(error),
         }
     };
     bar.finish_and_clear();

@@ -32,6 +32,11 @@ impl BackupName {
         Some(Self { number, at, after: head.number("after-index"), upto: head.number("index")? })
     }
 
+    /// Returns whether this backup starts a chain.
+    pub fn is_full(&self) -> bool {
+        self.after.is_none()
+    }
+
     /// Parses a file name. Returns `None` if it is not the name of a scheduled backup.
     pub fn parse(text: &str) -> Option<Self> {
         let fields: Vec<&str> = text.split('_').collect();

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{Read, Seek, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -12,20 +12,17 @@ use futures_util::{Stream, TryStreamExt};
 use holdfast_sdk::model::UtcMillis;
 use object_store::local::LocalFileSystem;
 use object_store::path::Path as Key;
-use object_store::{MultipartUpload, ObjectStore, ObjectStoreExt};
+use object_store::{ObjectStore, ObjectStoreExt};
 
-use super::atomic_file::{AtomicFile, SECRET_MODE, dir_of};
+use super::atomic_file::dir_of;
 use super::bucket;
 use super::copies::TempCopies;
 use super::header::{BackupHeader, MAX_HEADER_BYTES};
 use super::names::{BackupName, Chain, chains, orphans};
+use super::upload::{WriteError, send_parts, write_file};
 use crate::output::failure::{CliResult, Failure};
 
 const S3_SCHEME: &str = "s3://";
-
-/// The part size of multipart uploads, which send one part at a time. S3 accepts at most 10,000 parts, and all but the last must
-/// have the same size.
-const PART_BYTES: usize = 16 << 20;
 
 /// A handle to a directory or bucket of backups. It is cheap to clone.
 #[derive(Debug, Clone)]
@@ -98,25 +95,42 @@ impl Repository {
         Failure::Usage(format!("{}: {error}", self.text))
     }
 
+    /// Returns the free space of a directory in bytes. That of a bucket is unknown.
+    pub fn free_bytes(&self) -> Option<u64> {
+        let disk = rustix::fs::statvfs(self.dir()?).ok()?;
+        Some(disk.f_bavail.saturating_mul(disk.f_frsize))
+    }
+
     /// Lists the backups, sorted by number.
     pub async fn names(&self) -> Result<Vec<BackupName>, Failure> {
+        Ok(self.list().await?.into_iter().map(|(name, _)| name).collect())
+    }
+
+    /// Lists the backups with their sizes in bytes, sorted by number.
+    pub async fn list(&self) -> Result<Vec<(BackupName, u64)>, Failure> {
         let listed = self.store.list_with_delimiter(None).await.map_err(|error| self.failed(&error))?;
-        let names = listed.objects.iter().filter_map(|object| BackupName::parse(object.location.filename()?));
-        let mut names: Vec<BackupName> = names.collect();
-        names.sort_by_key(|name| name.number);
+        let backups = listed.objects.iter();
+        let backups =
+            backups.filter_map(|object| Some((BackupName::parse(object.location.filename()?)?, object.size)));
+        let mut backups: Vec<(BackupName, u64)> = backups.collect();
+        backups.sort_by_key(|(name, _)| name.number);
         if let Some(last) = &self.last {
-            if !names.contains(last) {
+            if !backups.iter().any(|(name, _)| name == last) {
                 return Err(self.failed(&format!("cannot find backup {last}")));
             }
-            names.retain(|name| name.number < last.number || name == last);
+            backups.retain(|(name, _)| name.number < last.number || name == last);
         }
-        Ok(names)
+        Ok(backups)
     }
 
     /// Reads a backup's header. Returns `None` if the object does not start with one.
     pub async fn head(&self, name: &BackupName) -> Result<Option<BackupHeader>, Failure> {
-        let start = self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await;
-        Ok(BackupHeader::of(&start.map_err(|error| self.failed(&error))?))
+        match self.store.get_range(&key(name), 0..MAX_HEADER_BYTES).await {
+            Ok(start) => Ok(BackupHeader::of(&start)),
+            // An empty object has no range to read.
+            Err(_) if self.store.head(&key(name)).await.is_ok_and(|object| object.size == 0) => Ok(None),
+            Err(error) => Err(self.failed(&error)),
+        }
     }
 
     /// Selects the chain to restore from. `reaches` returns whether the backup with a given header extends to the restore point.
@@ -195,41 +209,23 @@ impl Repository {
         &self,
         name: &BackupName,
         parts: impl Stream<Item = Result<Bytes, Failure>>,
-    ) -> Result<u64, Failure> {
+    ) -> Result<u64, WriteError> {
         if let Some(dir) = &self.dir {
-            let path = dir.join(name.to_string());
-            let file = AtomicFile::create(&path, SECRET_MODE)?;
-            let size = save(parts, &path, file.file()).await?;
-            return file.finish().map(|()| size);
+            return write_file(parts, &dir.join(name.to_string())).await;
         }
         // A node disconnects a reader that stalls, as a slow upload would. So the backup is first downloaded to a temporary file.
         let temporary = std::env::temp_dir();
         let copy = tempfile::tempfile().map_err(|error| Failure::file(&temporary, &error))?;
         let size = save(parts, &temporary, &copy).await?;
-        let opened = self.store.put_multipart(&key(name)).await;
-        let mut upload = opened.map_err(|error| self.failed(&error))?;
-        let written = self.upload(&copy, upload.as_mut()).await;
+        let refused = |error: object_store::Error| WriteError::of_bucket(&error, size, self.failed(&error));
+        let mut upload = self.store.put_multipart(&key(name)).await.map_err(refused)?;
+        let written = send_parts(&copy, upload.as_mut(), refused).await;
         if written.is_err() {
             // A failed abort is ignored, because the original error is more useful. The leftover parts are not visible as a
             // backup, and removing them is left to the object store.
             let _ = upload.abort().await;
         }
         written.map(|()| size)
-    }
-
-    async fn upload(&self, mut copy: &File, upload: &mut dyn MultipartUpload) -> CliResult {
-        let failed = |error: object_store::Error| self.failed(&error);
-        let unread = |error: std::io::Error| Failure::file(&std::env::temp_dir(), &error);
-        copy.rewind().map_err(unread)?;
-        loop {
-            let mut part = Vec::new();
-            copy.take(PART_BYTES as u64).read_to_end(&mut part).map_err(unread)?;
-            if part.is_empty() {
-                break;
-            }
-            upload.put_part(part.into()).await.map_err(failed)?;
-        }
-        upload.complete().await.map(drop).map_err(failed)
     }
 
     /// Removes a backup.
@@ -319,7 +315,10 @@ mod tests {
     use object_store::throttle::{ThrottleConfig, ThrottledStore};
     use tokio::time::Instant;
 
+    use super::super::upload::MIN_PART_BYTES;
     use super::*;
+
+    const PART_BYTES: usize = MIN_PART_BYTES as usize;
 
     const HEAD: &str = "holdfast-backup 1 cluster=a index=7 seq=9\n";
 
@@ -334,7 +333,8 @@ mod tests {
         let size = repository.write(&name(1), parts(count)).await.ok().unwrap();
         assert_eq!(size, (count * HEAD.len() * 1000) as u64);
         let interrupted = parts(count).chain(stream::iter([Err(Failure::Check("it broke off".to_owned()))]));
-        assert_eq!(repository.write(&name(2), interrupted).await.err().unwrap().text(), "it broke off");
+        let written = repository.write(&name(2), interrupted).await;
+        assert!(matches!(written, Err(WriteError::Other(failure)) if failure.text() == "it broke off"));
         assert_eq!(repository.names().await.ok().unwrap(), [name(1)], "a partial upload is not listed");
         assert_eq!(repository.head(&name(1)).await.ok().unwrap().unwrap().number("seq"), Some(9));
         let files = repository.files(&[name(1)]).await.ok().unwrap();

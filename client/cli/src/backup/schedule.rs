@@ -10,28 +10,27 @@ use bytes::BytesMut;
 use clap::Args;
 use futures_util::{StreamExt, stream};
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::UtcMillis;
 use holdfast_sdk::{Client, Download, Error};
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::select;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
+use super::compression::Compression;
 use super::header::{BackupHeader, MAX_HEADER_BYTES};
-use super::names::{BackupName, chains, outdated};
+use super::names::{BackupName, chains};
 use super::repository::{Repository, now};
+use super::retention::{Policy, Pruner};
+use super::upload::WriteError;
+use super::verification::{Verdict, check};
 use super::writer_lock::LeaseObserver;
-use super::{confirm, nodes, verify_args};
-use crate::backup::program::run_node_captured;
+use super::{chunks, confirm, nodes, report_event};
 use crate::duration;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
 /// The backoff after the first failure. It doubles with each further failure, up to the backup interval.
 const INITIAL_BACKOFF: Duration = Duration::from_secs(5);
-
-/// The exit code of `holdfast-node verify-backup` for a corrupt file, as opposed to an intact file whose state fails a check.
-const EXIT_CORRUPT: u8 = 2;
 
 /// Arguments of `holdfast backup schedule`.
 #[derive(Debug, Args)]
@@ -49,9 +48,14 @@ pub struct Schedule {
     /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
     #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
     keep: Duration,
+    /// Delete several chains at once even though --keep is shorter than a day and than --full-every, which suggests a wrong unit
+    #[arg(long)]
+    accept_data_loss: bool,
     /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
     #[arg(long, value_name = "NODE")]
     node: Option<String>,
+    #[command(flatten)]
+    compression: Compression,
 }
 
 impl Schedule {
@@ -75,8 +79,7 @@ impl Schedule {
                 Err(failure) => {
                     let text = failure.text();
                     if trouble.is_new(&text) {
-                        let text = format!("the backup failed and will be tried again: {text}");
-                        out.failure(&Failure::Check(text));
+                        report_retry(out, &text);
                     }
                     trouble.next_backoff().min(self.every)
                 }
@@ -99,7 +102,10 @@ impl Schedule {
             return Ok(Some(left));
         }
         let claim = others.claim(&place).await?;
-        let writer = Writer { schedule: self, place: &place, client, out };
+        let policy =
+            Policy { keep: self.keep, full_every: self.full_every, accepts_data_loss: self.accept_data_loss };
+        let writer =
+            Writer { schedule: self, place: &place, pruner: Pruner::new(policy, &place, out), client, out };
         let done = select! {
             done = writer.make() => done.map(Some),
             () = stop => Ok(None),
@@ -112,6 +118,10 @@ impl Schedule {
     fn left(&self, names: &[BackupName]) -> Option<Duration> {
         names.last().and_then(|last| self.every.checked_sub(age(last))).filter(|left| !left.is_zero())
     }
+}
+
+fn report_retry(out: &Output, cause: &str) {
+    out.failure(&Failure::Check(format!("the backup failed and will be tried again: {cause}")));
 }
 
 /// Tracks the failures since the last success, for backoff and to suppress repeated error messages.
@@ -147,33 +157,49 @@ fn age(name: &BackupName) -> Duration {
 struct Writer<'a> {
     schedule: &'a Schedule,
     place: &'a Repository,
+    pruner: Pruner<'a>,
     client: &'a Client,
     out: &'a Output,
 }
 
 impl Writer<'_> {
-    /// Takes an incremental backup, then a full backup if one is due or the chain cannot be continued. The incremental backup is
-    /// taken even when a full one is due, so that every point in time between two chains stays restorable. Finally deletes the
-    /// backups that are past retention, and returns the time until the next backup is due.
+    /// Takes the backups that are due, and returns the time until the next one.
     async fn make(&self) -> Result<Duration, Failure> {
         let names = self.place.names().await?;
         // Another writer may have taken the backup just before this one got the lock.
         if let Some(left) = self.schedule.left(&names) {
             return Ok(left);
         }
+        match self.back_up(&names).await {
+            // A store may be slow to count freed space. Quick retries would meanwhile delete one chain each.
+            Err(failure) if self.pruner.has_evicted_in_vain() => report_retry(self.out, &failure.text()),
+            done => done?,
+        }
+        Ok(self.schedule.every)
+    }
+
+    /// Takes an incremental backup, then a full backup if one is due or the chain cannot be continued. The incremental backup is
+    /// taken even when a full one is due, so that every point in time between two chains stays restorable. Finally deletes the
+    /// backups that are past retention.
+    async fn back_up(&self, names: &[BackupName]) -> CliResult {
         let number = names.last().map_or(1, |last| last.number + 1);
-        let mut chain = chains(&names).pop().unwrap_or_default();
+        let mut chain = chains(names).pop().unwrap_or_default();
         let next = self.write_incremental(&chain, number).await?;
         let goes_on = next.is_some();
+        let full_number = number + u64::from(goes_on);
         chain.extend(next);
         if !goes_on || chain.first().is_some_and(|full| age(full) >= self.schedule.full_every) {
             if !chain.is_empty() {
-                self.check(&chain, &[]).await?;
+                self.pruner.verify(&chain).await?;
             }
-            self.write(number + u64::from(goes_on), None).await?;
+            self.write(full_number, None).await?;
+            return self.pruner.remove_expired().await.map(drop);
         }
-        self.prune().await?;
-        Ok(self.schedule.every)
+        self.pruner.remove_expired().await?;
+        if self.pruner.has_found_corrupt(&chain) {
+            self.write(full_number, None).await?;
+        }
+        Ok(())
     }
 
     /// Takes an incremental backup that continues `chain`. Returns `None` if the chain cannot be continued.
@@ -191,71 +217,65 @@ impl Writer<'_> {
             {
                 let text =
                     format!("cannot continue from {last}, taking a full backup instead: {}", problem.detail);
-                self.report(&text, &json!({"ended": last.to_string(), "detail": problem.detail}))?;
+                report_event(self.out, &text, &json!({"ended": last.to_string(), "detail": problem.detail}))?;
                 Ok(None)
             }
             written => written.map(Some),
         }
     }
 
+    /// Writes a backup, and deletes old ones if that is needed to store it.
+    async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
+        loop {
+            match self.write_once(number, since).await {
+                Ok(name) => return Ok(name),
+                Err(WriteError::Other(failure)) => return Err(failure),
+                // Not every store says that it is full, and expired backups are safe to delete whatever the cause.
+                Err(WriteError::Destination(failure)) => {
+                    if !self.pruner.remove_expired().await.unwrap_or(false) {
+                        return Err(failure);
+                    }
+                }
+                Err(WriteError::Full { needed_bytes, cause }) => {
+                    if !self.pruner.remove_expired().await? {
+                        self.pruner.evict_oldest(needed_bytes, &cause).await?;
+                    }
+                }
+            }
+        }
+    }
+
     /// Writes a backup, then reads it back and verifies it. The backup is incremental if `since` holds its predecessor's header. A
     /// full backup gets all checks of `holdfast backup verify`; an incremental backup is checked only for file integrity.
-    async fn write(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, Failure> {
+    async fn write_once(&self, number: u64, since: Option<&BackupHeader>) -> Result<BackupName, WriteError> {
         let begun = Instant::now();
         let nodes = nodes(self.client, self.schedule.node.as_deref()).await;
-        let mut download = self.client.backup_to_confirm(&nodes, since.map(BackupHeader::line)).await?;
+        let download = self.client.backup_to_confirm(&nodes, since.map(BackupHeader::line)).await;
+        let mut download = download.map_err(Failure::from)?;
         let node = download.node().to_owned();
         let (start, head) = read_header(&mut download).await?;
         let name = BackupName::new(number, now(), &head).ok_or_else(|| invalid_backup(&download))?;
-        let rest = stream::try_unfold(download, |mut download| async move {
-            Ok(download.next().await?.map(|part| (part, download)))
-        });
-        let size = self.place.write(&name, stream::iter([Ok(start.freeze())]).chain(rest)).await?;
-        let options = if since.is_some() { &["--each"][..] } else { &[] };
-        if !self.check(std::slice::from_ref(&name), options).await? {
+        let parts = stream::iter([Ok(start.freeze())]).chain(chunks(download));
+        let size = self.place.write(&name, self.schedule.compression.apply(parts)).await?;
+        self.pruner.note_stored();
+        let written = std::slice::from_ref(&name);
+        let verdict = match since {
+            Some(_) => check(self.place, written, &["--each"], self.out).await?,
+            None => self.pruner.verify(written).await?,
+        };
+        if verdict == Verdict::Corrupt {
             self.place.remove(&name).await?;
-            return Err(Failure::Check(format!("{name} failed verification and was removed")));
+            return Err(Failure::Check(format!("{name} failed verification and was removed")).into());
         }
         confirm(self.client, &node, self.out).await;
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
         let text = format!("created {name}, up to record {seq}: {size} bytes in {seconds:.1} s");
-        self.report(
+        report_event(
+            self.out,
             &text,
             &json!({"made": name.to_string(), "seq": seq, "sizeBytes": size, "seconds": seconds}),
         )?;
         Ok(name)
-    }
-
-    /// Reads backups back from the repository, verifies them and prints any problem. Returns false only if a file is corrupt; an
-    /// intact backup whose state fails a check is reported but still returns true.
-    async fn check(&self, names: &[BackupName], options: &[&str]) -> Result<bool, Failure> {
-        let files = self.place.files(names).await?;
-        let (code, said) = run_node_captured(verify_args(&files.paths, options)).await?;
-        if code != 0 {
-            let names: Vec<String> = names.iter().map(ToString::to_string).collect();
-            self.out.failure(&Failure::Check(format!("{}: {said}", names.join(" "))));
-        }
-        Ok(code != EXIT_CORRUPT)
-    }
-
-    /// Deletes the backups that the retention period no longer requires.
-    async fn prune(&self) -> CliResult {
-        let keep = i64::try_from(self.schedule.keep.as_millis()).unwrap_or(i64::MAX);
-        let since = UtcMillis(now().0.saturating_sub(keep));
-        let names = self.place.names().await?;
-        // A lost cluster takes no more backups, so each cluster's newest chain is kept even while another cluster writes here.
-        let newest = self.place.newest(&names).await?;
-        for name in outdated(&names, since, newest.into_values()) {
-            self.place.remove(&name).await?;
-            self.report(&format!("removed {name}"), &json!({"removed": name.to_string()}))?;
-        }
-        Ok(())
-    }
-
-    /// Prints an event as one line of text or JSON.
-    fn report(&self, text: &str, value: &Value) -> CliResult {
-        let line = if self.out.is_json() { format!("{value}\n") } else { format!("{text}\n") };
-        self.out.raw(line.as_bytes())
     }
 }
 

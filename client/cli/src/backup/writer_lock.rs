@@ -50,7 +50,8 @@ impl LeaseObserver {
             }
         }
         let sign = || Some(fastrand::u64(..).to_string());
-        place.set_object(NAME, sign()).await?;
+        // A full bucket refuses the lease too, and only a writer can free space in it. Any other failure recurs in the backup.
+        let _ = place.set_object(NAME, sign()).await;
         let renewed = place.clone();
         let renewing = tokio::spawn(async move {
             loop {

@@ -7,12 +7,14 @@
 //! The header is one line of text that includes the format version; `record` defines the rest. A *full* backup has the whole
 //! ledger and archive, a snapshot of the state, and the log since that snapshot. An *incremental* backup continues where its base
 //! ends. It has the ledger, the archive and the log since then, or its own snapshot if that part of the log has been compacted.
-//! Snapshot chunks, blocks and log entries are copied as members store them, so nothing is encoded only for backups.
+//! Snapshot chunks, blocks and log entries are copied as members store them, so nothing is encoded only for backups. The CLI
+//! compresses what follows the header line; see `compression`.
 //!
 //! `source` streams a backup from a running member. `chain`, `state` and `restore` read backups offline.
 
 mod archive_check;
 mod chain;
+mod compression;
 #[cfg(test)]
 mod fuzz;
 mod head;

@@ -10,7 +10,7 @@ use holdfast_model::{Digest, Seq, codec};
 use serde::{Deserialize, Serialize};
 
 use super::head::{Head, MAX_LINE_BYTES};
-use super::invalid_backup;
+use super::{compression, invalid_backup};
 
 /// The size of a record's length and checksum fields, in bytes.
 const HEADER: usize = 8;
@@ -120,9 +120,9 @@ impl Item {
 }
 
 /// Reads the records of a backup in order.
-pub struct Reader<R> {
+pub struct Reader {
     name: String,
-    input: R,
+    input: Box<dyn BufRead>,
     /// Whether the end record has been read.
     is_over: bool,
 }
@@ -131,22 +131,23 @@ pub struct Reader<R> {
 ///
 /// # Errors
 /// Fails on an I/O error, or if the file is not a backup.
-pub fn open(path: &Path) -> io::Result<(Head, Reader<BufReader<File>>)> {
+pub fn open(path: &Path) -> io::Result<(Head, Reader)> {
     let name = path.display().to_string();
     let file = File::open(path).map_err(|error| invalid_backup(&name, error))?;
     Reader::new(name, BufReader::with_capacity(READ_BYTES, file))
 }
 
-impl<R: BufRead> Reader<R> {
+impl Reader {
     /// Reads the header from `input`. `name` identifies the backup in error messages.
     ///
     /// # Errors
     /// Fails on an I/O error, or if the header is invalid.
-    pub fn new(name: String, mut input: R) -> io::Result<(Head, Self)> {
+    pub fn new(name: String, mut input: impl BufRead + 'static) -> io::Result<(Head, Self)> {
         let mut line = Vec::new();
         input.by_ref().take(MAX_LINE_BYTES as u64).read_until(b'\n', &mut line)?;
         let line = String::from_utf8_lossy(&line);
         let head = Head::parse(&line).map_err(|error| invalid_backup(&name, error))?;
+        let input = compression::records(input).map_err(|error| read_error(&name, &error))?;
         Ok((head, Self { name, input, is_over: false }))
     }
 
@@ -156,7 +157,7 @@ impl<R: BufRead> Reader<R> {
     /// Fails if a record is corrupt or missing, if data follows the end record, or on an I/O error.
     pub fn next(&mut self) -> io::Result<Option<Item>> {
         if self.is_over {
-            let more = self.input.fill_buf()?;
+            let more = self.input.fill_buf().map_err(|error| read_error(&self.name, &error))?;
             return if more.is_empty() {
                 Ok(None)
             } else {
@@ -172,11 +173,8 @@ impl<R: BufRead> Reader<R> {
     fn body(&mut self) -> io::Result<Bytes> {
         let mut header = [0; HEADER];
         let name = &self.name;
-        let short = |error: io::Error| match error.kind() {
-            io::ErrorKind::UnexpectedEof => invalid_backup(name, "it ends too early"),
-            _ => error,
-        };
-        self.input.read_exact(&mut header).map_err(short)?;
+        let failed = |error: io::Error| read_error(name, &error);
+        self.input.read_exact(&mut header).map_err(failed)?;
         let length = u32::from_le_bytes([header[0], header[1], header[2], header[3]]) as usize;
         let crc = u32::from_le_bytes([header[4], header[5], header[6], header[7]]);
         if length > MAX_RECORD_BYTES {
@@ -184,7 +182,7 @@ impl<R: BufRead> Reader<R> {
         }
         // Grow the buffer as data arrives, so that a corrupt length cannot cause a large allocation.
         let mut body = Vec::with_capacity(length.min(READ_BYTES));
-        self.input.by_ref().take(length as u64).read_to_end(&mut body)?;
+        self.input.by_ref().take(length as u64).read_to_end(&mut body).map_err(failed)?;
         if body.len() < length {
             return Err(invalid_backup(name, "it ends too early"));
         }
@@ -192,5 +190,13 @@ impl<R: BufRead> Reader<R> {
             return Err(invalid_backup(name, "a record's checksum is wrong"));
         }
         Ok(body.into())
+    }
+}
+
+/// Names the backup in an error of the file or of its decompression.
+fn read_error(name: &str, error: &io::Error) -> io::Error {
+    match error.kind() {
+        io::ErrorKind::UnexpectedEof => invalid_backup(name, "it ends too early"),
+        _ => invalid_backup(name, format_args!("it cannot be read: {error}")),
     }
 }

@@ -1,0 +1,203 @@
+//! Decides which scheduled backups to delete, announces that, and deletes them: those past `--keep`, and the oldest chains when the
+//! destination is full. The newest chain of each cluster that passes verification is never deleted.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::model::UtcMillis;
+use humantime::format_duration;
+use serde_json::json;
+
+use super::names::{BackupName, Chain, chains, outdated};
+use super::report_event;
+use super::repository::{Repository, now};
+use super::verification::{Verdict, check};
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+
+/// A shorter `--keep` probably has the wrong unit, unless full backups are as frequent.
+const SHORTEST_USUAL_KEEP: Duration = Duration::from_secs(86_400);
+
+/// The retention settings of a schedule.
+#[derive(Debug, Clone, Copy)]
+pub struct Policy {
+    pub keep: Duration,
+    pub full_every: Duration,
+    pub accepts_data_loss: bool,
+}
+
+impl Policy {
+    /// Returns whether deleting `expired` needs `--accept-data-loss`. Chains expire one at a time, so several at once mean that
+    /// `--keep` was shortened.
+    fn needs_confirmation(self, expired: &[BackupName]) -> bool {
+        !self.accepts_data_loss
+            && self.keep < self.full_every.min(SHORTEST_USUAL_KEEP)
+            && expired.iter().filter(|name| name.is_full()).count() > 1
+    }
+}
+
+/// Deletes backups during one run of the schedule, while the writer lock is held.
+pub struct Pruner<'a> {
+    policy: Policy,
+    place: &'a Repository,
+    out: &'a Output,
+    /// The chains that this run has verified.
+    verdicts: RefCell<Vec<(Chain, Verdict)>>,
+    /// The size of the backups within the retention period that were deleted for a backup that is not stored yet.
+    evicted_bytes: Cell<u64>,
+}
+
+impl<'a> Pruner<'a> {
+    pub fn new(policy: Policy, place: &'a Repository, out: &'a Output) -> Self {
+        Self { policy, place, out, verdicts: RefCell::default(), evicted_bytes: Cell::new(0) }
+    }
+
+    /// Verifies `chain`, unless this run has done so already.
+    pub async fn verify(&self, chain: &[BackupName]) -> Result<Verdict, Failure> {
+        let known =
+            self.verdicts.borrow().iter().find(|(known, _)| known == chain).map(|(_, verdict)| *verdict);
+        if let Some(verdict) = known {
+            return Ok(verdict);
+        }
+        let verdict = check(self.place, chain, &[], self.out).await?;
+        self.verdicts.borrow_mut().push((chain.to_vec(), verdict));
+        Ok(verdict)
+    }
+
+    /// Returns whether this run has found a corrupt file in `chain`.
+    pub fn has_found_corrupt(&self, chain: &[BackupName]) -> bool {
+        let is_corrupt =
+            |(known, verdict): &(Chain, Verdict)| *verdict == Verdict::Corrupt && chain.starts_with(known);
+        self.verdicts.borrow().iter().any(is_corrupt)
+    }
+
+    /// Returns whether backups within the retention period were deleted, and nothing has been stored since.
+    pub fn has_evicted_in_vain(&self) -> bool {
+        self.evicted_bytes.get() > 0
+    }
+
+    /// Notes that a backup has been stored.
+    pub fn note_stored(&self) {
+        self.evicted_bytes.set(0);
+    }
+
+    /// Deletes the backups that the retention period no longer requires. Returns whether there were any.
+    pub async fn remove_expired(&self) -> Result<bool, Failure> {
+        let keep_ms = i64::try_from(self.policy.keep.as_millis()).unwrap_or(i64::MAX);
+        let since = UtcMillis(now().0.saturating_sub(keep_ms));
+        let names = self.place.names().await?;
+        // A lost cluster takes no more backups, so each cluster's newest chain is kept even while another cluster writes here.
+        let mut kept: Vec<Chain> = self.place.newest(&names).await?.into_values().collect();
+        let expired = outdated(&names, since, kept.clone());
+        if expired.is_empty() {
+            return Ok(false);
+        }
+        let keep = format_duration(self.policy.keep);
+        if self.policy.needs_confirmation(&expired) {
+            self.out.failure(&Failure::Check(format!(
+                "--keep {keep} would delete {}, so they are kept. Check its unit (14d is days, 14m is minutes), or add \
+                 --accept-data-loss",
+                describe(&expired)
+            )));
+            return Ok(false);
+        }
+        kept.extend(self.last_good_chains(&names).await?);
+        let expired = outdated(&names, since, kept);
+        if !expired.is_empty() {
+            self.remove(&expired, "expired", &format!("they are older than --keep {keep}")).await?;
+        }
+        Ok(!expired.is_empty())
+    }
+
+    /// Deletes the oldest chain that can be spared, because a backup of `needed_bytes` did not fit.
+    ///
+    /// # Errors
+    /// Fails with `full` and advice if no deletion would help.
+    pub async fn evict_oldest(&self, needed_bytes: u64, full: &Failure) -> CliResult {
+        let refuse = |why: &str| {
+            let text =
+                format!("the destination has no space for a backup of {needed_bytes} bytes, and {why}");
+            Err(Failure::Usage(format!("{text}: {}", full.text())))
+        };
+        if self.evicted_bytes.get() >= needed_bytes {
+            return refuse(
+                "deleting as much did not help; check what else fills it, and whether it keeps deleted objects",
+            );
+        }
+        let listed = self.place.list().await?;
+        let names: Vec<BackupName> = listed.iter().map(|(name, _)| name.clone()).collect();
+        let size_of = |chain: &Chain| -> u64 {
+            listed.iter().filter(|(name, _)| chain.contains(name)).map(|(_, bytes)| bytes).sum()
+        };
+        let (mut spare, kept) = (chains(&names), self.last_good_chains(&names).await?);
+        spare.retain(|chain| !kept.contains(chain));
+        let Some(oldest) = spare.first() else {
+            return refuse("the last good chain is never deleted; give it space for at least two chains");
+        };
+        let spare_bytes: u64 = spare.iter().map(size_of).sum();
+        if self.place.free_bytes().is_some_and(|free| free.saturating_add(spare_bytes) < needed_bytes) {
+            return refuse("deleting all but the last good chain would not free enough; give it more space");
+        }
+        let doomed: Vec<BackupName> = oldest.iter().rev().cloned().collect();
+        self.out.failure(&Failure::Check(format!(
+            "the destination is full, so {} are deleted before --keep has passed; give it more space or shorten --keep",
+            describe(&doomed)
+        )));
+        self.remove(&doomed, "full", "the destination is full").await?;
+        self.evicted_bytes.set(self.evicted_bytes.get() + size_of(oldest));
+        Ok(())
+    }
+
+    /// Returns the chains that must survive. For each cluster, that is the newest chain that passes verification, and the newest
+    /// one after it that can still be restored in part. If a cluster has neither, it is its newest chain.
+    async fn last_good_chains(&self, names: &[BackupName]) -> Result<Vec<Chain>, Failure> {
+        let mut clusters: BTreeMap<String, Vec<Chain>> = BTreeMap::new();
+        for chain in chains(names).into_iter().rev() {
+            // A chain whose full backup has no header cannot be restored.
+            let head = self.place.head(&chain[0]).await?;
+            if let Some(cluster) = head.as_ref().and_then(|head| head.text("cluster")) {
+                clusters.entry(cluster.to_owned()).or_default().push(chain);
+            }
+        }
+        let mut kept = Vec::new();
+        for newest_first in clusters.values() {
+            let (mut good, mut partial) = (None, None);
+            // A cluster's only chain is kept whatever its verdict.
+            for chain in newest_first.iter().filter(|_| newest_first.len() > 1) {
+                if self.verify(chain).await? == Verdict::Good {
+                    good = Some(chain);
+                    break;
+                }
+                if partial.is_none() && self.verify(&chain[..1]).await? != Verdict::Corrupt {
+                    partial = Some(chain);
+                }
+            }
+            kept.extend(good.into_iter().chain(partial).cloned());
+            if good.is_none() && partial.is_none() {
+                kept.extend(newest_first.first().cloned());
+            }
+        }
+        Ok(kept)
+    }
+
+    /// Announces the deletion of `doomed`, which is newest first, and carries it out.
+    async fn remove(&self, doomed: &[BackupName], reason: &str, why: &str) -> CliResult {
+        let names: Vec<String> = doomed.iter().map(ToString::to_string).collect();
+        let text = format!("removing {}: {why}", describe(doomed));
+        report_event(self.out, &text, &json!({"removing": names, "reason": reason}))?;
+        for name in doomed {
+            self.place.remove(name).await?;
+            report_event(self.out, &format!("removed {name}"), &json!({"removed": name.to_string()}))?;
+        }
+        Ok(())
+    }
+}
+
+/// Says which restore points `backups` stand for.
+fn describe(backups: &[BackupName]) -> String {
+    let times = || backups.iter().map(|name| name.at);
+    let [from, upto] = [times().min(), times().max()].map(|at| at.map(rfc3339).unwrap_or_default());
+    format!("the backups from {from} to {upto} ({} in all)", backups.len())
+}
