@@ -1,51 +1,46 @@
 # Scheduled backups to a volume, which should not share storage with the nodes' volumes. For a bucket, change --to to
 # s3://BUCKET/PREFIX and put the AWS_* variables into the secret holdfast-bucket. ../README.md has the commands for the other secrets.
-# Registers the key, retrying until the cluster has a leader. Running it again changes nothing.
-apiVersion: batch/v1
-kind: Job
+# Registers the key, retrying until the cluster has a leader. It is a Pod because a Job's image cannot be changed. An init container
+# would keep the service from starting during an outage, and would register a revoked key again at every start.
+apiVersion: v1
+kind: Pod
 metadata:
   name: holdfast-backup-key
-  labels: { app.kubernetes.io/name: holdfast }
+  labels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: backup-key }
 spec:
-  backoffLimit: 100
-  ttlSecondsAfterFinished: 600
-  template:
-    metadata:
-      labels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: backup-key }
-    spec:
-      restartPolicy: OnFailure
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+  restartPolicy: OnFailure
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 65532
+    runAsGroup: 65532
+    fsGroup: 65532
+    seccompProfile: { type: RuntimeDefault }
+  containers:
+    - name: backup-key
+      image: holdfast:latest
+      imagePullPolicy: IfNotPresent
+      command: [/usr/local/bin/holdfast, key, create, backup, --role, admin, --secret-file, /secrets/backup/backup-key]
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: { type: RuntimeDefault }
-      containers:
-        - name: backup-key
-          image: holdfast:latest
-          imagePullPolicy: IfNotPresent
-          command: [/usr/local/bin/holdfast, key, create, backup, --role, admin, --secret-file, /secrets/backup/backup-key]
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          env:
-            - { name: HOLDFAST_ENDPOINTS, value: "holdfast-1.holdfast-nodes:8082,holdfast-2.holdfast-nodes:8082,holdfast-3.holdfast-nodes:8082" }
-            - { name: HOLDFAST_CA, value: /secrets/server/ca.crt }
-            - { name: HOLDFAST_API_KEY_FILE, value: /secrets/admin/admin-key }
-          resources:
-            requests: { cpu: 10m, memory: 32Mi }
-            limits: { memory: 128Mi }
-          volumeMounts:
-            - { name: server, mountPath: /secrets/server, readOnly: true }
-            - { name: admin, mountPath: /secrets/admin, readOnly: true }
-            - { name: backup, mountPath: /secrets/backup, readOnly: true }
-      volumes:
-        - { name: server, secret: { secretName: holdfast-server, defaultMode: 0440, items: [{ key: ca.crt, path: ca.crt }] } }
-        - { name: admin, secret: { secretName: holdfast-admin, defaultMode: 0440 } }
-        - { name: backup, secret: { secretName: holdfast-backup, defaultMode: 0440 } }
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: { drop: [ALL] }
+      env:
+        - { name: HOLDFAST_ENDPOINTS, value: "holdfast-1.holdfast-nodes:8082,holdfast-2.holdfast-nodes:8082,holdfast-3.holdfast-nodes:8082" }
+        - { name: HOLDFAST_CA, value: /secrets/server/ca.crt }
+        - { name: HOLDFAST_API_KEY_FILE, value: /secrets/admin/admin-key }
+      resources:
+        requests: { cpu: 10m, memory: 32Mi }
+        limits: { memory: 128Mi }
+      volumeMounts:
+        - { name: server, mountPath: /secrets/server, readOnly: true }
+        - { name: admin, mountPath: /secrets/admin, readOnly: true }
+        - { name: backup, mountPath: /secrets/backup, readOnly: true }
+  volumes:
+    - { name: server, secret: { secretName: holdfast-server, defaultMode: 0440, items: [{ key: ca.crt, path: ca.crt }] } }
+    - { name: admin, secret: { secretName: holdfast-admin, defaultMode: 0440 } }
+    - { name: backup, secret: { secretName: holdfast-backup, defaultMode: 0440 } }
 ---
 apiVersion: v1
 kind: PersistentVolumeClaim

@@ -1,5 +1,5 @@
-# Three nodes on three machines. ../README.md has the commands that create the secrets, and docs/operating/deploy.md those that
-# replace a volume or add a member. tests/e2e/tests/it/operations/kubernetes runs these settings and needs each on one line.
+# Three nodes on three machines. ../README.md has the commands that create the secrets, and docs/operating/kubernetes.md those that
+# upgrade, scale and restore. tests/e2e/tests/it/operations/kubernetes runs these settings and needs each on one line.
 apiVersion: v1
 kind: Service
 metadata:
@@ -49,6 +49,12 @@ spec:
     # Clients come from this namespace.
     - from: [{ podSelector: {} }]
       ports: [{ port: 8082, protocol: TCP }]
+    # Metrics share the client port, where the API still requires a key.
+    - from:
+        - { namespaceSelector: {}, podSelector: { matchLabels: { app.kubernetes.io/name: prometheus } } }
+        - { namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: monitoring } } }
+        - { namespaceSelector: { matchLabels: { holdfast-client: "true" } } }
+      ports: [{ port: 8082, protocol: TCP }]
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -57,6 +63,8 @@ metadata:
   labels: { app.kubernetes.io/name: holdfast }
 spec:
   serviceName: holdfast-nodes
+  # Keep this equal to the number of members: see admission.yaml. Do not delete the line, because the next apply would then scale
+  # the cluster to the default of one pod.
   replicas: 3
   # Needs Kubernetes 1.31. The ordinal is only a part of the address: a node's id is stored in its volume.
   ordinals: { start: 1 }

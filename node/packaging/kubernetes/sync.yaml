@@ -1,50 +1,45 @@
 # The sync service. ../README.md has the commands that create the secrets.
-# Registers the key, retrying until the cluster has a leader. Running it again changes nothing.
-apiVersion: batch/v1
-kind: Job
+# Registers the key, retrying until the cluster has a leader. It is a Pod because a Job's image cannot be changed. An init container
+# would keep the service from starting during an outage, and would register a revoked key again at every start.
+apiVersion: v1
+kind: Pod
 metadata:
   name: holdfast-sync-key
-  labels: { app.kubernetes.io/name: holdfast }
+  labels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: sync-key }
 spec:
-  backoffLimit: 100
-  ttlSecondsAfterFinished: 600
-  template:
-    metadata:
-      labels: { app.kubernetes.io/name: holdfast, app.kubernetes.io/component: sync-key }
-    spec:
-      restartPolicy: OnFailure
-      automountServiceAccountToken: false
-      enableServiceLinks: false
+  restartPolicy: OnFailure
+  automountServiceAccountToken: false
+  enableServiceLinks: false
+  securityContext:
+    runAsNonRoot: true
+    runAsUser: 65532
+    runAsGroup: 65532
+    fsGroup: 65532
+    seccompProfile: { type: RuntimeDefault }
+  containers:
+    - name: sync-key
+      image: holdfast:latest
+      imagePullPolicy: IfNotPresent
+      command: [/usr/local/bin/holdfast, key, create, sync, --role, admin, --secret-file, /secrets/sync/sync-key]
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
-        fsGroup: 65532
-        seccompProfile: { type: RuntimeDefault }
-      containers:
-        - name: sync-key
-          image: holdfast:latest
-          imagePullPolicy: IfNotPresent
-          command: [/usr/local/bin/holdfast, key, create, sync, --role, admin, --secret-file, /secrets/sync/sync-key]
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: { drop: [ALL] }
-          env:
-            - { name: HOLDFAST_ENDPOINTS, value: "holdfast-1.holdfast-nodes:8082,holdfast-2.holdfast-nodes:8082,holdfast-3.holdfast-nodes:8082" }
-            - { name: HOLDFAST_CA, value: /secrets/server/ca.crt }
-            - { name: HOLDFAST_API_KEY_FILE, value: /secrets/admin/admin-key }
-          resources:
-            requests: { cpu: 10m, memory: 32Mi }
-            limits: { memory: 128Mi }
-          volumeMounts:
-            - { name: server, mountPath: /secrets/server, readOnly: true }
-            - { name: admin, mountPath: /secrets/admin, readOnly: true }
-            - { name: sync, mountPath: /secrets/sync, readOnly: true }
-      volumes:
-        - { name: server, secret: { secretName: holdfast-server, defaultMode: 0440, items: [{ key: ca.crt, path: ca.crt }] } }
-        - { name: admin, secret: { secretName: holdfast-admin, defaultMode: 0440 } }
-        - { name: sync, secret: { secretName: holdfast-sync, defaultMode: 0440 } }
+        allowPrivilegeEscalation: false
+        readOnlyRootFilesystem: true
+        capabilities: { drop: [ALL] }
+      env:
+        - { name: HOLDFAST_ENDPOINTS, value: "holdfast-1.holdfast-nodes:8082,holdfast-2.holdfast-nodes:8082,holdfast-3.holdfast-nodes:8082" }
+        - { name: HOLDFAST_CA, value: /secrets/server/ca.crt }
+        - { name: HOLDFAST_API_KEY_FILE, value: /secrets/admin/admin-key }
+      resources:
+        requests: { cpu: 10m, memory: 32Mi }
+        limits: { memory: 128Mi }
+      volumeMounts:
+        - { name: server, mountPath: /secrets/server, readOnly: true }
+        - { name: admin, mountPath: /secrets/admin, readOnly: true }
+        - { name: sync, mountPath: /secrets/sync, readOnly: true }
+  volumes:
+    - { name: server, secret: { secretName: holdfast-server, defaultMode: 0440, items: [{ key: ca.crt, path: ca.crt }] } }
+    - { name: admin, secret: { secretName: holdfast-admin, defaultMode: 0440 } }
+    - { name: sync, secret: { secretName: holdfast-sync, defaultMode: 0440 } }
 ---
 apiVersion: v1
 kind: Service

@@ -1,6 +1,9 @@
-//! Replaces volumes, scales and runs the services under the settings of the Kubernetes manifests.
+//! Replaces volumes, scales and runs the services under the settings of the Kubernetes manifests. `scripts/kubernetes` applies the
+//! manifests to a real API server.
 
+mod manifests;
 mod pods;
+mod restore;
 
 use std::collections::BTreeSet;
 
@@ -58,11 +61,22 @@ async fn await_voters(pods: &Pods, count: usize) -> Vec<u64> {
     .await
 }
 
-/// Runs the Job that registers a service's key.
+/// Runs the Pod that registers a service's key.
 async fn register_key(pods: &Pods, service: &str) {
     let output =
-        pods.command(&format!("holdfast-{service}"), &object(service, "Job")).output().await.unwrap();
+        pods.command(&format!("holdfast-{service}"), &object(service, "Pod")).output().await.unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+}
+
+/// Waits until the scheduler has stored its first backup.
+async fn await_backup(pods: &Pods) {
+    // The name of an unfinished backup has a suffix that starts with `#`.
+    let is_stored = |name: &str| name.starts_with("000001_") && !name.contains('#');
+    eventually("a backup is stored", || async {
+        let mut files = std::fs::read_dir(pods.volume("holdfast-backup")).unwrap().flatten();
+        files.any(|file| is_stored(&file.file_name().to_string_lossy())).then_some(())
+    })
+    .await;
 }
 
 #[tokio::test]
@@ -165,9 +179,5 @@ async fn volumes_with_ordinal_ids_keep_working_and_the_services_run() {
         })
         .await;
     }
-    eventually("a backup is stored", || async {
-        let mut files = std::fs::read_dir(pods.volume("holdfast-backup")).unwrap().flatten();
-        files.any(|file| file.file_name().to_string_lossy().starts_with("000001_")).then_some(())
-    })
-    .await;
+    await_backup(&pods).await;
 }

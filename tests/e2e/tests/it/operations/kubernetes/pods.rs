@@ -26,11 +26,24 @@ fn packaging() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../../node/packaging")
 }
 
+/// Returns the directory that `kubectl apply` is given.
+pub fn manifest_dir() -> PathBuf {
+    packaging().join("kubernetes")
+}
+
 /// Returns the object of the given kind from a manifest.
 pub fn object(manifest: &str, kind: &str) -> String {
-    let text = fs::read_to_string(packaging().join(format!("kubernetes/{manifest}.yaml"))).unwrap();
+    let text = fs::read_to_string(manifest_dir().join(format!("{manifest}.yaml"))).unwrap();
     let found = text.split("\n---\n").find(|object| object.contains(&format!("\nkind: {kind}\n")));
     found.unwrap_or_else(|| panic!("{manifest}.yaml has no {kind}")).to_owned()
+}
+
+/// Removes the quotes of a YAML scalar that has no escapes.
+fn unquote(scalar: &str) -> &str {
+    ['"', '\'']
+        .into_iter()
+        .find_map(|quote| scalar.strip_prefix(quote)?.strip_suffix(quote))
+        .unwrap_or(scalar)
 }
 
 /// One namespace: its secrets, volumes and running pods.
@@ -83,8 +96,11 @@ impl Pods {
     }
 
     fn localize(&self, pod: &str, value: &str) -> String {
-        if value.starts_with("/secrets/") || value == "/scratch" {
+        if ["/secrets/", "/scratch", "/staging"].iter().any(|mount| value.starts_with(mount)) {
             return format!("{}{value}", self.dir.path().display());
+        }
+        if value == "/backups" {
+            return self.volume("holdfast-backup").display().to_string();
         }
         if let Some(rest) = value.strip_prefix("/data") {
             return format!("{}{rest}", self.volume(pod).display());
@@ -102,17 +118,18 @@ impl Pods {
         let listed =
             object.lines().find_map(|line| line.trim().strip_prefix("command: [")?.strip_suffix(']'));
         // The default is the image's entry point.
-        let mut words = listed.unwrap_or("/usr/local/bin/holdfast-node").split(", ");
-        let program = words.next().unwrap().strip_prefix("/usr/local/bin/").unwrap();
-        let mut command = Command::new(binary(program));
+        let mut words = listed.unwrap_or("/usr/local/bin/holdfast-node").split(", ").map(unquote);
+        let path = words.next().unwrap();
+        let program = path.strip_prefix("/usr/local/bin/");
+        let mut command = Command::new(program.map_or_else(|| PathBuf::from(path), binary));
         command.args(words.map(|word| self.localize(pod, word))).env_clear();
         for line in object.lines() {
             let entry = line.trim().strip_prefix("- { name: ").and_then(|entry| entry.strip_suffix(" }"));
             if let Some((name, value)) = entry.and_then(|entry| entry.split_once(", value: ")) {
-                command.env(name, self.localize(pod, value.trim_matches('"')));
+                command.env(name, self.localize(pod, unquote(value)));
             }
         }
-        if program != "holdfast" {
+        if program.is_some_and(|program| program != "holdfast") {
             command.arg("--stop-when-stdin-closes");
         }
         command.stdin(Stdio::piped()).kill_on_drop(true);
