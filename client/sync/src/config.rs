@@ -88,8 +88,8 @@ settings! {
     /// Interval for polling the cluster's list of subscriptions, in milliseconds [default: 2000]
     [value_name = "MS"] subscriptions_every_ms: u64 = "HOLDFAST_SYNC_SUBSCRIPTIONS_EVERY_MS";
     /// Brokers to publish the feed to, separated by spaces: nats://, amqp:// or kafka://HOST:PORT/NAME. Add +tls to the scheme
-    /// for TLS. Options follow a question mark: sasl, creds, cert, key and id; see the documentation. Keep a URL that contains a
-    /// password off the command line
+    /// for TLS. Options follow a question mark: sasl, creds, cert, key, id and partitioner; see the documentation. Keep a URL that
+    /// contains a password off the command line
     [value_name = "URL", value_delimiter = ' '] sink: Vec<String> = "HOLDFAST_SYNC_SINK";
     /// File containing the CA certificates of the brokers [default: those that this machine trusts]
     [value_name = "FILE"] sink_ca: PathBuf = "HOLDFAST_SYNC_SINK_CA";

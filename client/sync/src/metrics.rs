@@ -40,6 +40,8 @@ pub struct SinkMetrics {
     pub unroutable: u64,
     /// The number of failures to connect, publish or store the cursor since this process started.
     pub failures: u64,
+    /// The number of responses in which a Kafka broker imposed a throttle time.
+    pub throttled: u64,
     /// The number of feed records that the local view has applied but the broker has not yet acknowledged.
     pub lag: u64,
 }
@@ -135,6 +137,11 @@ fn write_sinks(out: &mut Text, sinks: &[SinkMetrics]) {
     let failures =
         out.counters("holdfast_sync_sink_failures_total", "Failures to publish the feed to a broker.");
     write(failures, |sink| sink.failures);
+    let throttled = out.counters(
+        "holdfast_sync_sink_throttled_requests_total",
+        "Requests after which a Kafka broker's quota made the sink wait.",
+    );
+    write(throttled, |sink| sink.throttled);
     let lag = out.gauges("holdfast_sync_sink_lag_records", "Feed records not yet published to a broker.");
     write(lag, |sink| sink.lag);
 }

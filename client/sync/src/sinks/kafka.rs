@@ -2,23 +2,32 @@
 //!
 //! Each message has a header with the cursor up to which all partitions had acknowledged every record when it was sent. A sink
 //! without a stored cursor recovers it from the last feed records in the partitions.
+//!
+//! The sink sends produce requests itself, with rskafka's protocol layer. rskafka's producer resends a request whose response
+//! carries a throttle time, although the broker has stored its records, and does not report any resend. Here a record is resent
+//! only if its partition has not acknowledged it, and every resend counts as a failure.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod connection;
+mod leaders;
+mod partitioner;
+mod produce;
+mod recovery;
+
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::{join_all, try_join_all};
+use futures_util::future::join_all;
 use holdfast_api::Cursor;
-use rskafka::BackoffConfig;
 use rskafka::chrono::{DateTime, Utc};
-use rskafka::client::error::Error;
-use rskafka::client::partition::{Compression, OffsetAt, PartitionClient, UnknownTopicHandling};
-use rskafka::client::{Client, ClientBuilder, Credentials, SaslConfig};
 use rskafka::record::Record;
-use tokio::time::timeout;
+use tokio::time::{Instant, sleep_until};
 
-use super::options::Sasl;
-use super::sink::{BATCH, MAX_SCANNED_MESSAGES, Message, Sink, parse_cursor, root_cause};
+use self::leaders::Leader;
+pub use self::partitioner::Partitioner;
+use super::backoff::Backoff;
+use super::sink::{Message, Sink};
+use super::status::SinkStatus;
 use super::target::Target;
 use crate::clock;
 
@@ -26,165 +35,130 @@ use crate::clock;
 const AFTER: &str = "holdfast-after";
 /// The name of the header that holds the feed cursor right after the message's own record.
 const CURSOR: &str = "holdfast-cursor";
-/// How long the Kafka client retries internally.
-const RETRY_DEADLINE: Duration = Duration::from_secs(10);
-/// The maximum size of the records in one produce request, in bytes. By default, a broker rejects a batch of more than 1 MB.
+/// The maximum size of the records that are in flight, in bytes. By default, a broker rejects a batch of more than 1 MB.
 const MAX_PRODUCE_BYTES: usize = 512 << 10;
-/// The size limit, in bytes, of a fetch request.
-const MAX_FETCH_BYTES: i32 = 1 << 20;
-/// The maximum wait of a fetch request, in milliseconds.
-const FETCH_MS: i32 = 1000;
-/// The time limit for scanning one partition. It is below the limit for the whole recovery, so the other partitions still count.
-const SCAN_TIMEOUT: Duration = Duration::from_secs(20);
+/// After a pause of this length, connections are checked before records are sent. Brokers close idle connections, and a produce
+/// request that fails on one cannot be told from a lost acknowledgement.
+const PROBE_AFTER: Duration = Duration::from_secs(1);
 
-/// The Kafka sink, which holds one client for each partition of the topic.
-pub struct Kafka(Vec<PartitionClient>);
+/// The Kafka sink, which holds a connection to each broker that leads a partition of the topic.
+pub struct Kafka {
+    to: Target,
+    status: Arc<SinkStatus>,
+    leaders: Vec<Leader>,
+    /// Whether the leaders must be looked up again, because a request has failed.
+    is_stale: bool,
+    /// When the brokers last responded.
+    used_at: Instant,
+    /// How long after that the brokers' quotas allow the next request.
+    throttle: Duration,
+}
 
 impl Sink for Kafka {
-    async fn open(to: &Target) -> Result<Self, String> {
-        let client = connect(to).await?;
-        let topics = client.list_topics().await.map_err(|error| root_cause(&error))?;
-        let topic = topics.into_iter().find(|topic| topic.name == to.name);
-        let topic = topic.ok_or_else(|| format!("there is no topic {}", to.name))?;
-        let partitions = topic.partitions.into_iter().map(|partition| {
-            client.partition_client(topic.name.as_str(), partition, UnknownTopicHandling::Error)
-        });
-        let partitions = try_join_all(partitions).await.map_err(|error| root_cause(&error))?;
-        if partitions.is_empty() {
-            return Err(format!("the topic {} has no partitions", to.name));
-        }
-        Ok(Self(partitions))
+    /// A throttle time has no upper limit.
+    const RETRIES_BATCHES: bool = true;
+
+    async fn open(to: &Target, status: &Arc<SinkStatus>) -> Result<Self, String> {
+        let leaders = leaders::connect(to, &[]).await?;
+        let (to, status) = (to.clone(), status.clone());
+        Ok(Self { to, status, leaders, is_stale: false, used_at: Instant::now(), throttle: Duration::ZERO })
     }
 
     async fn recover(&mut self) -> Result<Option<Cursor>, String> {
-        let mut scans = Vec::new();
-        for partition in &self.0 {
-            scans.push(timeout(SCAN_TIMEOUT, last_records(partition)));
-        }
-        let (mut marks, mut failure) = (Vec::new(), None);
-        for scan in join_all(scans).await {
-            match scan {
-                Ok(Ok(found)) => marks.extend(found),
-                Ok(Err(error)) => failure = Some(root_cause(&error)),
-                Err(_) => failure = Some("reading a partition timed out".to_owned()),
-            }
-        }
-        // Any partition yields a safe cursor, so an unreadable one matters only if the others have no feed records.
-        match (resume_cursor(&marks), failure) {
-            (None, Some(failure)) => Err(failure),
-            (cursor, _) => Ok(cursor),
-        }
+        recovery::read_cursor(&self.to, self.partition_count()).await
     }
 
     async fn publish(&mut self, after: &Cursor, messages: Vec<Message>) -> Result<u64, String> {
         let (after, timestamp) = (after.to_string(), now());
-        let mut parts = vec![Vec::new(); self.0.len()];
+        let mut pending = Vec::with_capacity(messages.len());
         for Message { cursor, key, body } in messages {
             let headers = [(AFTER, after.clone()), (CURSOR, cursor.to_string())];
             let headers = headers.map(|(name, text)| (name.to_owned(), text.into_bytes()));
-            // This is the partitioner that librdkafka uses.
-            let part = crc32fast::hash(key.as_bytes()) as usize % parts.len();
             let (key, value) = (Some(key.into_bytes()), Some(body));
-            parts[part].push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
+            pending.push(Record { key, value, headers: BTreeMap::from(headers), timestamp });
         }
-        let sent = self.0.iter().zip(parts).map(async |(partition, part)| {
-            for piece in produce_requests(part) {
-                partition.produce(piece, Compression::NoCompression).await?;
+        let mut backoff = Backoff::default();
+        while !pending.is_empty() {
+            let before = pending.len();
+            if let Err(error) = self.send_next(&mut pending).await {
+                self.is_stale = true;
+                self.status.fail_to_publish(&error);
+                backoff.wait(pending.len() < before).await;
             }
-            Ok(())
-        });
-        try_join_all(sent).await.map_err(|error: Error| root_cause(&error))?;
+        }
         Ok(0)
     }
 }
 
-/// Splits a partition's records, in order, into requests within the size limit. A larger record gets a request of its own.
-fn produce_requests(records: Vec<Record>) -> Vec<Vec<Record>> {
-    let (mut requests, mut bytes) = (Vec::<Vec<Record>>::new(), 0);
-    for record in records {
-        let size = record.approximate_size();
-        match requests.last_mut() {
-            Some(request) if bytes + size <= MAX_PRODUCE_BYTES => {
-                request.push(record);
-                bytes += size;
+impl Kafka {
+    fn partition_count(&self) -> usize {
+        self.leaders.iter().map(|leader| leader.partitions.len()).sum()
+    }
+
+    /// Sends the first records of `pending`, with one request to each leader, and removes those that are acknowledged.
+    async fn send_next(&mut self, pending: &mut Vec<Record>) -> Result<(), String> {
+        if !self.throttle.is_zero() {
+            sleep_until(self.used_at + self.throttle).await;
+        }
+        self.reconnect_if_needed().await?;
+
+        let (partitioner, count) = (self.to.options.partitioner.unwrap_or_default(), self.partition_count());
+        let mut by_partition = vec![Vec::new(); count];
+        let mut partitions = Vec::new();
+        for record in within_size_limit(pending) {
+            let index = partitioner.partition(record.key.as_deref().unwrap_or_default(), count);
+            by_partition[index].push(record);
+            partitions.push(index);
+        }
+        let mut requests = Vec::new();
+        for leader in &self.leaders {
+            requests.push(produce::send(leader, &self.to.name, &by_partition));
+        }
+        let outcomes = join_all(requests).await;
+
+        (self.used_at, self.throttle) = (Instant::now(), Duration::ZERO);
+        let (mut is_acknowledged, mut failure) = (vec![false; count], None);
+        for outcome in outcomes {
+            if !outcome.throttle.is_zero() {
+                holdfast_metrics::one(&self.status.throttled);
             }
-            _ => {
-                requests.push(vec![record]);
-                bytes = size;
+            self.throttle = self.throttle.max(outcome.throttle);
+            failure = failure.or(outcome.failure);
+            for index in outcome.acknowledged {
+                is_acknowledged[index] = true;
             }
         }
+        let mut partitions = partitions.into_iter();
+        pending.retain(|_| partitions.next().is_none_or(|index| !is_acknowledged[index]));
+        failure.map_or(Ok(()), Err)
     }
-    requests
-}
 
-async fn connect(to: &Target) -> Result<Client, String> {
-    let backoff = BackoffConfig { deadline: Some(RETRY_DEADLINE), ..BackoffConfig::default() };
-    let mut builder =
-        ClientBuilder::new(to.servers.clone()).client_id("holdfast-sync").backoff_config(backoff);
-    if let Some((username, password)) = to.credentials.clone() {
-        let credentials = Credentials { username, password };
-        builder = builder.sasl_config(match to.options.sasl {
-            // EXTERNAL is refused for Kafka when the URL is parsed.
-            Sasl::Plain | Sasl::External => SaslConfig::Plain(credentials),
-            Sasl::ScramSha256 => SaslConfig::ScramSha256(credentials),
-            Sasl::ScramSha512 => SaslConfig::ScramSha512(credentials),
-        });
-    }
-    if let Some(tls) = to.tls()? {
-        builder = builder.tls_config(Arc::new(tls));
-    }
-    builder.build().await.map_err(|error| root_cause(&error))
-}
-
-/// The sink's checkpoint, as read from a feed record in the topic.
-struct Mark {
-    timestamp_ms: i64,
-    /// The cursor before the record's batch.
-    after: Cursor,
-    /// The record's sequence number.
-    seq: u64,
-}
-
-impl Mark {
-    /// Returns `None` for another publisher's message.
-    fn of(record: &Record) -> Option<Self> {
-        let after = parse_cursor(record.headers.get(AFTER)?)?;
-        let own = record.headers.get(CURSOR).and_then(|text| parse_cursor(text));
-        let seq = own.map_or(after.seq, |own| own.seq);
-        Some(Self { timestamp_ms: record.timestamp.timestamp_millis(), after, seq })
-    }
-}
-
-/// Scans a partition backwards, one batch's worth of offsets at a time, until it finds feed records.
-async fn last_records(partition: &PartitionClient) -> Result<Vec<Mark>, Error> {
-    let mut end = partition.get_offset(OffsetAt::Latest).await?;
-    let earliest = partition.get_offset(OffsetAt::Earliest).await?;
-    let limit = earliest.max(end - i64::from(MAX_SCANNED_MESSAGES));
-    let mut marks = Vec::new();
-    while marks.is_empty() && end > limit {
-        let start = limit.max(end - BATCH as i64);
-        let mut offset = start;
-        while offset < end {
-            let (fetched, _) = partition.fetch_records(offset, 1..MAX_FETCH_BYTES, FETCH_MS).await?;
-            marks.extend(fetched.iter().filter_map(|fetched| Mark::of(&fetched.record)));
-            // Nothing is returned if only transaction markers or compacted offsets remain.
-            offset = fetched.last().map_or(end, |last| last.offset + 1);
+    async fn reconnect_if_needed(&mut self) -> Result<(), String> {
+        if !self.is_stale && self.used_at.elapsed() >= PROBE_AFTER {
+            let mut probes = Vec::new();
+            for leader in &self.leaders {
+                probes.push(leader.connection.is_alive());
+            }
+            self.is_stale = join_all(probes).await.contains(&false);
         }
-        end = start;
+        if self.is_stale {
+            let known: Vec<String> =
+                self.leaders.iter().map(|leader| leader.connection.address.clone()).collect();
+            self.leaders = leaders::connect(&self.to, &known).await?;
+            self.is_stale = false;
+        }
+        Ok(())
     }
-    Ok(marks)
 }
 
-/// Returns the cursor before the newest batch, advanced over that batch's records up to the first one that did not arrive.
-fn resume_cursor(marks: &[Mark]) -> Option<Cursor> {
-    let newest = marks.iter().max_by_key(|mark| (mark.timestamp_ms, mark.after.seq))?;
-    let arrived: BTreeSet<u64> =
-        marks.iter().filter(|mark| mark.after == newest.after).map(|mark| mark.seq).collect();
-    let mut cursor = newest.after.clone();
-    while let Some(next) = cursor.seq.checked_add(1).filter(|next| arrived.contains(next)) {
-        cursor.seq = next;
-    }
-    Some(cursor)
+/// The longest prefix of `records` that fits the size limit. A larger record is sent on its own.
+fn within_size_limit(records: &[Record]) -> &[Record] {
+    let mut bytes = 0;
+    let excess = records.iter().position(|record| {
+        bytes += record.approximate_size();
+        bytes > MAX_PRODUCE_BYTES
+    });
+    &records[..excess.map_or(records.len(), |index| index.max(1))]
 }
 
 fn now() -> DateTime<Utc> {
@@ -203,26 +177,13 @@ mod tests {
             headers: BTreeMap::new(),
             timestamp: now(),
         };
-        let requests = produce_requests([200, 200, 200, 600, 1, 2].map(record).into());
-        let kib =
-            |request: &Vec<Record>| request.iter().map(|record| record.approximate_size() >> 10).collect();
-        assert_eq!(
-            requests.iter().map(kib).collect::<Vec<Vec<_>>>(),
-            [vec![200, 200], vec![200], vec![600], vec![1, 2]]
-        );
-    }
-
-    #[test]
-    fn recovery_stops_at_the_first_record_that_did_not_arrive() {
-        let mark = |timestamp_ms, after: &str, seq| Mark { timestamp_ms, after: after.parse().unwrap(), seq };
-        let marks = [
-            mark(1, "old.90", 91),
-            mark(2, "e.0", 5),
-            mark(3, "e.5", 9),
-            mark(3, "e.5", 7),
-            mark(3, "e.5", 6),
-        ];
-        assert_eq!(resume_cursor(&marks), "e.7".parse().ok());
-        assert_eq!(resume_cursor(&[]), None);
+        let records = [200, 200, 200, 600, 1, 2].map(record);
+        let (mut rest, mut requests) = (&records[..], Vec::<Vec<usize>>::new());
+        while !rest.is_empty() {
+            let request = within_size_limit(rest);
+            requests.push(request.iter().map(|record| record.approximate_size() >> 10).collect());
+            rest = &rest[request.len()..];
+        }
+        assert_eq!(requests, [vec![200, 200], vec![200], vec![600], vec![1, 2]]);
     }
 }

@@ -3,6 +3,7 @@
 //! A sink's cursor is stored in the service's directory, and advances after the broker has acknowledged a batch. Only a sink that
 //! has no stored cursor reads its position from the broker, which may no longer know it.
 
+mod backoff;
 mod cursor_store;
 mod kafka;
 mod key;

@@ -3,6 +3,8 @@
 //! A message's ID is its cursor, so the server drops a repeated record within the stream's duplicate window. A pipelined message
 //! names the ID that it must follow, so a record is never stored unless all earlier ones were.
 
+use std::sync::Arc;
+
 use async_nats::jetstream::context::PublishErrorKind;
 use async_nats::jetstream::message::{PublishMessage, StreamMessage};
 use async_nats::jetstream::stream::{
@@ -14,6 +16,7 @@ use holdfast_api::{Cursor, Record};
 
 use super::options::with_creds;
 use super::sink::{BATCH, MAX_SCANNED_MESSAGES, Message, Sink, parse_cursor, root_cause};
+use super::status::SinkStatus;
 use super::target::Target;
 
 /// The subjects of feed records, after the stream's name.
@@ -31,7 +34,7 @@ pub struct Nats {
 }
 
 impl Sink for Nats {
-    async fn open(to: &Target) -> Result<Self, String> {
+    async fn open(to: &Target, _: &Arc<SinkStatus>) -> Result<Self, String> {
         let mut options = ConnectOptions::new().name("holdfast-sync");
         if let Some((user, password)) = &to.credentials {
             options = options.user_and_password(user.clone(), password.clone());

@@ -6,6 +6,8 @@ use async_nats::ConnectOptions;
 use holdfast_process::{expand_home, read_text};
 use percent_encoding::percent_decode_str;
 
+use super::kafka::Partitioner;
+
 /// A SASL mechanism.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Sasl {
@@ -33,6 +35,8 @@ pub struct Options {
     pub cert: Option<PathBuf>,
     /// The file with the client certificate's private key, if it is not in `cert`.
     pub key: Option<PathBuf>,
+    /// Overrides how keys are assigned to Kafka partitions.
+    pub partitioner: Option<Partitioner>,
 }
 
 impl Options {
@@ -56,7 +60,8 @@ impl Options {
                 "creds" => options.creds = Some(expand_home(Path::new(&value))?),
                 "cert" => options.cert = Some(expand_home(Path::new(&value))?),
                 "key" => options.key = Some(expand_home(Path::new(&value))?),
-                _ => return Err("it has an option other than sasl, creds, cert, key and id"),
+                "partitioner" => options.partitioner = Some(partitioner(&value)?),
+                _ => return Err("it has an option other than sasl, creds, cert, key, id and partitioner"),
             }
         }
         Ok(options)
@@ -70,6 +75,14 @@ fn sasl(name: &str) -> Result<Sasl, &'static str> {
         "scram-sha-512" => Ok(Sasl::ScramSha512),
         "external" => Ok(Sasl::External),
         _ => Err("its sasl option is not plain, scram-sha-256, scram-sha-512 or external"),
+    }
+}
+
+fn partitioner(name: &str) -> Result<Partitioner, &'static str> {
+    match name.to_ascii_lowercase().as_str() {
+        "crc32" => Ok(Partitioner::Crc32),
+        "murmur2" => Ok(Partitioner::Murmur2),
+        _ => Err("its partitioner option is not crc32 or murmur2"),
     }
 }
 

@@ -12,6 +12,7 @@ use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
+use super::backoff::Backoff;
 use super::kafka::Kafka;
 use super::nats::Nats;
 use super::position::Position;
@@ -22,9 +23,6 @@ use super::target::{Broker, Target};
 
 /// The time limit for connecting to a broker, for reading its position, and for it to acknowledge a batch.
 const BROKER_TIMEOUT: Duration = Duration::from_secs(30);
-/// The initial backoff after a failure. It doubles with each failure that made no progress.
-const FIRST_BACKOFF: Duration = Duration::from_millis(100);
-const MAX_BACKOFF: Duration = Duration::from_secs(10);
 /// How often reading the position from a connected broker may fail before the sink starts without it. With backoff the
 /// attempts outlast a broker's election, but a user that may only publish never succeeds.
 const RECOVERY_ATTEMPTS: u32 = 10;
@@ -47,7 +45,7 @@ pub async fn run(client: Client, to: Target, status: Arc<SinkStatus>) -> Infalli
 struct Publisher<'a> {
     client: &'a Client,
     to: &'a Target,
-    status: &'a SinkStatus,
+    status: &'a Arc<SinkStatus>,
     /// The generation of the cursor that this publisher may advance.
     generation: u64,
     failed_recoveries: u32,
@@ -55,7 +53,7 @@ struct Publisher<'a> {
 
 impl Publisher<'_> {
     async fn run(&mut self) {
-        let mut wait = FIRST_BACKOFF;
+        let mut backoff = Backoff::default();
         loop {
             let before = self.status.records.load(Ordering::Relaxed);
             let Err(error) = match self.to.broker {
@@ -63,17 +61,13 @@ impl Publisher<'_> {
                 Broker::RabbitMq => self.publish_until_failure::<RabbitMq>().await,
                 Broker::Kafka => self.publish_until_failure::<Kafka>().await,
             };
-            if self.status.fail(&error) {
-                tracing::warn!(sink = self.status.name, error, "cannot publish the feed to a sink; retrying");
-            }
-            let has_moved = self.status.records.load(Ordering::Relaxed) > before;
-            wait = if has_moved { FIRST_BACKOFF } else { (wait * 2).min(MAX_BACKOFF) };
-            tokio::time::sleep(wait.mul_f64(0.5 + fastrand::f64() / 2.0)).await;
+            self.status.fail_to_publish(&error);
+            backoff.wait(self.status.records.load(Ordering::Relaxed) > before).await;
         }
     }
 
     async fn publish_until_failure<S: Sink>(&mut self) -> Result<Infallible, String> {
-        let mut sink = within_timeout("connecting to the broker", S::open(self.to)).await?;
+        let mut sink = within_timeout("connecting to the broker", S::open(self.to, self.status)).await?;
         let mut after = if let Some(stored) = self.status.cursor.get() {
             stored
         } else if let Some(recovered) = self.recover(&mut sink).await? {
@@ -118,8 +112,12 @@ impl Publisher<'_> {
             if let Some(last) = messages.last().map(|message| message.cursor.clone()) {
                 let count = messages.len() as u64;
                 messages.retain(|message| Some(message.cursor.seq) != probe_seq);
-                let unroutable =
-                    within_timeout("publishing to the broker", sink.publish(&after, messages)).await?;
+                let published = sink.publish(&after, messages);
+                let unroutable = if S::RETRIES_BATCHES {
+                    published.await?
+                } else {
+                    within_timeout("publishing to the broker", published).await?
+                };
                 after = last;
                 if self.commit(sink, &after).await {
                     *self.status.last_error.lock() = None;

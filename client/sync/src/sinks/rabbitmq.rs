@@ -24,6 +24,7 @@ use tokio_rustls::TlsConnector;
 
 use super::options::Sasl;
 use super::sink::{Message, Sink, parse_cursor, root_cause};
+use super::status::SinkStatus;
 use super::target::Target;
 
 /// The default user and password, which RabbitMQ accepts only from localhost.
@@ -59,7 +60,7 @@ enum PublishConfirm {
 impl Sink for RabbitMq {
     const NEEDS_BINDINGS: bool = true;
 
-    async fn open(to: &Target) -> Result<Self, String> {
+    async fn open(to: &Target, _: &Arc<SinkStatus>) -> Result<Self, String> {
         let connection = connect(to).await?;
         let fails = |error: amqprs::error::Error| root_cause(&error);
         let exchange = to.name.clone();

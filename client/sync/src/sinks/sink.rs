@@ -1,8 +1,11 @@
 //! The interface between the publishing loop and each kind of broker.
 
+use std::sync::Arc;
+
 use holdfast_api::{Cursor, Record};
 
 use super::key;
+use super::status::SinkStatus;
 use super::target::Target;
 
 /// The maximum number of records published in one batch. At most one more batch is read ahead, so this bounds a sink's memory use.
@@ -17,8 +20,12 @@ pub trait Sink: Sized + Send {
     /// Whether the broker discards a message that no consumer has a binding for.
     const NEEDS_BINDINGS: bool = false;
 
+    /// Whether [`Self::publish`] has its own time limits, and counts and retries its failures. Otherwise the whole batch is
+    /// published again after a failure, including the records that the broker has acknowledged.
+    const RETRIES_BATCHES: bool = false;
+
     /// Connects to the broker.
-    fn open(to: &Target) -> impl Future<Output = Result<Self, String>> + Send;
+    fn open(to: &Target, status: &Arc<SinkStatus>) -> impl Future<Output = Result<Self, String>> + Send;
 
     /// Returns a cursor up to which the broker has received every record, or `None` if the broker cannot tell.
     fn recover(&mut self) -> impl Future<Output = Result<Option<Cursor>, String>> + Send;

@@ -24,6 +24,8 @@ pub struct SinkStatus {
     pub unroutable: AtomicU64,
     /// The number of failures to connect, publish or store the cursor since this process started.
     pub failures: AtomicU64,
+    /// The number of responses in which the broker imposed a throttle time.
+    pub throttled: AtomicU64,
     /// The latest failure, until a batch is published again.
     pub last_error: Mutex<Option<String>>,
 }
@@ -36,8 +38,8 @@ impl SinkStatus {
     pub fn open(to: &Target, dir: &Path) -> Result<Self, String> {
         let id = to.id();
         let cursor = CursorStore::open(dir, &id)?;
-        let (records, unroutable, failures, last_error) = Default::default();
-        Ok(Self { id, name: to.to_string(), cursor, records, unroutable, failures, last_error })
+        let (records, unroutable, failures, throttled, last_error) = Default::default();
+        Ok(Self { id, name: to.to_string(), cursor, records, unroutable, failures, throttled, last_error })
     }
 
     /// Samples the sink's metrics. Its lag is measured against the sequence number `last`.
@@ -47,7 +49,15 @@ impl SinkStatus {
             records: self.records.load(Ordering::Relaxed),
             unroutable: self.unroutable.load(Ordering::Relaxed),
             failures: self.failures.load(Ordering::Relaxed),
+            throttled: self.throttled.load(Ordering::Relaxed),
             lag: last.saturating_sub(self.cursor.get().map_or(0, |cursor| cursor.seq)),
+        }
+    }
+
+    /// Counts and logs a failure after which publishing is retried.
+    pub(super) fn fail_to_publish(&self, error: &str) {
+        if self.fail(error) {
+            tracing::warn!(sink = self.name, error, "cannot publish the feed to a sink; retrying");
         }
     }
 

@@ -117,13 +117,14 @@ impl Target {
 
     /// Checks that the options fit the broker and each other.
     fn check_options(&self) -> Result<(), &'static str> {
-        let Options { id, sasl, creds, cert, key } = &self.options;
+        let Options { id, sasl, creds, cert, key, partitioner } = &self.options;
         let is_scram = matches!(sasl, Sasl::ScramSha256 | Sasl::ScramSha512);
         let (is_external, has_password) = (*sasl == Sasl::External, self.credentials.is_some());
         let has_bad_id = id.as_deref().is_some_and(|id| !is_name(id) || id.starts_with('.'));
         let faults = [
             (has_bad_id, "its id must be 1 to 200 letters, digits or any of - _ ., without a leading dot"),
             (is_scram && self.broker != Broker::Kafka, "SCRAM is only for kafka://"),
+            (partitioner.is_some() && self.broker != Broker::Kafka, "partitioner is only for kafka://"),
             (is_scram && !has_password, "SCRAM needs USER:PASSWORD@ before the host"),
             (is_external && self.broker != Broker::RabbitMq, "sasl=external is only for amqp+tls://"),
             (
@@ -234,7 +235,7 @@ mod tests {
         let id = |text: &str| text.parse::<Target>().unwrap().id();
         assert_eq!(
             id("kafka://a:1,b:1/t"),
-            id("kafka+tls://me:pw@b:1,a:1/t?sasl=SCRAM-SHA-512&cert=/etc/c.pem")
+            id("kafka+tls://me:pw@b:1,a:1/t?sasl=SCRAM-SHA-512&cert=/etc/c.pem&partitioner=murmur2")
         );
         assert_eq!(id("amqp://a:1/t"), id("amqp://a:1/%2F/t"));
         assert_eq!(id("amqp://a:1/t?id=stock"), "stock");
@@ -278,6 +279,8 @@ mod tests {
             "kafka://a:1/a?sasl=scram-sha-256",
             "kafka://me:pw@a:1/a?sasl=gssapi",
             "kafka://a:1/a?creds=f",
+            "kafka://a:1/a?partitioner=random",
+            "nats://a:1/a?partitioner=crc32",
             "amqp+tls://a:1/a?sasl=external",
         ] {
             assert!(bad.parse::<Target>().is_err(), "{bad:?}");
