@@ -22,11 +22,11 @@ use crate::{Certificates, Sync, eventually};
 use crate::{Requirement, nats_operator, skip};
 
 /// The name of the stream, exchange or topic.
-const NAME: &str = "holdfast";
+pub(crate) const NAME: &str = "holdfast";
 /// The user name that the NATS and RabbitMQ servers accept.
-const USER: &str = "till";
+pub(crate) const USER: &str = "till";
 /// The password, in plain and in percent-encoded form.
-const PASSWORD: [&str; 2] = ["s3cret@x", "s3cret%40x"];
+pub(crate) const PASSWORD: [&str; 2] = ["s3cret@x", "s3cret%40x"];
 /// RabbitMQ's own start script. The wrapper on the PATH switches to another user and uses fixed directories.
 const RABBITMQ: &str = "/usr/lib/rabbitmq/bin/rabbitmq-server";
 
@@ -50,7 +50,7 @@ pub trait Broker {
 }
 
 /// Builds a command whose process is killed when the test exits, even if the test crashes.
-fn program(path: &str) -> Command {
+pub(crate) fn program(path: &str) -> Command {
     let mut command = Command::new("setpriv");
     command.args(["--pdeathsig", "KILL", "--", path]).kill_on_drop(true);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
@@ -76,12 +76,12 @@ async fn kill(child: &mut Option<Child>) {
     child.take().expect("the broker is running").kill().await.expect("the child process is killed");
 }
 
-fn text(path: &Path) -> String {
+pub(crate) fn text(path: &Path) -> String {
     path.to_str().expect("a UTF-8 path").to_owned()
 }
 
 /// Returns the broker URL options that make the sync service present the broker's own certificate as its TLS client certificate.
-fn client_certificate(certificates: &Certificates) -> String {
+pub(crate) fn client_certificate(certificates: &Certificates) -> String {
     let dir = text(&certificates.server());
     format!("cert={dir}/tls.crt&key={dir}/tls.key")
 }
@@ -355,7 +355,7 @@ impl Broker for RabbitMqServer {
 
 /// The mock Kafka broker of librdkafka, run by kcat. It keeps four partitions in memory.
 pub struct KafkaMock {
-    address: String,
+    pub(crate) address: String,
     /// Keeps the stderr pipe open, because kcat would exit on writing to a closed pipe.
     _stderr: Lines<BufReader<ChildStderr>>,
     _child: Child,
@@ -389,6 +389,22 @@ impl KafkaMock {
         drop(stdin);
         assert!(child.wait().await.expect("kcat ends").success(), "kcat {flags:?}");
     }
+
+    /// Returns the key and the partition of every message.
+    pub async fn partitions(&self) -> Vec<(String, u64)> {
+        let read =
+            |message: &Value| Some((message["key"].as_str()?.to_owned(), message["partition"].as_u64()?));
+        self.messages().await.iter().map(|message| read(message).expect("a key and a partition")).collect()
+    }
+
+    /// Returns every message in kcat's JSON format.
+    async fn messages(&self) -> Vec<Value> {
+        let mut command = program("kcat");
+        command.args(["-C", "-b", &self.address, "-t", NAME, "-o", "beginning", "-e", "-q", "-J"]);
+        let output = command.stdout(Stdio::piped()).output().await.expect("kcat runs");
+        let lines = output.stdout.split(|&byte| byte == b'\n').filter(|line| !line.is_empty());
+        lines.map(|line| serde_json::from_slice(line).expect("a line of JSON")).collect()
+    }
 }
 
 impl Broker for KafkaMock {
@@ -400,16 +416,11 @@ impl Broker for KafkaMock {
     async fn crash(&mut self) {}
 
     async fn published(&mut self) -> Vec<Published> {
-        let mut command = program("kcat");
-        command.args(["-C", "-b", &self.address, "-t", NAME, "-o", "beginning", "-e", "-q", "-J"]);
-        let output = command.stdout(Stdio::piped()).output().await.expect("kcat runs");
-        let lines = output.stdout.split(|&byte| byte == b'\n').filter(|line| !line.is_empty());
-        let read = |line: &[u8]| {
-            let message: Value = serde_json::from_slice(line).expect("a line of JSON");
+        let read = |message: &Value| {
             let record = message["payload"].as_str().expect("a string payload");
             let key = message["key"].as_str().expect("a key").to_owned();
             (key, serde_json::from_str(record).expect("a record"))
         };
-        lines.map(read).collect()
+        self.messages().await.iter().map(read).collect()
     }
 }

@@ -3,5 +3,6 @@
 pub mod authorization;
 pub mod cors;
 pub mod identity_providers;
+pub mod keycloak;
 pub mod store_keys;
 pub mod tls;

@@ -47,7 +47,7 @@ async fn ledger(http: &Http) -> Vec<Value> {
 }
 
 /// Reads a metric of the sync service, ignoring its labels.
-async fn metric(sync: &Sync, name: &str) -> Option<u64> {
+pub async fn metric(sync: &Sync, name: &str) -> Option<u64> {
     let text = sync.http().get("/metrics").await.text;
     text.lines().find(|line| line.starts_with(name))?.rsplit_once(' ')?.1.parse().ok()
 }
@@ -79,7 +79,7 @@ fn deduplicate(published: &[Published]) -> BTreeMap<String, Vec<&Value>> {
     by_key
 }
 
-async fn every_record_arrives(mut broker: impl Broker) {
+pub async fn every_record_arrives(mut broker: impl Broker) {
     let mut cluster = Cluster::start(1).await;
     let leader = cluster.leader_http().await;
     for (store, item) in ROWS {
