@@ -7,6 +7,7 @@ mod axe;
 mod broker;
 mod browser;
 mod bucket;
+mod bucket_quota;
 mod caller;
 mod certificates;
 mod cli;

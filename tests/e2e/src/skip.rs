@@ -30,6 +30,8 @@ pub enum Requirement {
     NetworkNamespace,
     /// A limit of more than 10,000 open files.
     OpenFiles,
+    /// Permission to give files to another user.
+    Root,
 }
 
 impl Requirement {
@@ -44,6 +46,7 @@ impl Requirement {
             Self::Fuse => ("fuse", "run as root on a machine with /dev/fuse"),
             Self::MountNamespace => ("mount-namespace", "run as root, with permission to mount"),
             Self::NetworkNamespace => ("network-namespace", "run as root, with iproute2 installed"),
+            Self::Root => ("root", "run as root"),
             Self::OpenFiles => ("open-files", "raise the hard limit of open files (ulimit -Hn) to 20000"),
         };
         (name, remedy.to_owned())

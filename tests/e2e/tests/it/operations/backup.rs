@@ -21,7 +21,10 @@ async fn holdfast(endpoints: &[&str], args: &[&str]) -> (i32, String) {
 async fn holdfast_with(variables: &Variables, endpoints: &[&str], args: &[&str]) -> (i32, String) {
     let mut command = Command::new(binary("holdfast"));
     command.args(["--endpoints", &endpoints.join(",")]).args(args).kill_on_drop(true);
-    command.envs(variables.iter().cloned());
+    finish(command.envs(variables.iter().cloned())).await
+}
+
+async fn finish(command: &mut Command) -> (i32, String) {
     let output = command.output().await.expect("the command runs");
     let text =
         [output.stdout, output.stderr].map(|text| String::from_utf8_lossy(&text).into_owned()).concat();
@@ -43,13 +46,36 @@ pub struct Shop {
     pub cluster: Cluster,
     dir: TempDir,
     /// The environment variables that the CLI needs, such as S3 credentials or an API key.
-    variables: Vec<(&'static str, String)>,
+    pub variables: Vec<(&'static str, String)>,
+    /// The command prefix under which [`Self::run`] and the scheduler run.
+    pub wrapper: Vec<String>,
 }
 
 impl Shop {
     pub async fn open() -> Self {
+        Self::of(Cluster::start(3).await)
+    }
+
+    pub async fn with_one_node() -> Self {
+        Self::of(Cluster::start(1).await)
+    }
+
+    fn of(cluster: Cluster) -> Self {
         let dir = tempfile::tempdir().expect("a temporary directory");
-        Self { cluster: Cluster::start(3).await, dir, variables: Vec::new() }
+        Self { cluster, dir, variables: Vec::new(), wrapper: Vec::new() }
+    }
+
+    fn command(&self) -> Command {
+        let mut line = self.wrapper.iter().map(PathBuf::from).chain([binary("holdfast")]);
+        let mut command = Command::new(line.next().expect("a program"));
+        command.args(line).args(["--endpoints", &self.nodes().join(",")]);
+        command.envs(self.variables.iter().cloned()).kill_on_drop(true);
+        command
+    }
+
+    /// Runs the CLI, and returns its exit code and its combined standard output and error.
+    pub async fn run(&self, args: &[&str]) -> (i32, String) {
+        finish(self.command().args(args)).await
     }
 
     pub fn path(&self, name: &str) -> String {
@@ -61,7 +87,7 @@ impl Shop {
     }
 
     /// Creates `rows` rows, and reserves and sells some units of each.
-    async fn trade(&mut self, name: &str, rows: u64) {
+    pub async fn trade(&mut self, name: &str, rows: u64) {
         let commands = (0..rows).flat_map(|row| {
             let item = format!("{name}-{row}");
             let id = uuid::Uuid::now_v7();
@@ -296,33 +322,23 @@ async fn corrupt_truncated_and_mismatched_backups_are_rejected() {
 }
 
 /// A running `holdfast backup schedule` process.
-struct Schedule {
+pub struct Schedule {
     child: Child,
     events: Lines<BufReader<ChildStdout>>,
 }
 
 impl Schedule {
-    fn start(shop: &Shop, target: &str, more: &[&str]) -> Self {
-        let mut command = Command::new(binary("holdfast"));
-        command.args([
-            "--endpoints",
-            &shop.nodes().join(","),
-            "-o",
-            "json",
-            "backup",
-            "schedule",
-            "--to",
-            target,
-        ]);
-        command.args(["--every", "1s"]).args(more).envs(shop.variables.iter().cloned());
-        command.stdout(Stdio::piped()).stderr(Stdio::piped()).kill_on_drop(true);
+    pub fn start(shop: &Shop, target: &str, more: &[&str]) -> Self {
+        let mut command = shop.command();
+        command.args(["-o", "json", "backup", "schedule", "--to", target, "--every", "1s"]).args(more);
+        command.stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().expect("the command runs");
         let events = BufReader::new(child.stdout.take().expect("stdout is piped")).lines();
         Self { child, events }
     }
 
     /// Waits for a JSON event on standard output that satisfies `is_match`, and returns it.
-    async fn until(&mut self, what: &str, is_match: impl Fn(&Value) -> bool) -> Value {
+    pub async fn until(&mut self, what: &str, is_match: impl Fn(&Value) -> bool) -> Value {
         let found = tokio::time::timeout(WAIT_LIMIT, async {
             loop {
                 let line = self.events.next_line().await.expect("text").expect("the scheduler is running");
@@ -335,14 +351,28 @@ impl Schedule {
         found.await.unwrap_or_else(|_| panic!("timed out waiting for: {what}"))
     }
 
+    /// Waits for a line on standard error that contains `part`.
+    pub async fn until_error(&mut self, part: &str) {
+        let mut errors = BufReader::new(self.child.stderr.as_mut().expect("stderr is piped")).lines();
+        let found = tokio::time::timeout(WAIT_LIMIT, async {
+            while !errors.next_line().await.expect("text").expect("the scheduler is running").contains(part) {
+            }
+        });
+        found.await.unwrap_or_else(|_| panic!("timed out waiting for: {part}"));
+    }
+
+    pub async fn kill(mut self) {
+        self.child.kill().await.expect("the scheduler is killed");
+    }
+
     /// Waits for a backup that ends at record `seq`, and returns its name.
-    async fn reaches(&mut self, seq: u64) -> String {
+    pub async fn reaches(&mut self, seq: u64) -> String {
         let made = self.until("a backup", |event| event["seq"] == seq).await;
         made["made"].as_str().expect("a name").to_owned()
     }
 
     /// Stops the scheduler with SIGTERM, and returns its standard error.
-    async fn stop(mut self) -> String {
+    pub async fn stop(mut self) -> String {
         let pid = self.child.id().expect("the scheduler is running").to_string();
         assert!(Command::new("kill").arg(&pid).status().await.expect("kill runs").success());
         let mut errors = String::new();
@@ -408,9 +438,8 @@ async fn scheduled_backups_retry_resume_prune_and_detect_a_gap_in_the_chain() {
 
 #[tokio::test]
 async fn a_rejected_api_key_does_not_end_the_backup_chain() {
-    let dir = tempfile::tempdir().expect("a temporary directory");
     let variables = vec![("HOLDFAST_API_KEY", ADMIN_KEY.to_owned())];
-    let mut shop = Shop { cluster: Cluster::start_with_auth(1, &[]).await, dir, variables };
+    let mut shop = Shop { variables, ..Shop::of(Cluster::start_with_auth(1, &[]).await) };
     shop.trade("a", 1).await;
     let (target, seq) = (shop.path("place"), shop.seq().await);
     std::fs::create_dir(&target).expect("a directory");

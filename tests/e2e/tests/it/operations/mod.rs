@@ -2,10 +2,13 @@
 
 pub mod archive_backup;
 pub mod backup;
+pub mod backup_retention;
+pub mod backup_storage;
 pub mod cluster_script;
 pub mod diagnostics;
 pub mod kubernetes;
 pub mod metrics;
+pub mod ownership;
 pub mod packaging;
 pub mod setting_files;
 pub mod systemd;
