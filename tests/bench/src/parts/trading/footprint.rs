@@ -4,10 +4,13 @@
 //! cluster that archives them at once. That cluster's archive index is too small to leave memory, so index sizes come from the long
 //! `trading` run.
 
+use std::path::Path;
+
 use super::chain::{ArchiveSize, Chain};
 use super::generator::Mix;
-use crate::failure::{Result, fail};
+use crate::failure::{During, Result, fail};
 use crate::http::eventually;
+use crate::load::output;
 use crate::parts::growth::single_value;
 use crate::room::RunConfig;
 use crate::rounds::Series;
@@ -29,6 +32,24 @@ pub async fn of_run(chain: &Chain, archive: ArchiveSize) -> Result<Vec<Series>> 
         single_value("index, a till event", "bytes", entry_bytes),
         single_value("index, an order", "bytes", entry_bytes * INDEX_ENTRIES_PER_ORDER),
     ])
+}
+
+/// Measures the size of a full backup with and without compression, beside that of the files that it holds. `dir` has space for it.
+pub async fn of_backup(chain: &Chain, archive: ArchiveSize, dir: &Path) -> Result<Vec<Series>> {
+    let mut on_disk = archive.bytes;
+    for files in ["ledgerSizeBytes", "snapshotSizeBytes", "logSizeBytes"] {
+        on_disk += chain.status(files).await?;
+    }
+    let mut series = vec![single_value("ledger, archive, snapshot and log", "MB", on_disk as f64 / 1e6)];
+    let file = dir.join("trading.backup");
+    for (name, flags) in [("a full backup", &[][..]), ("a full backup, uncompressed", &["--no-compress"])] {
+        let mut command = chain.cluster.command(&["backup", &file.to_string_lossy()]);
+        command.args(flags);
+        output(command, &[0]).await?;
+        series.push(single_value(name, "MB", file.metadata().during("a backup")?.len() as f64 / 1e6));
+        std::fs::remove_file(&file).during("a backup")?;
+    }
+    Ok(series)
 }
 
 /// The ledger's and the archive's bytes for each kind of record, measured on the `number`th cluster.

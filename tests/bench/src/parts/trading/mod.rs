@@ -48,6 +48,7 @@ pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<F
     series.push(single_value("all files of a node at the end", "MiB", disk_bytes as f64 / MIB));
     series.extend(by_kind);
     series.extend(footprint::of_run(&chain, archive).await?);
+    series.extend(footprint::of_backup(&chain, archive, &config.dir).await?);
 
     let sent = format!(
         "binary batches of 1,000 from {CLIENTS} clients: no command was refused, and every retry was replayed"
