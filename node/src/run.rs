@@ -104,6 +104,7 @@ pub async fn run(config: Config) -> Outcome {
     tracing::info!("stopping: transferring leadership, then draining in-flight requests");
     service.drain("this node is shutting down: reconnect to another node");
     let drain = Duration::from_millis(config.drain_timeout_ms);
+    replica.begin_shutdown();
     if replica.leads()
         && let Err(error) = replica.transfer_leadership(None, drain).await
     {

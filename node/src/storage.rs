@@ -8,7 +8,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use holdfast_replica::Replica;
 use parking_lot::Mutex;
@@ -20,11 +20,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// usage is 10 % below its maximum.
 const CLEAR_FREE_PERCENT: u64 = 125;
 const CLEAR_USED_PERCENT: u64 = 90;
-
-const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
-
-/// The minimum time between leadership transfers, so that leadership does not circulate when every node is low on space.
-const TRANSFER_INTERVAL: Duration = Duration::from_secs(300);
 
 /// The disk space limits of a node.
 #[derive(Debug, Clone)]
@@ -79,23 +74,15 @@ impl Storage {
         *self.0.headroom.lock()
     }
 
-    /// Monitors disk usage until the replica stops. A leader that is low on space tries to transfer leadership.
+    /// Monitors disk usage until the replica stops. The replica uses the result to keep leadership on a member that has space.
     pub async fn watch(self, replica: Replica, quota: Quota) {
-        let mut handed_over = None::<Instant>;
         loop {
             match measure(&replica, &quota) {
                 Ok(space) => self.update(&quota, space),
                 // Keep the previous state. If the disk does fill up, the failing write reports it.
                 Err(error) => tracing::warn!(%error, "cannot determine the free disk space"),
             }
-            let is_time = handed_over.is_none_or(|at| at.elapsed() >= TRANSFER_INTERVAL);
-            if self.is_low() && replica.leads() && is_time {
-                handed_over = Some(Instant::now());
-                // Another member may have more space.
-                if let Err(error) = replica.transfer_leadership(None, TRANSFER_TIMEOUT).await {
-                    tracing::warn!(%error, "leadership transfer failed");
-                }
-            }
+            replica.set_low_on_space(self.is_low());
             tokio::select! {
                 () = tokio::time::sleep(POLL_INTERVAL) => {}
                 _ = replica.stopped() => return,

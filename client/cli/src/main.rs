@@ -31,7 +31,7 @@ use crate::output::closed_pipe;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::{Format, Output};
 use crate::retail::{
-    availability, batch, blocks, dead_letters, groups, holds, movements, orders, row_args, sku,
+    availability, batch, blocks, dead_letters, groups, holds, movements, orders, row_args, sku, stores,
     subscriptions, transfers, watch,
 };
 
@@ -123,6 +123,9 @@ enum Command {
     ///
     /// Example: holdfast availability S1/MUG S2/TEE
     Availability(availability::AvailabilityArgs),
+    /// Remove a store
+    #[command(subcommand)]
+    Store(stores::StoreCommand),
     /// Manage groups of stores, from which holds and orders can be sourced
     #[command(subcommand)]
     Group(groups::GroupCommand),
@@ -286,9 +289,10 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         ..Options::default()
     };
     let client = Client::new(cli.endpoints, options)?;
-    let makes_many_changes =
-        matches!(cli.command, Command::Import(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_))
-            || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes());
+    let makes_many_changes = matches!(
+        cli.command,
+        Command::Import(_) | Command::Store(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_)
+    ) || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes());
     let client = match &cli.idempotency_key {
         Some(_) if makes_many_changes => {
             return Err(Failure::Usage(
@@ -304,6 +308,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Top(command) => command.run(&client, out).await,
         Command::Sku(command) => command.run(&client, out).await,
         Command::Availability(command) => command.run(&client, out).await,
+        Command::Store(command) => command.run(&client, out).await,
         Command::Group(command) => command.run(&client, out).await,
         Command::Reserve(command) => command.run(&client, out).await,
         Command::Confirm(command) => command.run(&client, out).await,

@@ -1302,6 +1302,7 @@ export interface components {
         response: { deadLetterCapBytes: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
       };
       "PUT /config": {
+        query?: { acceptDataLoss?: boolean; };
         body?: { deadLetterCapBytes?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; };
         response: { deadLetterCapBytes: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
       };
@@ -2067,7 +2068,7 @@ export interface components {
     TransferId: string;
     /** Transfers leadership to another member. */
     TransferLeadership: {
-      /** The new leader's id. Defaults to the most up-to-date voter. */
+      /** The new leader's id. Defaults to the most up-to-date voter that can accept writes. */
       to?: number | null;
     };
     /** One page of transfers and expected deliveries. */

@@ -46,8 +46,13 @@ impl Replica<ProductionHost> {
         let listener = TcpListener::bind(&options.listen)
             .await
             .map_err(|error| StartError(format!("cannot listen for peers on {}: {error}", options.listen)))?;
-        let index = LsmIndex::open(&options.dir.join(ARCHIVE_INDEX_DIR))
-            .map_err(|error| StartError(format!("cannot open the archive index: {error}")))?;
+        let index_dir = options.dir.join(ARCHIVE_INDEX_DIR);
+        let index = LsmIndex::open(&index_dir).map_err(|error| {
+            StartError(format!(
+                "cannot open the archive index: {}: {error}; fix the cause, or delete that directory to have it rebuilt",
+                index_dir.display()
+            ))
+        })?;
         let parts = Parts {
             disk: FileDisk::open(&options.dir).map_err(|error| StartError(error.to_string()))?,
             ledger: Arc::new(DirLocation::new(&options.dir.join(LEDGER_DIR))),

@@ -2,6 +2,7 @@
 
 use std::future::Future;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use holdfast_metrics::Histogram;
@@ -256,7 +257,17 @@ impl<H: Host> Replica<H> {
         self.within(timeout, change::remove(&self.0, id)).await
     }
 
-    /// Transfers leadership to `to`, or by default to the most up-to-date voter.
+    /// Records whether this member is low on disk space. While it is, it leads only if no other voter can accept more writes.
+    pub fn set_low_on_space(&self, is_low: bool) {
+        self.0.state.is_low_on_space.store(is_low, Ordering::Relaxed);
+    }
+
+    /// Records that this member is about to stop, so that leadership is not transferred to it, and can go to any other voter.
+    pub fn begin_shutdown(&self) {
+        self.0.state.is_shutting_down.store(true, Ordering::Relaxed);
+    }
+
+    /// Transfers leadership to `to`, or by default to the most up-to-date voter that can accept writes.
     ///
     /// # Errors
     /// See [`AdminError`].
@@ -307,6 +318,7 @@ impl<H: Host> Replica<H> {
 
     /// Transfers leadership if this member has it, stops Raft and flushes the ledger and the archive.
     pub async fn shutdown(&self, timeout: Duration) {
+        self.begin_shutdown();
         if self.0.raft.is_leader() {
             // If the transfer fails or times out, the other members elect a leader after their election timeout.
             let _ = self.transfer_leadership(None, timeout).await;

@@ -12,7 +12,7 @@ use parking_lot::Mutex;
 
 use crate::host::disk::Disk;
 use crate::host::{Host, Moment, Random, WallClock, detach};
-use crate::membership::{archive_handover, bootstrap};
+use crate::membership::{bootstrap, handover};
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::peer_service::{self, Service};
@@ -167,7 +167,7 @@ impl<H: Host> Replica<H> {
         detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Ledger));
         detach::<H>(gap_repair::run(node.clone(), BlockLogKind::Archive));
         detach::<H>(archive_indexer::run(node.clone()));
-        detach::<H>(archive_handover::run(node.clone()));
+        detach::<H>(handover::run(node.clone()));
         detach::<H>(retention::run(node.clone()));
         detach::<H>(compaction::migrate_ledger(node.clone()));
         detach::<H>(clock_sync::run(node.clone()));

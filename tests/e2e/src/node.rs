@@ -196,7 +196,13 @@ impl Node {
         let mut line = self.wrapper.iter().map(Into::into).chain([program]);
         let child = Command::new(line.next().expect("a program"))
             .args(line)
-            .args(["--id", &self.id.to_string()])
+            // A node with seeds chooses its own id.
+            .args(
+                (!more.contains(&"--seeds"))
+                    .then(|| ["--id".to_owned(), self.id.to_string()])
+                    .into_iter()
+                    .flatten(),
+            )
             .args(self.address_flags())
             .arg("--dir")
             .arg(&self.dir)
@@ -273,6 +279,7 @@ impl Node {
         let status = tokio::time::timeout(WAIT_LIMIT, child.wait()).await;
         drop(stdin);
         let status = status.unwrap_or_else(|_| panic!("node {} did not exit: {}", self.id, self.output()));
-        status.expect("a child can be waited for").code().expect("the process was not killed by a signal")
+        let status = status.expect("a child can be waited for");
+        status.code().unwrap_or_else(|| panic!("node {} ended with {status}: {}", self.id, self.output()))
     }
 }

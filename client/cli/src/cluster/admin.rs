@@ -5,17 +5,17 @@ use std::time::Duration;
 use clap::Subcommand;
 use comfy_table::Table;
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{AddMember, Settings, Status};
-use holdfast_sdk::model::Setting;
+use holdfast_sdk::api::{AddMember, Status};
 use serde_json::{Value, json};
 
 use crate::cluster::archive;
 use crate::cluster::audit::{Agreement, agree};
 use crate::cluster::members::discover;
+use crate::cluster::settings::ConfigCommand;
 use crate::cluster::status::status_with_leader;
 use crate::duration;
 use crate::output::Output;
-use crate::output::failure::{CliResult, Failure};
+use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, one_row, table};
 
 /// Subcommands of `holdfast cluster`.
@@ -49,7 +49,7 @@ pub enum ClusterCommand {
     },
     /// Transfer leadership to another member
     TransferLeader {
-        /// Node ID of the new leader. Defaults to the most up-to-date member
+        /// Node ID of the new leader. Defaults to the most up-to-date member that can accept writes
         to: Option<u64>,
     },
     /// Raise the state machine's version, once every node runs a release that supports it
@@ -84,32 +84,6 @@ pub enum ClusterCommand {
     Config(ConfigCommand),
 }
 
-/// Subcommands of `holdfast cluster config`.
-#[derive(Debug, Subcommand)]
-pub enum ConfigCommand {
-    /// Show all settings or the given ones
-    Get {
-        /// Names of the settings to show
-        names: Vec<String>,
-    },
-    /// Change one or more settings atomically
-    Set {
-        /// Settings to change, each as NAME=VALUE. A setting whose name ends in Ms also takes a duration, as in maxTtlMs=7d
-        #[arg(required = true, value_parser = change)]
-        changes: Vec<(String, u64)>,
-    },
-}
-
-fn change(text: &str) -> Result<(String, u64), String> {
-    let (name, value) = text.split_once('=').ok_or_else(|| format!("expected NAME=VALUE, got {text:?}"))?;
-    let value = if name.ends_with("Ms") {
-        duration::millis(value)?
-    } else {
-        value.parse().map_err(|_| format!("expected a whole number, got {value:?}"))?
-    };
-    Ok((name.to_owned(), value))
-}
-
 impl ClusterCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let status = match self {
@@ -136,45 +110,6 @@ impl ClusterCommand {
         };
         out.print(&status, members_table)
     }
-}
-
-impl ConfigCommand {
-    async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let settings = match self {
-            Self::Get { names } => chosen(client.settings().await?, &names)?,
-            Self::Set { changes } => {
-                let wanted: Settings = changes.iter().cloned().collect();
-                if wanted.len() < changes.len() {
-                    return Err(Failure::Usage("a setting is given more than once".to_owned()));
-                }
-                client.configure(&wanted).await?
-            }
-        };
-        out.print(&settings, |settings| {
-            let mut table = table(&["setting", "value"]);
-            for (name, value) in settings {
-                table.add_row(vec![name.clone(), value.to_string()]);
-            }
-            numbers(table, 1)
-        })
-    }
-}
-
-fn chosen(all: Settings, names: &[String]) -> Result<Settings, Failure> {
-    if let Some(unknown) = names.iter().find(|name| !all.contains_key(*name)) {
-        if let Some(newer) = Setting::all().find(|setting| setting.name() == unknown) {
-            return Err(Failure::Usage(format!(
-                "{unknown} needs model version {}: upgrade every node, then run `holdfast cluster raise-model-version`",
-                newer.model_version()
-            )));
-        }
-        let known: Vec<&str> = all.keys().map(String::as_str).collect();
-        return Err(Failure::Usage(format!(
-            "unknown setting {unknown:?}; the settings are {}",
-            known.join(", ")
-        )));
-    }
-    Ok(all.into_iter().filter(|(name, _)| names.is_empty() || names.contains(name)).collect())
 }
 
 /// The members that are endpoints or reachable from here.
@@ -228,30 +163,4 @@ fn members_table(status: &Status) -> Table {
 
 fn yes(is: bool) -> String {
     if is { "yes" } else { "no" }.to_owned()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_setting_change_is_a_name_and_an_integer_or_duration() {
-        assert_eq!(change("maxHoldLines=20"), Ok(("maxHoldLines".to_owned(), 20)));
-        assert_eq!(change("maxTtlMs=2h"), Ok(("maxTtlMs".to_owned(), 7_200_000)));
-        assert_eq!(change("maxTtlMs=2000"), Ok(("maxTtlMs".to_owned(), 2000)));
-        for bad in ["maxHoldLines=2h", "maxHoldLines", "maxHoldLines=", "maxHoldLines=-1", "maxHoldLines=1.5"]
-        {
-            assert!(change(bad).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn settings_are_chosen_by_name() {
-        let all: Settings = [("a".to_owned(), 1), ("b".to_owned(), 2)].into();
-        assert_eq!(chosen(all.clone(), &[]).ok(), Some(all.clone()));
-        assert_eq!(chosen(all.clone(), &["b".to_owned()]).ok(), Some([("b".to_owned(), 2)].into()));
-        let newer = chosen(all.clone(), &["ledgerRetentionMs".to_owned()]);
-        assert!(newer.is_err_and(|failure| failure.text().contains("needs model version 6")));
-        assert!(chosen(all, &["c".to_owned()]).is_err());
-    }
 }

@@ -2,6 +2,7 @@
 //! standard error.
 
 pub mod closed_pipe;
+pub mod confirm;
 pub mod failure;
 pub mod row_name;
 pub mod tables;

@@ -16,6 +16,7 @@ use serde_json::Value;
 
 use crate::duration;
 use crate::output::Output;
+use crate::output::confirm::{Confirmation, Loss};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::{or_blank, sparse_table};
 use crate::retail::paging;
@@ -45,7 +46,14 @@ pub enum DeadLetterCommand {
         wait: Duration,
     },
     /// Delete dead letters permanently, without applying or delivering them
-    Delete(Selection),
+    ///
+    /// With --all, says first how many will be lost, and asks if it runs at a terminal.
+    Delete {
+        #[command(flatten)]
+        selection: Selection,
+        #[command(flatten)]
+        confirmation: Confirmation,
+    },
 }
 
 /// Arguments of `holdfast dead-letter list`.
@@ -116,7 +124,7 @@ impl DeadLetterCommand {
     pub fn makes_many_changes(&self) -> bool {
         match self {
             Self::List(_) => false,
-            Self::Replay { selection, .. } | Self::Delete(selection) => selection.letters.len() != 1,
+            Self::Replay { selection, .. } | Self::Delete { selection, .. } => selection.letters.len() != 1,
         }
     }
 
@@ -125,9 +133,17 @@ impl DeadLetterCommand {
         let done = match self {
             Self::List(args) => return args.run(client, out).await,
             Self::Replay { selection, wait } => replay(client, &selection, wait, &mut outcomes).await,
-            Self::Delete(selection) => {
+            Self::Delete { selection, confirmation } => {
+                let ids = selection.ids(client).await?;
+                let mut loss = Loss::default();
+                if selection.all && !ids.is_empty() || confirmation.is_dry_run() {
+                    loss.sentences.push(format!("This permanently deletes {} dead letters.", ids.len()));
+                }
+                if !confirmation.ask(out, &loss)? {
+                    return Ok(());
+                }
                 let delete = async |id| client.remove_dead_letter(id).await;
-                selection.change(client, delete, State::Deleted, &mut outcomes).await
+                selection.change(ids, delete, State::Deleted, &mut outcomes).await
             }
         };
         // The letters that were changed before an error are reported too.
@@ -172,15 +188,15 @@ impl Selection {
         .await
     }
 
-    /// Sends `write` for each selected letter, and records it with `result`. Stops at the first error.
+    /// Sends `write` for each of `ids`, and records it with `result`. Stops at the first error.
     async fn change(
         &self,
-        client: &Client,
+        ids: Vec<DeadLetterId>,
         write: impl AsyncFn(DeadLetterId) -> Result<Value, Error>,
         result: State,
         outcomes: &mut Vec<Outcome>,
     ) -> CliResult {
-        for id in self.ids(client).await? {
+        for id in ids {
             match write(id).await {
                 Ok(_) => outcomes.push(Outcome { dead_letter_id: id, result, reason: None }),
                 // The letter was replayed or deleted after it was listed.
@@ -203,7 +219,12 @@ async fn replay(
     outcomes: &mut Vec<Outcome>,
 ) -> CliResult {
     selection
-        .change(client, async |id| client.requeue_dead_letter(id).await, State::Queued, outcomes)
+        .change(
+            selection.ids(client).await?,
+            async |id| client.requeue_dead_letter(id).await,
+            State::Queued,
+            outcomes,
+        )
         .await?;
     if wait.is_zero() {
         return Ok(());

@@ -14,6 +14,7 @@ pub mod orders;
 pub mod paging;
 pub mod row_args;
 pub mod sku;
+pub mod stores;
 pub mod subscriptions;
 pub mod transfers;
 pub mod watch;

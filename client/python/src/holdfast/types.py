@@ -1148,7 +1148,7 @@ class TransferLeadership(TypedDict):
     """Transfers leadership to another member."""
 
     to: NotRequired[int | None]
-    """The new leader's id. Defaults to the most up-to-date voter."""
+    """The new leader's id. Defaults to the most up-to-date voter that can accept writes."""
 
 
 @final

@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::{ClusterRoute, KeyRoute, SettingsRoute};
 use holdfast_api::{
-    AddMember, ApiKeyList, Audit, MadeApiKey, NewApiKey, RaiseModelVersion, Settings, Status,
-    TransferLeadership, TrimLedger, WhoAmI,
+    ACCEPT_DATA_LOSS, AddMember, ApiKeyList, Audit, MadeApiKey, NewApiKey, RaiseModelVersion, Settings,
+    Status, TransferLeadership, TrimLedger, WhoAmI,
 };
 use holdfast_model::Actor;
 use reqwest::Method;
@@ -28,6 +28,12 @@ impl Client {
     /// Atomically changes the replicated settings that are present in `settings`, and returns all settings.
     pub async fn configure(&self, settings: &Settings) -> Result<Settings, Error> {
         self.change(at(SettingsRoute::Configure, &[]), Idempotency::Keyed, settings).await
+    }
+
+    /// Like [`Self::configure`], but allows a ledger retention below its floor of one day or 100 MB.
+    pub async fn configure_accepting_data_loss(&self, settings: &Settings) -> Result<Settings, Error> {
+        let address = at(SettingsRoute::Configure, &[]).with_flag(ACCEPT_DATA_LOSS);
+        self.change(address, Idempotency::Keyed, settings).await
     }
 
     /// Deletes ledger records older than `before`, and returns the oldest sequence number that remains.

@@ -28,6 +28,13 @@ pub fn at(route: impl Route, ids: &[&(dyn Display + Sync)]) -> Address {
     Address { method, path: definition.path_with(ids) }
 }
 
+impl Address {
+    /// Sets the query parameter `name` to `true`.
+    pub fn with_flag(self, name: &str) -> Self {
+        Self { path: format!("{}?{name}=true", self.path), ..self }
+    }
+}
+
 /// The source of a write's idempotency, which decides whether the client may retry it.
 pub enum Idempotency {
     /// The write is idempotent by itself: it identifies a hold, a transfer, an order or a store event, or it sets an absolute

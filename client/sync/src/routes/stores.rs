@@ -19,7 +19,11 @@ pub async fn stores(State(app): State<App>, uri: Uri) -> HandlerResult {
     let view = app.view()?;
     let mark = view.mark();
     let all = standings(&app, &view);
-    let mut fitting = all.into_iter().filter(|store| after.as_ref().is_none_or(|after| store.0 > *after));
+    let mut fitting = all.into_iter().filter(|(store, (_, subscriptions))| {
+        // A store whose rows cannot be read stays in the list. The routes that read them report the error.
+        let is_removed = || subscriptions.is_empty() && matches!(view.has_rows(store), Ok(false));
+        after.as_ref().is_none_or(|after| store > after) && !is_removed()
+    });
     let found: Vec<_> = fitting.by_ref().take(limit).collect();
     let next = fitting.next().and_then(|_| found.last().map(|(store, _)| store.to_string()));
     let body = StoresBody {

@@ -145,6 +145,14 @@ impl Generation {
         self.state.lock().heads.iter().map(|(store, head)| (store.clone(), *head)).collect()
     }
 
+    /// Whether a store has any row. One without rows has been removed.
+    ///
+    /// # Errors
+    /// Fails if the database cannot be read or is corrupt.
+    pub fn has_rows(&self, store: &StoreId) -> Result<bool, ViewError> {
+        catch_sled_panic(|| Ok(self.tree().scan_prefix(record::rows_of(store)).next().transpose()?.is_some()))
+    }
+
     /// Reads a row, together with the view's position at that moment.
     ///
     /// # Errors

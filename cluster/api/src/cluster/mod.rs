@@ -6,6 +6,7 @@ mod keys;
 mod overview;
 mod requests;
 mod responses;
+mod retention;
 pub(crate) mod routes;
 mod topology;
 
@@ -15,4 +16,5 @@ pub use keys::*;
 pub use overview::*;
 pub use requests::*;
 pub use responses::*;
+pub use retention::*;
 pub use topology::*;

@@ -24,7 +24,7 @@ closed_requests! {
 
     /// Transfers leadership to another member.
     TransferLeadership {
-        /// The new leader's id. Defaults to the most up-to-date voter.
+        /// The new leader's id. Defaults to the most up-to-date voter that can accept writes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         to: Option<u64>,
     }

@@ -97,6 +97,10 @@ pub(crate) mod openapi {
                 }
                 SettingsRoute::Configure => document
                     .operation(route, "configure", "Update cluster settings")
+                    .query::<bool>(
+                        crate::ACCEPT_DATA_LOSS,
+                        "Allows a ledger retention below its floor of one day or 100 MB.",
+                    )
                     .takes_schema(false, settings(false))
                     .changes()
                     .answers_schema(

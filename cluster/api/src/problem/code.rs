@@ -258,9 +258,7 @@ impl ErrorCode {
             | Self::Stopped
             | Self::KeyTableFull
             | Self::EventTableFull
-            | Self::SubscriptionsFull
             | Self::DeadLettersFull
-            | Self::ApiKeysFull
             | Self::RateLimited
             | Self::LedgerRebuilding
             | Self::BackupFailed
@@ -344,6 +342,8 @@ impl ErrorCode {
             | Self::RefundExceedsPayment
             | Self::OrderHistoryFull
             | Self::GroupsFull
+            | Self::SubscriptionsFull
+            | Self::ApiKeysFull
             | Self::BatchAborted
             | Self::StockBlocked
             | Self::RecordChanged

@@ -283,7 +283,7 @@ impl From<&Refusal> for Problem {
             ),
             Refusal::SubscriptionsFull { limit } => Self::new(
                 Code::SubscriptionsFull,
-                format!("the limit is {limit} subscriptions; delete one first"),
+                format!("the limit is {limit} subscriptions; delete one first, or raise maxSubscriptions"),
             )
             .with("limit", *limit),
             Refusal::UnknownDeadLetter { letter } => {

@@ -13,7 +13,7 @@ use crate::host::{Host, Moment};
 use crate::raft::{LEADER_POLL, RaftNode};
 use crate::transport::PROBE_TIMEOUT;
 use crate::transport::message::{PeerResponse, Refused};
-use crate::types::{AdminError, Member, NodeId, Peer, SubmitError, Types};
+use crate::types::{AdminError, Impediment, Member, NodeId, Peer, SubmitError, Types};
 
 /// How often to check whether a membership or leadership change has taken effect.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -87,7 +87,7 @@ pub async fn remove<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<(), Admin
         // The leader transfers leadership before it is removed, so that the cluster is not left without one. The caller retries
         // on the new leader.
         if node.peers.me().member.id == id {
-            transfer(node, None).await?;
+            transfer_despite(node, None, Some(Impediment::ShuttingDown)).await?;
             return Err(not_leading(node));
         }
         return change(node, ChangeMembers::RemoveVoters(BTreeSet::from([id]))).await;
@@ -131,6 +131,15 @@ async fn check_ledgers<H: Host>(node: &RaftNode<H>, leaving: NodeId) -> Result<(
 
 /// Transfers leadership and waits until another member is the leader.
 pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result<(), AdminError> {
+    transfer_despite(node, to, node.state.impediment()).await
+}
+
+/// Transfers leadership to a member whose impediment is at most `tolerated`.
+async fn transfer_despite<H: Host>(
+    node: &RaftNode<H>,
+    to: Option<NodeId>,
+    tolerated: Option<Impediment>,
+) -> Result<(), AdminError> {
     check_leading(node)?;
     let me = node.peers.me().member.id;
     let wanted = to;
@@ -158,7 +167,7 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     let began = Moment::<H>::now();
     while began.elapsed() < lease * TRANSFER_LEASES {
         // Checked before every attempt: each transfer to a member that cannot take over costs an election.
-        let to = successor(node, &candidates, lease.clamp(MIN_SUCCESSOR_TIMEOUT, PROBE_TIMEOUT)).await?;
+        let to = successor(node, &candidates, tolerated).await?;
         node.raft
             .trigger()
             .transfer_leader(to)
@@ -180,43 +189,51 @@ pub async fn transfer<H: Host>(node: &RaftNode<H>, to: Option<NodeId>) -> Result
     Err(AdminError::OutcomeUnknown)
 }
 
-/// Returns the first of `candidates` that can take over as leader, giving each `time_limit` to show it.
+/// The time that the target of a leadership transfer gets to respond and catch up.
+pub(super) fn successor_timeout<H: Host>(node: &RaftNode<H>) -> Duration {
+    Duration::from_millis(node.raft.config().election_timeout_max).clamp(MIN_SUCCESSOR_TIMEOUT, PROBE_TIMEOUT)
+}
+
+/// Returns the first of `candidates` that can take over and accept every write, or else the one with the least impediment.
 async fn successor<H: Host>(
     node: &RaftNode<H>,
     candidates: &[NodeId],
-    time_limit: Duration,
+    tolerated: Option<Impediment>,
 ) -> Result<NodeId, AdminError> {
-    let mut reasons = Vec::new();
+    let (mut reasons, mut impeded) = (Vec::new(), Vec::new());
     for &id in candidates {
-        match check_successor(node, id, time_limit).await {
-            Ok(()) => return Ok(id),
+        match check_successor(node, id).await {
+            Ok(None) => return Ok(id),
+            // An archive's index is often behind for a moment only, and the new leader hands over again if it stays behind.
+            Ok(theirs) if theirs <= tolerated || theirs == Some(Impediment::IncompleteArchive) => {
+                impeded.push((theirs, id));
+            }
+            Ok(Some(impediment)) => reasons.push(format!("member {id} {impediment}")),
             Err(reason) => reasons.push(format!("member {id} {reason}")),
         }
+    }
+    if let Some((_, id)) = impeded.into_iter().min() {
+        return Ok(id);
     }
     check_leading(node)?;
     Err(AdminError::Invalid(format!("leadership was not transferred: {}", reasons.join("; "))))
 }
 
-/// Checks that a member responds and has the entries that this leader has now. Otherwise returns why not, as a predicate.
-async fn check_successor<H: Host>(
-    node: &RaftNode<H>,
-    id: NodeId,
-    time_limit: Duration,
-) -> Result<(), String> {
-    let began = Moment::<H>::now();
+/// Checks that a member responds and has the entries that this leader has now, and returns its impediment. Otherwise returns why it
+/// cannot take over, as a predicate.
+async fn check_successor<H: Host>(node: &RaftNode<H>, id: NodeId) -> Result<Option<Impediment>, String> {
+    let (began, time_limit) = (Moment::<H>::now(), successor_timeout(node));
     let needed = node.raft.metrics().borrow_watched().last_log_index;
     let peer = node.peers.peer(id).ok_or("has been removed")?;
-    node.peers
-        .model_version(&peer, time_limit)
-        .await
-        .map_err(|error| format!("does not respond ({error})"))?;
+    let impediment = node.peers.impediment(&peer, time_limit).await;
+    let impediment = impediment.map_err(|error| format!("does not respond ({error})"))?;
     while matched_index(node, id) < needed {
         if began.elapsed() > time_limit {
             return Err("has not caught up with the leader's log".to_owned());
         }
         H::Runtime::sleep(LEADER_POLL).await;
     }
-    Ok(())
+    Ok(impediment)
 }
 
 /// Whether a quorum has acknowledged this leader within `lease`. Also true for a new leader with no acknowledgement yet.

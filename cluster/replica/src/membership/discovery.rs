@@ -161,10 +161,7 @@ async fn request_admission<H: Host>(
     leader: &mut Option<String>,
 ) -> Result<Progress, String> {
     let me = &node.peers.me().member;
-    let mut reason =
-        "the cluster has no reachable leader; if a majority of its data directories is lost for good, run \
-                      holdfast-node recover on a survivor"
-            .to_owned();
+    let mut reason = why_no_leader(node, probes);
     for (address, probe) in probes {
         let Ok(ProbeResponse { membership: Some(membership), .. }) = probe else { continue };
         let is_voter = membership.voters.iter().any(|voters| voters.contains(&me.id));
@@ -198,6 +195,39 @@ async fn request_admission<H: Host>(
         }
     }
     Ok(Progress::Waiting(reason))
+}
+
+/// Explains why no leader was found. Recommends recovery only when the quorum is known to be lost: being unreachable does not show
+/// that, because this node's own DNS or network may be at fault.
+fn why_no_leader<H: Host>(node: &RaftNode<H>, probes: &Probes) -> String {
+    let known = probes.values().flatten().find_map(|probe| probe.membership.clone());
+    let membership = known.unwrap_or_else(|| node.state.look(|at| at.membership.clone()));
+    let is_replaced = |id: &&NodeId| {
+        membership.peers.get(*id).is_some_and(|voter| {
+            let probed = probes.get(&voter.member.peer).and_then(|probe| probe.as_ref().ok());
+            let me = Some(node.peers.me()).filter(|me| me.member.peer == voter.member.peer);
+            probed.map(|probe| &probe.me).or(me).is_some_and(|found| found.incarnation != voter.incarnation)
+        })
+    };
+    let has_lost_quorum = membership
+        .voters
+        .iter()
+        .any(|voters| !voters.is_empty() && 2 * voters.iter().filter(is_replaced).count() >= voters.len());
+    if has_lost_quorum {
+        return "too many voters run with another data directory than the cluster knows, so it has no quorum; put the old \
+                directories back, or if they are lost for good, run holdfast-node recover on a survivor"
+            .to_owned();
+    }
+    let failed =
+        probes.iter().filter_map(|(address, probe)| Some(format!("{address}: {}", probe.as_ref().err()?)));
+    let failed: Vec<String> = failed.collect();
+    if failed.is_empty() {
+        return "the members respond, and have not elected a leader yet".to_owned();
+    }
+    format!(
+        "no leader can be reached from this node; check its DNS and network, and that these members run: {}",
+        failed.join("; ")
+    )
 }
 
 /// Returns another member that advertises the same peer address as `member`.

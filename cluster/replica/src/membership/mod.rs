@@ -1,7 +1,7 @@
 //! Cluster membership: bootstrap and join, changes by an operator, and forcing a new cluster after quorum loss.
 
-pub mod archive_handover;
 pub mod bootstrap;
 pub mod change;
 pub mod discovery;
 pub mod force_new_cluster;
+pub mod handover;

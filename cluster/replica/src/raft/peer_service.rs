@@ -127,6 +127,7 @@ impl<H: Host> Service<H> {
                 has_gap: self.0.state.archive.gap().is_some(),
                 is_ready: self.0.state.is_archive_ready(),
             })),
+            PeerRequest::Impediment => Ok(PeerResponse::Impediment(self.0.state.impediment())),
             PeerRequest::Digest { index } => Ok(PeerResponse::Digest(self.0.state.digest_at(index))),
             PeerRequest::ModelVersion => Ok(PeerResponse::ModelVersion(MODEL_VERSION)),
             PeerRequest::ClusterTime => Ok(PeerResponse::ClusterTime(self.0.clock.reading())),

@@ -2,7 +2,7 @@
 //! writer, and many tasks read it concurrently.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Instant;
 
 use holdfast_model::{Applied, ArchiveBounds, Command, Entry, Inventory, Record, Seq};
@@ -11,10 +11,11 @@ use tokio::sync::Notify;
 
 use crate::storage::archive::Archive;
 use crate::storage::digest_history::DigestHistory;
+use crate::storage::history_log::HistoryMark;
 use crate::storage::ledger::Ledger;
 use crate::storage::meters::Meters;
 use crate::storage::tail_cache::TailCache;
-use crate::types::{LedgerError, LogIdRecord, MembershipRecord};
+use crate::types::{Impediment, LedgerError, LogIdRecord, MembershipRecord};
 
 /// Observes every change to a member's applied state. The simulator implements it to check each step.
 pub trait ApplyObserver: Send + Sync {
@@ -39,6 +40,10 @@ pub struct State {
     pub archive: Archive,
     /// This member's counters and latency histograms.
     pub meters: Meters,
+    /// Whether the member's disk is so full that it refuses writes that create something.
+    pub is_low_on_space: AtomicBool,
+    /// Whether the member has begun to shut down.
+    pub is_shutting_down: AtomicBool,
 }
 
 /// Streams an entry's records into the ledger while the entry is being applied, so that they are written and freed while still
@@ -119,6 +124,8 @@ impl State {
             ledger,
             archive,
             meters: Meters::default(),
+            is_low_on_space: AtomicBool::new(false),
+            is_shutting_down: AtomicBool::new(false),
         }
     }
 
@@ -142,6 +149,7 @@ impl State {
         let start = Instant::now();
         let mut at = self.at.write();
         let archived = at.inventory.archive_bounds();
+        let history = HistoryMark::of(&at.inventory);
         let has_readers = at.fresh.has_readers();
         let is_kept = has_readers || self.observer.is_some();
         let mut writing = LedgerWriter { ledger: &self.ledger, done: Ok(()), kept: is_kept.then(Vec::new) };
@@ -152,6 +160,7 @@ impl State {
         let (written, records) = writing.finish(std::mem::take(&mut applied.records));
         let written = written.and_then(|()| self.archive.append(&at.inventory, archived.last));
         let archive_start = at.inventory.archive_bounds().start;
+        history.log_changes(&at.inventory, last.index);
         at.last = Some(last);
         self.digests.lock().record(last.index, at.inventory.digest().total());
         applied.records = records;
@@ -242,6 +251,17 @@ impl State {
         self.archive.gap().is_none()
             && !self.archive.is_index_corrupt()
             && self.archive.indexed() >= self.archive_bounds().covered
+    }
+
+    /// The most severe reason for which this member would refuse writes as the leader, if there is one.
+    pub fn impediment(&self) -> Option<Impediment> {
+        if self.is_shutting_down.load(Ordering::Relaxed) {
+            Some(Impediment::ShuttingDown)
+        } else if !self.is_archive_ready() {
+            Some(Impediment::IncompleteArchive)
+        } else {
+            self.is_low_on_space.load(Ordering::Relaxed).then_some(Impediment::LowDiskSpace)
+        }
     }
 
     /// Records that the state starts from, or jumps to, the snapshot `inventory`. The ledger and archive records that this member

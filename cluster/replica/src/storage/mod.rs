@@ -5,6 +5,7 @@ pub(crate) mod applied_state;
 pub mod archive;
 pub mod block_log;
 mod digest_history;
+mod history_log;
 pub mod identity;
 pub mod ledger;
 pub mod log;

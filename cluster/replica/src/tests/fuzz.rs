@@ -73,6 +73,7 @@ fn requests() -> Vec<Vec<u8>> {
         PeerRequest::ModelVersion,
         PeerRequest::LedgerGap,
         PeerRequest::ClusterTime,
+        PeerRequest::Impediment,
     ];
     let envelope =
         |ask| Envelope { cluster: Some(ClusterId(5)), from: peer(), to: 1, to_incarnation: 9, ask };

@@ -11,8 +11,8 @@ use serde::Serialize;
 use crate::storage::applied_state::State;
 use crate::storage::block_log::BlockLog;
 use crate::types::{
-    Blob, ClusterId, LogIdRecord, MAX_MEMBERS, Member, MembershipRecord, NodeId, PayloadRecord, Peer,
-    VoteRecord,
+    Blob, ClusterId, Impediment, LogIdRecord, MAX_MEMBERS, Member, MembershipRecord, NodeId, PayloadRecord,
+    Peer, VoteRecord,
 };
 
 /// The decoding limit on entries in one message. A leader sends at most 64.
@@ -101,6 +101,8 @@ pub enum PeerRequest {
     },
     /// Asks whether the peer has the whole archive.
     ArchiveHealth,
+    /// Asks what would keep the peer from accepting writes as the leader.
+    Impediment,
 }
 
 /// One of a member's two block logs.
@@ -220,6 +222,8 @@ pub enum PeerResponse {
     ClusterTime(ClockReading),
     /// The response to [`PeerRequest::ArchiveHealth`].
     ArchiveHealth(ArchiveHealth),
+    /// The response to [`PeerRequest::Impediment`].
+    Impediment(Option<Impediment>),
 }
 
 /// A peer's identity and cluster, in response to a probe.

@@ -37,7 +37,7 @@ use crate::transport::message::{
     ArchiveHealth, BlockLogKind, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
     VoteRequestRecord,
 };
-use crate::types::{Blob, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
+use crate::types::{Blob, Impediment, LogIdRecord, Member, NodeId, Peer, Stop, Types, VoteRecord};
 
 /// The timeout for the last part of a snapshot, which includes the time for the peer to load and install the whole file.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(600);
@@ -172,6 +172,21 @@ impl<H: Host> Peers<H> {
         match self.call_peer(peer, Channel::Control, PeerRequest::ArchiveHealth, timeout).await? {
             PeerResponse::ArchiveHealth(health) => Ok(health),
             _ => Err(CallError::InvalidResponse),
+        }
+    }
+
+    /// Asks what would keep a peer from accepting writes as the leader. A release that predates this request reports only an
+    /// incomplete archive, if it has one at all.
+    pub async fn impediment(&self, peer: &Peer, timeout: Duration) -> Result<Option<Impediment>, CallError> {
+        match self.call_peer(peer, Channel::Control, PeerRequest::Impediment, timeout).await {
+            Ok(PeerResponse::Impediment(impediment)) => Ok(impediment),
+            Ok(_) => Err(CallError::InvalidResponse),
+            Err(CallError::Refused(Refused::Invalid(_))) => match self.archive_health(peer, timeout).await {
+                Ok(health) => Ok((!health.is_ready).then_some(Impediment::IncompleteArchive)),
+                Err(CallError::Refused(Refused::Invalid(_))) => Ok(None),
+                Err(error) => Err(error),
+            },
+            Err(error) => Err(error),
         }
     }
 

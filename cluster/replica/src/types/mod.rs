@@ -14,5 +14,5 @@ pub use self::records::{
     CachedEntry, Cause, ClusterId, LogIdRecord, MAX_MEMBERS, MembershipRecord, PayloadRecord, Peer, Proposal,
     Types, VoteRecord, is_heavy,
 };
-pub use self::status::{ArchiveStatus, MemberStatus, Role, Status};
+pub use self::status::{ArchiveStatus, Impediment, MemberStatus, Role, Status};
 pub(crate) use self::stop::Stop;

@@ -94,3 +94,19 @@ pub struct ArchiveStatus {
     /// The number of look-ups that did not.
     pub misses: u64,
 }
+
+/// What keeps a member from accepting every write as the leader, from the least to the most severe.
+#[derive(
+    Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize, thiserror::Error,
+)]
+pub enum Impediment {
+    /// It refuses writes that create something.
+    #[error("is low on disk space")]
+    LowDiskSpace,
+    /// It refuses every id that it cannot look up.
+    #[error("has an incomplete archive")]
+    IncompleteArchive,
+    /// It is about to stop.
+    #[error("is shutting down")]
+    ShuttingDown,
+}

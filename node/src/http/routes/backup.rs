@@ -6,8 +6,6 @@
 
 use axum::body::{Body, Bytes};
 use axum::extract::State;
-use axum::http::HeaderValue;
-use axum::http::header::{CACHE_CONTROL, CONTENT_TYPE};
 use axum::http::request::Parts;
 use axum::response::Response;
 use futures_util::stream;
@@ -66,11 +64,7 @@ async fn begin(app: &App, parts: &Parts) -> Result<Response, Problem> {
         let part = sent.next().await.transpose()?;
         Some((part.inspect_err(|error| tracing::warn!(%error, "a backup was aborted")), sent))
     });
-    let mut response = Response::new(Body::from_stream(body));
-    let headers = response.headers_mut();
-    headers.insert(CONTENT_TYPE, HeaderValue::from_static(OCTET_STREAM));
-    headers.insert(CACHE_CONTROL, HeaderValue::from_static("no-store"));
-    Ok(response)
+    Ok(super::feed::stream(OCTET_STREAM, Body::from_stream(body)))
 }
 
 /// The state of a backup that is being streamed to a client.

@@ -12,7 +12,7 @@ use super::attempt::Attempt;
 use super::guards::Guards;
 use super::idempotency::Submission;
 use super::request::BufferedRequest;
-use super::{admin, unicode_ids};
+use super::{admin, retention_floor, unicode_ids};
 use crate::auth::{Principal, check_commands};
 use crate::http::App;
 
@@ -32,6 +32,7 @@ pub async fn before_routing(
     submission: &Submission,
 ) -> Result<Refusals, Problem> {
     let mut refusals = authorize(app, buffered, submission).await?;
+    retention_floor::check(app, &buffered.parts.uri, &submission.requests)?;
     refusals.extend(check_unicode_ids(app, buffered, submission).await?);
     Ok(refusals)
 }

@@ -14,6 +14,7 @@ pub mod idempotency;
 mod leader;
 mod proposal;
 mod request;
+mod retention_floor;
 mod unicode_ids;
 mod withheld;
 

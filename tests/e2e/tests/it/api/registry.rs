@@ -76,7 +76,7 @@ async fn subscriptions_survive_a_restart_and_return_their_secrets_only_on_reques
     let limit = json!({"maxSubscriptions": 1});
     http.send(Method::PUT, "/config", &[], Some(limit)).await.expect(200);
     let full = http.post("/subscriptions", body(&id("W"), "S1", secret("A"))).await;
-    assert_eq!(full.header("retry-after"), "1");
+    assert_eq!(full.body["retryable"], false);
     full.expect_problem(503, "subscriptions_full");
     cluster.equal_digests().await;
     cluster.audit().await;

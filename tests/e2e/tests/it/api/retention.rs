@@ -49,7 +49,7 @@ async fn trim_with(settings: Value) -> (u64, u64) {
     let (before, last) = (bytes_under(&ledger), status(http, "appliedSeq").await);
     http.get("/movements?after=1&limit=1").await.expect(200);
 
-    put(http, "/config", settings).await.expect(200);
+    put(http, "/config?acceptDataLoss=true", settings).await.expect(200);
     eventually("disk space is freed", || async { (bytes_under(&ledger) < before / 2).then_some(()) }).await;
     let trimmed = http.get("/movements?after=1&limit=1").await.expect_problem(410, "cursor_compacted").body;
     // Trimming the ledger must not lose the archived order: the archive keeps a record for at least the retention windows of

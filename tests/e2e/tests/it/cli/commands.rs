@@ -161,7 +161,7 @@ async fn exports_are_complete_after_a_ledger_trim_and_import_into_another_cluste
     let third = id(run(&["reserve", "S1/B=5"]).await);
     run(&["confirm", &second, "S1/A=1"]).await;
     run(&["release", &third]).await;
-    run(&["ledger", "trim", "7"]).await;
+    run(&["ledger", "trim", "7", "--yes"]).await;
 
     let lines =
         |text: String| text.lines().map(|line| serde_json::from_str(line).unwrap()).collect::<Vec<Value>>();

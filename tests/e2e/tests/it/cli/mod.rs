@@ -3,6 +3,7 @@
 pub mod arguments;
 pub mod commands;
 pub mod deferred_replay;
+pub mod destructive;
 pub mod dev;
 pub mod endpoints;
 pub mod fulfillment;

@@ -1,5 +1,5 @@
 //! A node that is low on disk space refuses new holds and rows before its disk fills up, still completes existing holds, and
-//! recovers by itself once space is available.
+//! recovers by itself once space is available. It leads only while no other member has space.
 
 use holdfast_e2e::{Cluster, Http, SmallDisk, eventually};
 use serde_json::json;
@@ -72,41 +72,65 @@ async fn max_data_mib_limits_the_size_of_the_data_directory() {
     assert_eq!(metric(&http, "holdfast_disk_capacity_bytes").await, Some(1 << 20));
 }
 
-#[tokio::test]
-async fn a_node_elected_while_low_on_disk_space_transfers_leadership() {
-    const NO_LIMIT: [&str; 2] = ["--min-free-mib", "0"];
-    let mut cluster = Cluster::start_with(3, &NO_LIMIT).await;
-    let http = cluster.leader_http().await;
-    for batch in 0..40 {
-        let rows = (batch * 500..(batch + 1) * 500).map(|row| {
-            json!({"op": "createSku", "storeId": "S1", "itemId": format!("{row:0>60}"), "available": row})
-        });
-        http.post("/batch", json!({"commands": rows.collect::<Vec<_>>()})).await.expect(200);
-    }
-    let full = cluster.follower().await;
-    cluster.nodes[full].kill().await;
-    let listing = cluster.listing();
-    let limit = ["--cluster", &listing, "--max-data-mib", "1"];
-    cluster.nodes[full].start(&[limit.as_slice(), &NO_LIMIT].concat());
-    eventually("the node is low on disk space", || async {
-        cluster.nodes[full].output().contains("disk space is low").then_some(())
-    })
-    .await;
+const NO_LIMIT: [&str; 2] = ["--min-free-mib", "0"];
 
-    cluster.equal_digests().await;
-    let before = cluster.http(full).get("/cluster").await.expect(200).body["term"].as_u64().expect("a term");
-    // Transfer leadership to the node that is low on disk space. The response is ignored, because that node may hand leadership to
-    // another before the response arrives.
-    let to = json!({"to": cluster.nodes[full].id});
-    cluster.leader_http().await.post("/cluster/leader", to).await;
-    let http = cluster.http(full);
-    eventually("leadership moves on to another node", || async {
-        let now = http.get("/cluster").await.body;
-        let has_led = now["term"].as_u64().is_some_and(|term| term >= before + 2);
-        (has_led && now["leader"]["id"].is_u64() && now["leader"]["id"] != now["nodeId"]).then_some(())
+/// Starts three nodes, of which the last `low` are low on disk space from the start.
+async fn cluster_with_low_nodes(low: usize) -> Cluster {
+    let mut cluster = Cluster::prepare(3, &NO_LIMIT);
+    let listing = cluster.listing();
+    (0..3 - low).for_each(|index| cluster.start_node(index));
+    for node in &mut cluster.nodes[3 - low..] {
+        node.start(&["--cluster", &listing, "--min-free-mib", "1000000000"]);
+        let is_low = || node.output().contains("disk space is low");
+        eventually("the node is low on disk space", || async { is_low().then_some(()) }).await;
+    }
+    cluster
+}
+
+/// Waits until a write that creates something succeeds.
+async fn create_row(cluster: &Cluster, index: usize, item: &str) {
+    let (http, row) = (cluster.http(index), json!({"storeId": "S1", "itemId": item, "available": 1}));
+    eventually("a row is created", || async {
+        matches!(http.post_with_key("/admin/newSKU", item, row.clone()).await.status, 200 | 201).then_some(())
     })
     .await;
-    assert_ne!(cluster.leader().await, full);
-    let row = json!({"storeId": "S1", "itemId": "new", "available": 1});
-    cluster.write(full, "/admin/newSKU", "new", &row).await.expect_created();
+}
+
+#[tokio::test]
+async fn leadership_is_never_transferred_to_a_low_node_while_another_has_space() {
+    let mut cluster = cluster_with_low_nodes(1).await;
+    create_row(&cluster, 0, "A").await;
+    for _ in 0..5 {
+        let http = cluster.leader_http().await;
+        let status = http.post("/cluster/leader", json!({})).await.expect(200).body;
+        assert_ne!(status["leader"]["id"], 3);
+    }
+    let refused = cluster.leader_http().await.post("/cluster/leader", json!({"to": 3})).await;
+    let refused = refused.expect_problem(422, "invalid_membership");
+    assert!(refused.text.contains("member 3 is low on disk space"), "{refused:?}");
+}
+
+#[tokio::test]
+async fn low_nodes_hand_leadership_back_after_every_restart_of_the_node_with_space() {
+    let mut cluster = cluster_with_low_nodes(2).await;
+    for round in 0..4 {
+        create_row(&cluster, 0, &format!("item-{round}")).await;
+        if round % 2 == 0 {
+            cluster.nodes[0].signal("TERM").await;
+            cluster.nodes[0].wait().await;
+        } else {
+            cluster.nodes[0].kill().await;
+        }
+        // A low node leads while there is no better one, and leadership does not circulate between the two.
+        cluster.leader().await;
+        let transfers = |cluster: &Cluster| {
+            let logs = cluster.nodes[1..].iter().map(|node| node.output());
+            logs.map(|log| log.matches("because this member is low on disk space").count()).sum::<usize>()
+        };
+        let before = transfers(&cluster);
+        tokio::time::sleep(std::time::Duration::from_millis(1500)).await;
+        assert_eq!(transfers(&cluster), before);
+        cluster.start_node(0);
+    }
+    create_row(&cluster, 0, "last").await;
 }

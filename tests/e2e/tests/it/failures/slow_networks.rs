@@ -1,6 +1,6 @@
 //! Elections with the default timing when DNS is slow or the members are far apart.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
@@ -18,6 +18,16 @@ async fn write_and_read(cluster: &mut Cluster, item: &str) -> usize {
     cluster.leader().await
 }
 
+/// Compiles the resolver that the nodes preload, and returns the library's path.
+fn compile_resolver(dir: &Path) -> PathBuf {
+    let library = dir.join("slow_dns.so");
+    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/failures/slow_dns.c");
+    let compiled =
+        Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).arg("-ldl").status();
+    assert!(compiled.expect("a C compiler is installed").success());
+    library
+}
+
 fn dns_threads(pid: u32) -> usize {
     let tasks = std::fs::read_dir(format!("/proc/{pid}/task")).unwrap().flatten();
     tasks
@@ -28,12 +38,7 @@ fn dns_threads(pid: u32) -> usize {
 #[tokio::test]
 async fn a_slow_or_hung_dns_resolver_blocks_neither_elections_nor_forwarding() {
     let dir = TempDir::with_prefix("holdfast-dns-").unwrap();
-    let (library, silence) = (dir.path().join("slow_dns.so"), dir.path().join("silent"));
-    let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it/failures/slow_dns.c");
-    let compiled =
-        Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&library).arg(source).arg("-ldl").status();
-    assert!(compiled.expect("a C compiler is installed").success());
-
+    let (library, silence) = (compile_resolver(dir.path()), dir.path().join("silent"));
     let mut cluster = Cluster::prepare(3, &[]);
     for node in &mut cluster.nodes {
         let name = format!("ip-{}.test", node.host().replace('.', "-"));
@@ -70,6 +75,41 @@ async fn a_slow_or_hung_dns_resolver_blocks_neither_elections_nor_forwarding() {
     ]);
     cluster.start_node(follower);
     cluster.equal_digests().await;
+}
+
+#[tokio::test]
+async fn a_node_restarted_during_a_dns_outage_does_not_recommend_recovery() {
+    let dir = TempDir::with_prefix("holdfast-dns-").unwrap();
+    let library = compile_resolver(dir.path());
+    let mut cluster = Cluster::prepare(3, &[]);
+    let mut seeds = Vec::new();
+    for node in &mut cluster.nodes {
+        let name = format!("ip-{}.test", node.host().replace('.', "-"));
+        node.advertise(format!("{name}:8082"), format!("{name}:8087"));
+        let silence = dir.path().join(format!("silent-{}", node.id));
+        let preload = format!("LD_PRELOAD={}", library.display());
+        node.run_inside(vec!["env".into(), preload, format!("SILENT_DNS_FILE={}", silence.display())]);
+        seeds.push(format!("{name}:8087"));
+    }
+    let flags = ["--seeds", &seeds.join(",")];
+    cluster.nodes.iter_mut().for_each(|node| node.start(&flags));
+    let http = cluster.http(2);
+    eventually("the third node has joined", || async {
+        let is_voter = cluster.nodes[2].output().contains("confirmed this member as a voter");
+        (is_voter && http.get("/config").await.status == 200).then_some(())
+    })
+    .await;
+
+    cluster.nodes[2].kill().await;
+    let earlier = cluster.nodes[2].output().len();
+    std::fs::write(dir.path().join("silent-3"), "").unwrap();
+    cluster.nodes[2].start(&flags);
+    let log = eventually("the node says why it waits", || async {
+        let log = cluster.nodes[2].output().split_off(earlier);
+        log.contains("waiting to be confirmed as a voter").then_some(log)
+    })
+    .await;
+    assert!(log.contains("check its DNS") && log.contains(&seeds[0]) && !log.contains("recover on"), "{log}");
 }
 
 #[tokio::test]

@@ -25,6 +25,7 @@ use self::compactor::Compactor;
 use self::entry::Entry;
 use self::tables::Tables;
 use super::Index;
+use crate::storage::block_log::is_corrupt;
 
 /// The most entries in the write buffer. They just fit a hash table of 2^18 slots, which takes 7 MiB.
 const MAX_BUFFERED_ENTRIES: usize = 224 << 10;
@@ -48,10 +49,11 @@ pub struct LsmIndex {
 }
 
 impl LsmIndex {
-    /// Opens the index in `dir`. One that is corrupt or unreadable is deleted, and starts empty.
+    /// Opens the index in `dir`. One that is corrupt is deleted, and starts empty.
     ///
     /// # Errors
-    /// Fails if the directory cannot be created or emptied.
+    /// Fails if the files cannot be used for another reason, such as their permissions or a limit on open files. The index is then
+    /// kept, because rebuilding a large one takes hours.
     pub fn open(dir: &Path) -> io::Result<Self> {
         let index = Self {
             dir: dir.to_owned(),
@@ -61,10 +63,13 @@ impl LsmIndex {
             stored: RwLock::default(),
             compactor: Mutex::default(),
         };
-        let recovered = Tables::recover(dir, &index.start).unwrap_or_else(|error| {
-            tracing::warn!(%error, "cannot open the archive index; deleting it and rebuilding it from the archive");
-            None
-        });
+        let recovered = match Tables::recover(dir, &index.start) {
+            Err(error) if is_corrupt(&error) => {
+                tracing::warn!(%error, "cannot open the archive index; deleting it and rebuilding it from the archive");
+                None
+            }
+            recovered => recovered?,
+        };
         match recovered {
             Some(tables) => index.indexed.store(index.attach(tables)?.flushed().0, Ordering::Release),
             None => engine::reset(dir)?,

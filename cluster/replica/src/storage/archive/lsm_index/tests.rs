@@ -184,3 +184,25 @@ fn a_failed_flush_loses_nothing_and_its_files_are_removed() {
     index.add(&more, Seq(900)).unwrap();
     assert!((1..=900).all(|number| index.position(id(number)).unwrap() == Some(Seq(number))));
 }
+
+#[test]
+fn an_error_that_is_not_corruption_fails_the_open_and_keeps_the_index() {
+    let (dir, aside) = (stored(2000), TempDir::new().unwrap());
+    // Opening deletes the manifests that the engine no longer needs.
+    drop(LsmIndex::open(dir.path()).unwrap());
+    for file in files(dir.path()) {
+        // A symbolic link to itself cannot be opened even by root, and says nothing about the file's contents.
+        let saved = aside.path().join("saved");
+        fs::rename(&file, &saved).unwrap();
+        std::os::unix::fs::symlink(&file, &file).unwrap();
+        let opened = LsmIndex::open(dir.path()).map(|index| index.indexed());
+        assert!(!matches!(opened, Ok(Seq(0))), "{file:?} made the index start empty");
+        _ = fs::remove_file(&file);
+        fs::rename(&saved, &file).unwrap();
+        assert_eq!(
+            LsmIndex::open(dir.path()).unwrap().position(id(2000)).unwrap(),
+            Some(Seq(2000)),
+            "{file:?}"
+        );
+    }
+}

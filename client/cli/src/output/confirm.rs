@@ -1,0 +1,68 @@
+//! Says what a destructive command will delete, and gets the operator's consent before it runs.
+
+use std::io::{IsTerminal, stderr, stdin};
+
+use clap::Args;
+use serde_json::json;
+
+use crate::output::Output;
+use crate::output::failure::Failure;
+
+/// The options of a command that deletes something permanently.
+#[derive(Debug, Args)]
+pub struct Confirmation {
+    /// Proceed without asking, and accept the loss that the command describes
+    #[arg(long, visible_alias = "accept-data-loss")]
+    yes: bool,
+    /// Only say what would be lost
+    #[arg(long, conflicts_with = "yes")]
+    dry_run: bool,
+}
+
+/// What a command will delete.
+#[derive(Debug, Default)]
+pub struct Loss {
+    /// One sentence for each kind of record.
+    pub sentences: Vec<String>,
+    /// Whether a script needs `--yes` too. A person at a terminal is asked about every loss.
+    pub needs_consent: bool,
+}
+
+impl Confirmation {
+    /// Whether the operator has accepted any loss in advance.
+    pub fn is_given(&self) -> bool {
+        self.yes
+    }
+
+    pub fn is_dry_run(&self) -> bool {
+        self.dry_run
+    }
+
+    /// Describes `loss`, and returns whether to go on. After a dry run, there is nothing more to do.
+    ///
+    /// # Errors
+    /// If consent is needed and is not given.
+    pub fn ask(&self, out: &Output, loss: &Loss) -> Result<bool, Failure> {
+        let text = loss.sentences.join("\n");
+        if self.dry_run {
+            if out.is_json() {
+                out.json(&json!({"dryRun": true, "losses": loss.sentences}))?;
+            }
+            out.line(if text.is_empty() { "Nothing would be lost." } else { &text })?;
+            return Ok(false);
+        }
+        let can_ask = !out.is_json() && stdin().is_terminal() && stderr().is_terminal();
+        if loss.needs_consent && !self.yes && !can_ask {
+            return Err(Failure::Check(format!("{text}\nNothing was changed. Add --yes to proceed.")));
+        }
+        loss.sentences.iter().for_each(|sentence| out.note(sentence));
+        if can_ask && !self.yes && !text.is_empty() {
+            out.note("Type yes to proceed:");
+            let mut reply = String::new();
+            if stdin().read_line(&mut reply).is_err() || !reply.trim().eq_ignore_ascii_case("yes") {
+                return Err(Failure::Check("nothing was changed".to_owned()));
+            }
+        }
+        Ok(true)
+    }
+}

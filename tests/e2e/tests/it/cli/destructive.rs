@@ -1,0 +1,157 @@
+//! Commands that delete history or a store say first what will be lost, and need consent.
+
+use std::process::Stdio;
+
+use holdfast_e2e::compat::current_bin;
+use holdfast_e2e::{Cli, Cluster, eventually};
+use serde_json::json;
+use tokio::io::AsyncWriteExt;
+
+use crate::api::fulfillment::{create, put};
+use crate::cli::support::{Shell, output, text_of};
+
+async fn shell_with_three_records() -> Shell {
+    let shell = Shell::start().await;
+    for line in ["sku create S1/A 5", "sku sale S1/A 1", "sku sale S1/A 1"] {
+        shell.json(line).await;
+    }
+    shell
+}
+
+#[tokio::test]
+async fn a_retention_in_the_wrong_unit_is_refused_and_says_what_it_would_delete() {
+    let shell = shell_with_three_records().await;
+    let slip = "cluster config set ledgerRetentionMs=1";
+    shell
+        .shows(slip, 1, &["is 1ms", "floor of 1d", "3 of the ledger's 3 records", "Nothing was changed"])
+        .await;
+    shell.shows("cluster config set ledgerRetentionBytes=500", 1, &["is 500 B", "500GB"]).await;
+    shell.shows(&format!("{slip} --dry-run"), 0, &["sequence 1 to 3"]).await;
+    assert_eq!(shell.json("cluster config get").await["ledgerRetentionMs"], 0);
+
+    let set = shell.json("cluster config set ledgerRetentionMs=400d ledgerRetentionBytes=3GB").await;
+    assert_eq!(set["ledgerRetentionMs"], 34_560_000_000_u64);
+    assert_eq!(set["ledgerRetentionBytes"], 3_000_000_000_u64);
+    shell.shows("cluster config set keyWindowMs=1h", 0, &["keys are forgotten after 1h"]).await;
+    assert_eq!(shell.listed("movements", "kind").await.len(), 3);
+    assert_eq!(shell.json(&format!("{slip} --yes")).await["ledgerRetentionMs"], 1);
+}
+
+#[tokio::test]
+async fn every_member_enforces_the_retention_floors_and_logs_a_loss() {
+    let mut cluster = Cluster::start(3).await;
+    let http = cluster.follower_http().await;
+    create(&http, "S1", "A", 1).await;
+    for (setting, floor) in [("ledgerRetentionMs", 86_400_000), ("ledgerRetentionBytes", 100_000_000)] {
+        for value in [400, floor - 1] {
+            let refused = put(&http, "/config", json!({setting: value})).await;
+            assert_eq!(refused.expect_problem(422, "setting_out_of_range").body["min"], floor);
+        }
+        put(&http, "/config", json!({setting: floor})).await.expect(200);
+        put(&http, "/config", json!({setting: 0})).await.expect(200);
+    }
+    let slip = json!({"ledgerRetentionMs": 400});
+    put(&http, "/config?acceptDataLoss=false", slip.clone()).await.expect(422);
+    http.get("/movements").await.expect(200);
+
+    put(&http, "/config?acceptDataLoss=true", slip.clone()).await.expect(200);
+    for node in &cluster.nodes {
+        let is_logged = || node.output().contains("ledger records were deleted permanently");
+        eventually("the trim is logged", || async { is_logged().then_some(()) }).await;
+        assert!(node.output().contains("ledgerRetentionMs"), "{}", node.output());
+    }
+    // A value that the cluster already has deletes nothing more.
+    put(&http, "/config", slip).await.expect(200);
+}
+
+#[tokio::test]
+async fn a_script_needs_consent_to_trim_recent_records() {
+    let shell = shell_with_three_records().await;
+    shell.shows("ledger trim 3", 1, &["2 of the ledger's 3 records", "last 24 hours", "--yes"]).await;
+    shell.shows("ledger trim 3 --dry-run", 0, &["sequence 1 to 2"]).await;
+    shell.shows("ledger trim 99 --yes", 1, &["seq_ahead"]).await;
+    assert_eq!(shell.listed("movements", "kind").await.len(), 3);
+    assert_eq!(shell.json("ledger trim 3 --accept-data-loss").await["oldestSeq"], 3);
+    // The retry deletes nothing.
+    assert_eq!(shell.json("ledger trim 3").await["oldestSeq"], 3);
+    shell.shows("ledger trim 4 --dry-run", 0, &["1 of the ledger's 1 records (sequence 3 to 3"]).await;
+}
+
+#[tokio::test]
+async fn a_person_at_a_terminal_is_asked_before_a_trim() {
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
+    create(&http, "S1", "A", 1).await;
+    let program = current_bin().join("holdfast");
+    let line = format!("'{}' --endpoints {} ledger trim 2", program.display(), cluster.endpoints()[0]);
+    for (reply, code, status) in [("no\n", 1, 200), ("yes\n", 0, 410)] {
+        // `script` runs the command on a pseudo-terminal.
+        let mut script = tokio::process::Command::new("script");
+        script.args(["-qec", &line, "/dev/null"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut child = script.kill_on_drop(true).spawn().expect("util-linux is installed");
+        let mut keyboard = child.stdin.take().unwrap();
+        keyboard.write_all(reply.as_bytes()).await.unwrap();
+        let ended = child.wait_with_output().await.unwrap();
+        let screen = String::from_utf8_lossy(&ended.stdout);
+        assert!(screen.contains("Type yes to proceed") && ended.status.code() == Some(code), "{screen}");
+        http.get("/movements").await.expect(status);
+    }
+}
+
+#[tokio::test]
+async fn a_store_is_removed_with_its_rows_groups_and_subscriptions() {
+    let shell = Shell::start().await;
+    let (_sync, sync) = shell.start_sync(&[]).await;
+    let rows = String::from_iter((0..1500).map(|item| format!("Cost,I{item},2\n")));
+    std::fs::write(shell.dir.path().join("rows.csv"), format!("storeId,itemId,available\n{rows}S1,I0,7\n"))
+        .unwrap();
+    for line in [
+        "import rows.csv",
+        "sku sale Cost/I1 5",
+        "sku sale Cost/I2 2",
+        "sku retire Cost/I3",
+        "group set both Cost S1",
+        "group set only Cost",
+        "subscription create Cost http://127.0.0.1:9/hook",
+        "key create till --role stock --store Cost",
+    ] {
+        shell.json(line).await;
+    }
+    let hold = text_of(&shell.json("reserve Cost/I1499=1").await, "holdId");
+    let transfer = text_of(&shell.json("transfer ship Cost/I0 S1 1").await, "transferId");
+    shell.shows("store remove Cost --yes", 1, &["open work", &hold, &transfer]).await;
+    shell.json(&format!("release {hold}")).await;
+    shell.json(&format!("transfer receive {transfer}")).await;
+
+    shell.shows("store remove Cost", 1, &["1500 rows", "2992 units", "leaves the group both", "--yes"]).await;
+    shell.shows("store remove Cost --dry-run", 0, &["The group only has no other store"]).await;
+    assert_eq!(shell.listed("sku list --store Cost", "itemId").await.len(), 1500);
+    let removed = shell.json("store remove Cost --yes").await;
+    assert_eq!((&removed["rows"], &removed["apiKeys"]), (&json!(1500), &json!(["till"])));
+
+    assert_eq!(shell.json("sku list --store Cost").await, json!([]));
+    assert_eq!(shell.json("group list").await, json!([{"groupId": "both", "storeIds": ["S1"]}]));
+    assert_eq!(shell.json("subscription list").await, json!([]));
+    assert_eq!(shell.json("sku get S1/I0").await["onHand"], 8);
+    shell.json("audit").await;
+    eventually("the sync service lists only the other store", || async {
+        let stores = sync.get("/stores").await.body["stores"].clone();
+        (stores.as_array()?.len() == 1 && stores[0]["storeId"] == "S1").then_some(())
+    })
+    .await;
+    shell.shows("store remove Cost --yes", 1, &["there is no store Cost"]).await;
+}
+
+#[tokio::test]
+async fn the_subscription_limit_is_a_refusal_and_is_not_retried() {
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
+    put(&http, "/config", json!({"maxSubscriptions": 1})).await.expect(200);
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let create = ["subscription", "create", "S1", "http://127.0.0.1:9/hook"];
+    cli.text(&create).await;
+    let text = output(&mut cli.command(&create), 1).await;
+    assert!(text.contains("subscriptions_full") && text.contains("raise maxSubscriptions"), "{text}");
+    let refusals = http.get("/refusals").await.expect(200).body;
+    assert_eq!(refusals["codes"], json!([{"code": "subscriptions_full", "count": 1}]));
+}
