@@ -124,7 +124,7 @@ async fn low_nodes_hand_leadership_back_after_every_restart_of_the_node_with_spa
         // A low node leads while there is no better one, and leadership does not circulate between the two.
         cluster.leader().await;
         let transfers = |cluster: &Cluster| {
-            let logs = cluster.nodes[1..].iter().map(|node| node.output());
+            let logs = cluster.nodes[1..].iter().map(holdfast_e2e::Node::output);
             logs.map(|log| log.matches("because this member is low on disk space").count()).sum::<usize>()
         };
         let before = transfers(&cluster);

@@ -51,7 +51,7 @@ async fn recover_keeps_the_owner_of_the_data_and_logs_what_it_did() {
     }
     let (code, text) = recover(&shop, &dir).await;
     assert!(code == 0 && text.contains("are lost"), "{text}");
-    assert_eq!(not_of_service(&dir), [dir.as_path(); 0]);
+    assert_eq!(not_of_service(&dir), Vec::<PathBuf>::new());
     assert_eq!(owner(&outside.join("file")), ROOT, "a link does not hand over root's files");
 
     // The top directory of a volume often belongs to root, and the files in it to the service.
@@ -73,7 +73,7 @@ async fn a_failed_recover_leaves_nothing_that_belongs_to_root() {
     }
     let (code, text) = recover(&shop, &dir).await;
     assert!(code == 2 && text.contains("no identity file"), "{text}");
-    assert_eq!(not_of_service(&dir), [dir.as_path(); 0]);
+    assert_eq!(not_of_service(&dir), Vec::<PathBuf>::new());
 }
 
 #[tokio::test]
