@@ -31,8 +31,8 @@ use crate::output::closed_pipe;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::{Format, Output};
 use crate::retail::{
-    availability, batch, blocks, dead_letters, groups, holds, movements, orders, row_args, sku, stores,
-    subscriptions, transfers, watch,
+    availability, batch, blocks, catalog, dead_letters, groups, holds, movements, orders, row_args, sku,
+    stores, subscriptions, transfers, watch,
 };
 
 /// The example with which the top-level `--help` opens.
@@ -126,6 +126,9 @@ enum Command {
     /// Remove a store
     #[command(subcommand)]
     Store(stores::StoreCommand),
+    /// Manage the names and barcodes of items, and the components of kits
+    #[command(subcommand)]
+    Catalog(catalog::CatalogCommand),
     /// Manage groups of stores, from which holds and orders can be sourced
     #[command(subcommand)]
     Group(groups::GroupCommand),
@@ -145,7 +148,7 @@ enum Command {
     /// A block is a hold: hold get shows one, and hold list --kind block lists them.
     #[command(subcommand)]
     Block(blocks::BlockCommand),
-    /// Place, change, pay, fulfil, cancel, refund and return orders
+    /// Place, edit, pay, commit, pick, fulfil, cancel, refund and return orders
     #[command(subcommand)]
     Order(orders::OrderCommand),
     /// Move stock between stores, and announce deliveries from suppliers
@@ -309,6 +312,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Sku(command) => command.run(&client, out).await,
         Command::Availability(command) => command.run(&client, out).await,
         Command::Store(command) => command.run(&client, out).await,
+        Command::Catalog(command) => command.run(&client, out).await,
         Command::Group(command) => command.run(&client, out).await,
         Command::Reserve(command) => command.run(&client, out).await,
         Command::Confirm(command) => command.run(&client, out).await,
@@ -439,6 +443,23 @@ mod tests {
             ("subscription create S1 http://127.0.0.1/hook", "subscription create S1 hook"),
             ("status --api-key K", "--api-key-file F status --api-key K"),
             ("group set G S1", "group set G"),
+            ("catalog put A --pack C=12", "catalog put A --pack C"),
+            ("catalog put K --component A=2", "catalog put K --component A=0"),
+            ("catalog find mug", "catalog find"),
+            ("catalog find --code 1", "catalog find mug --code 1"),
+            ("hold lines HOLD --empty", "hold lines HOLD"),
+            ("hold lines HOLD S1/A=1 --force", "hold lines HOLD S1/A=1 --empty"),
+            ("reserve S1/A=1 --accept-until 2030-01-01T00:00:00Z", "reserve S1/A=1 --accept-until soon"),
+            ("order place S1/A=1 --metadata k=", "order place S1/A=1 --metadata k"),
+            ("order place S1/A=1 --force", "order place --from-hold HOLD --force"),
+            ("order pick ORDER S1/A=0", "order pick ORDER //G/A=1"),
+            ("order edit ORDER S1/A=1", "order edit ORDER S1/A=1 --amount-minor 5"),
+            (
+                "order cancel ORDER --no-refund",
+                "order cancel ORDER --no-refund --amount-minor 5 --currency EUR",
+            ),
+            ("order list --ready-for 3d", "order list --ready-for 3"),
+            ("sku policy S1/A --signal-basis SHELF", "sku policy S1/A --signal-basis floor"),
             ("block create S1/A=1 --reason damaged", "block create S1/A=1"),
             ("block write-off HOLD S1/A=1", "block write-off HOLD //G/A=1"),
             ("order place --from-hold HOLD", "order place S1/A=1 --from-hold HOLD"),

@@ -19,6 +19,25 @@ pub fn unescape(cell: &str) -> Cow<'_, str> {
     Cow::Borrowed(cell.strip_prefix('\'').filter(|rest| needs_apostrophe(rest)).unwrap_or(cell))
 }
 
+/// Puts quotes around a name with white space at either end, which reading a CSV cell would trim.
+pub fn quote_padded(text: &str) -> Cow<'_, str> {
+    if needs_quotes(text) { Cow::Owned(format!("\"{text}\"")) } else { Cow::Borrowed(text) }
+}
+
+/// Removes the quotes that [`quote_padded`] adds, and no others.
+pub fn unquote_padded(cell: &str) -> &str {
+    within_quotes(cell).filter(|text| needs_quotes(text)).unwrap_or(cell)
+}
+
+/// Text that looks like the result of [`quote_padded`] is quoted too, so that it stays distinct.
+fn needs_quotes(text: &str) -> bool {
+    std::iter::successors(Some(text), |&text| within_quotes(text)).any(|text| text != text.trim())
+}
+
+fn within_quotes(text: &str) -> Option<&str> {
+    text.strip_prefix('"')?.strip_suffix('"')
+}
+
 /// Replaces each control character with a visible escape sequence, such as `\t` or `\u{1b}`.
 pub fn printable(text: &str) -> Cow<'_, str> {
     if !text.contains(char::is_control) {
@@ -69,6 +88,12 @@ mod tests {
 
     proptest! {
         #![proptest_config(holdfast_fuzz::cases(1))]
+
+        #[test]
+        fn padded_text_survives_trimming(text in "[\" a]{0,7}") {
+            let cell = quote_padded(&text);
+            prop_assert_eq!(unquote_padded(cell.trim()), text.as_str());
+        }
 
         #[test]
         fn text_without_control_characters_round_trips(text in "['=+@ a\\\\ö-]{0,6}") {

@@ -1,8 +1,10 @@
 //! Finds an order's due refunds, and builds the message that `refunds` posts to the refund receiver for each.
 //!
-//! A whole payment is identified by the top-level `orderId`, `paymentId` and `reference`. A refund for cancelled units has these
-//! three only inside `partOf`. A receiver that knows only whole payments therefore finds nothing to refund in it, whichever of
+//! A whole payment is identified by the top-level `orderId`, `paymentId` and `reference`. A refund for cancelled units or an edit has
+//! these three only inside `partOf`. A receiver that knows only whole payments therefore finds nothing to refund in it, whichever of
 //! the three it uses, and cannot return the whole payment for a part.
+//!
+//! A refund that spans several payments is one message for each. Only the first lists the cancelled units.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -16,7 +18,7 @@ use serde_json::{Value, json};
 pub struct Due {
     pub order: OrderId,
     pub payment: PaymentId,
-    /// The refund for cancelled units, or `None` if the whole payment is due.
+    /// The refund for cancelled units or for an edit, or `None` if the whole payment is due.
     pub refund: Option<RefundId>,
     /// The refund's own key, if its id is not unique enough.
     pub key: Option<String>,

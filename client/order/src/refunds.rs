@@ -30,7 +30,7 @@ const MAX_CONCURRENT_REFUNDS: usize = 8;
 /// The maximum length of a refund's idempotency key. It is the usual limit of receivers, and the cluster's own.
 const MAX_KEY_BYTES: usize = 255;
 
-/// The kinds of order event that make a refund due.
+/// The kinds of order event that make a refund due. A deposit's refund has the first, and an edit's refund the second.
 const REFUND_EVENTS: [OrderEventKind; 2] = [OrderEventKind::RefundDue, OrderEventKind::LinesCancelled];
 
 /// The delay before resubscribing after the feed ends or is rejected.

@@ -9,7 +9,7 @@
 //!
 //! A write that identifies a hold, a transfer, an order or a store event is idempotent through that ID and is sent without a key.
 //! The cluster has limited space for idempotency keys, so they are reserved for writes that need one, such as confirming *part*
-//! of a hold or receiving *part* of a transfer.
+//! of a hold, or setting a value that a later write may change, such as a pick, a delivery date or a catalog entry.
 
 mod client;
 mod compat;
@@ -25,6 +25,7 @@ pub use error::Error;
 pub use holdfast_api as api;
 pub use holdfast_model as model;
 pub use options::{ApiKey, Options};
+pub use routes::catalog::CatalogQuery;
 pub use routes::queries::{HoldQuery, MovementQuery, OrderQuery, RowQuery, TransferQuery};
 pub use routes::relay::Relay;
 pub use routes::sync_service::{SinkState, SyncService, ViewPage, ViewRow};

@@ -14,6 +14,7 @@ use tokio::sync::{Notify, Semaphore, watch};
 use crate::config::Config;
 use crate::delivered::Delivered;
 use crate::groups::Groups;
+use crate::kits::KitCache;
 use crate::metrics::Counters;
 use crate::progress::Progress;
 use crate::push::Sender;
@@ -44,6 +45,8 @@ pub struct Shared {
     pub registry: Registry,
     /// The store groups that availability reads have named.
     pub groups: Groups,
+    /// The catalog's kits, for availability reads.
+    pub kits: KitCache,
     /// Notified when this process changes a webhook subscription, so that the delivery workers are updated before the next poll.
     pub changed: Arc<Notify>,
     /// Sends webhook messages.

@@ -1,7 +1,7 @@
 //! The JSON bodies of this service's responses and webhook messages. Their doc comments appear in the OpenAPI document.
 
 use holdfast_api::{Cursor, Epoch, Problem};
-use holdfast_sdk::model::{MAX_TOTAL, StoreId};
+use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, StoreId};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -38,7 +38,7 @@ pub struct RowBody {
     pub safety_stock: u64,
     /// Units that may be sold beyond the stock on hand.
     pub backorder_limit: u64,
-    /// Whether reservations and sales exceed the stock plus the backorder limit.
+    /// Whether reservations and sales exceed the stock, the backorder limit and `preordered` together.
     pub oversold: bool,
     /// Whether the row is retired and accepts no new holds.
     pub retired: bool,
@@ -51,6 +51,12 @@ pub struct RowBody {
     /// The sellable quantity at or below which the row is low on stock. Absent if the row has no such level.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub low_stock_at: Option<u64>,
+    /// The promised units that rest on dated deliveries. Absent if there are none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub preordered: Option<u64>,
+    /// `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub signal_basis: Option<&'static str>,
 }
 
 impl RowBody {
@@ -73,6 +79,8 @@ impl RowBody {
             blocked: row.detail.blocked,
             incoming: u64::try_from(row.detail.incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL),
             low_stock_at: row.detail.low_stock_at,
+            preordered: Some(row.detail.promises.preordered).filter(|&qty| qty > 0),
+            signal_basis: row.detail.promises.signals_shelf.then_some(SignalBasis::Shelf.name()),
         }
     }
 }

@@ -17,7 +17,7 @@ use crate::metrics::Counters;
 use crate::pending::PendingRecords;
 use crate::progress::Progress;
 use crate::source::{self, Snapshot, SourceError};
-use crate::view::{FeedRecord, Generation, SnapshotRow, ViewError, Views};
+use crate::view::{DETAIL_MARKERS, FeedRecord, Generation, SnapshotRow, ViewError, Views};
 use crate::wakers::Wakers;
 
 /// The maximum number of snapshot rows written in one transaction.
@@ -71,8 +71,8 @@ enum Event {
     Checkpoint,
     /// The feed has paused, and the last log entry is not known to be whole.
     Idle,
-    /// The cluster reports the details that the view lacks.
-    Upgraded,
+    /// The cluster reports the details of this model version, which the view lacks.
+    Upgraded(u32),
 }
 
 /// Why the follower stopped applying the feed to a view.
@@ -164,9 +164,9 @@ impl Follower {
         tracing::info!(epoch = %mark.epoch, seq = mark.seq, rows = mark.rows, "following the feed");
         let (mut damaged, mut checkpoint) = (self.views.damaged(), checkpoints.latest.subscribe());
         let mut feed = source::follow(&self.client, &mark.epoch, mark.seq).ready_chunks(self.batch);
-        let mut lacks_details = !view.has_details().inspect_err(|error| self.views.report(view, error))?;
-        let mut upgrade = Box::pin(self.wait_for_details(Duration::ZERO));
-        let (mut pending, mut details) = (PendingRecords::default(), None);
+        let mut version = view.details_version().inspect_err(|error| self.views.report(view, error))?;
+        let mut upgrade = Box::pin(self.wait_for_details(version, Duration::ZERO));
+        let (mut pending, mut details) = (PendingRecords::default(), None::<Snapshot<_>>);
         let mut may_ask = false;
         loop {
             let mut failure = None;
@@ -174,7 +174,7 @@ impl Follower {
                 chunk = feed.next() => Event::Chunk(chunk),
                 _ = checkpoint.changed() => Event::Checkpoint,
                 () = sleep(ENTRY_LINGER), if may_ask => Event::Idle,
-                () = &mut upgrade, if lacks_details => Event::Upgraded,
+                newer = &mut upgrade, if details.is_none() => Event::Upgraded(newer),
                 _ = damaged.wait_for(|number| *number == view.number) => {
                     return Err(FollowError::Rebuild("the view is corrupt".to_owned()));
                 }
@@ -188,16 +188,18 @@ impl Follower {
                     may_ask = false;
                     continue;
                 }
-                Event::Upgraded => {
+                Event::Upgraded(newer) => {
                     details = self.read_details(view).await;
-                    lacks_details = details.is_none();
-                    upgrade = Box::pin(self.wait_for_details(VERSION_INTERVAL));
+                    if details.is_some() {
+                        version = newer;
+                    }
+                    upgrade = Box::pin(self.wait_for_details(version, VERSION_INTERVAL));
                 }
             }
             let received = pending.last_seq().unwrap_or_else(|| view.seq());
             if let Some(details) = details.take_if(|details| details.seq <= received) {
                 self.write(view, pending.take_through(details.seq)).await?;
-                self.backfill(view, details).await?;
+                self.backfill(view, details, version).await?;
             }
             let entry_end = *checkpoint.borrow_and_update();
             self.write(view, pending.take_whole_entries(entry_end)).await?;
@@ -208,11 +210,18 @@ impl Follower {
         }
     }
 
-    /// Waits until the cluster reports the details of rows. Nothing on the feed announces a new model version, so this polls.
-    async fn wait_for_details(&self, delay: Duration) {
+    /// Waits until the cluster reports row details of a newer model version than `known`, and returns that version. Nothing on
+    /// the feed announces one, so this polls.
+    async fn wait_for_details(&self, known: u32, delay: Duration) -> u32 {
+        if DETAIL_MARKERS.iter().all(|&(version, _)| version <= known) {
+            return std::future::pending().await;
+        }
         sleep(delay).await;
-        while source::epoch_with_details(&self.client).await.is_none() {
-            sleep(VERSION_INTERVAL).await;
+        loop {
+            match source::details_version(&self.client).await {
+                Some((_, version)) if version > known => return version,
+                _ => sleep(VERSION_INTERVAL).await,
+            }
         }
     }
 
@@ -233,9 +242,10 @@ impl Follower {
         &self,
         view: &Arc<Generation>,
         details: Snapshot<Vec<SnapshotRow>>,
+        version: u32,
     ) -> Result<(), FollowError> {
         let (writer, seq, rows) = (view.clone(), details.seq, details.rows.len());
-        let written = blocking(move || writer.backfill(seq, &details.rows)).await;
+        let written = blocking(move || writer.backfill(seq, &details.rows, version)).await;
         written.inspect_err(|error| self.views.report(view, error))?;
         tracing::info!(seq, rows, "the view is backfilled");
         Ok(())
@@ -280,12 +290,12 @@ impl Follower {
     async fn rebuild(&self, reason: &str) -> Result<(), FollowError> {
         tracing::warn!(reason, "the view is built from a snapshot of the cluster");
         let started = Instant::now();
-        let detailed_epoch = source::epoch_with_details(&self.client).await;
+        let detailed = source::details_version(&self.client).await;
         let snapshot = source::snapshot(&self.client).await?;
-        let has_details = detailed_epoch.as_ref() == Some(&snapshot.epoch);
+        let version = detailed.filter(|(epoch, _)| *epoch == snapshot.epoch).map(|(_, version)| version);
         let (views, epoch, seq, at_ms) = (self.views.clone(), snapshot.epoch, snapshot.seq, snapshot.at_ms);
         let view = Arc::new(blocking(move || views.begin(epoch, seq, at_ms)).await?);
-        let loaded = load(&view, snapshot.rows, has_details).await;
+        let loaded = load(&view, snapshot.rows, version).await;
         let view = Arc::into_inner(view).expect("those who loaded it are done");
         if let Err(stop) = loaded {
             Views::abandon(view);
@@ -304,7 +314,7 @@ impl Follower {
 async fn load(
     view: &Arc<Generation>,
     rows: impl futures_util::Stream<Item = Result<SnapshotRow, SourceError>> + Unpin,
-    has_details: bool,
+    details_version: Option<u32>,
 ) -> Result<(), FollowError> {
     let mut chunks = rows.ready_chunks(LOAD_ROWS);
     while let Some(chunk) = chunks.next().await {
@@ -314,10 +324,10 @@ async fn load(
     }
     let writer = view.clone();
     blocking(move || writer.finish()).await?;
-    if has_details {
-        // The rows were loaded with their details, so only the view's marker is missing.
+    if let Some(version) = details_version {
+        // The rows were loaded with their details, so only the view's markers are missing.
         let writer = view.clone();
-        blocking(move || writer.backfill(writer.seq(), &[])).await?;
+        blocking(move || writer.backfill(writer.seq(), &[], version)).await?;
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
 //! The sync service. It maintains a view of the stock from the cluster's feed, pushes each store's movements to that store, and
 //! forwards store events to the cluster.
 //!
-//! The service makes no decisions about stock and can rebuild its view at any time. Its only other state is each sink's cursor.
+//! The service makes no decisions about stock and can rebuild its view at any time. Its only other state is each sink's cursor
+//! and a copy of the catalog's kits.
 
 mod app;
 mod body;
@@ -12,6 +13,7 @@ mod delivered;
 mod events;
 mod follow;
 mod groups;
+mod kits;
 mod metrics;
 mod pending;
 mod progress;

@@ -17,6 +17,7 @@ use crate::config::Config;
 use crate::dead_letters::requeued;
 use crate::follow::Follower;
 use crate::groups::Groups;
+use crate::kits::KitCache;
 use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
@@ -74,6 +75,8 @@ pub async fn run(config: Config) -> Outcome {
         // Sinks are not drained at shutdown. The next process republishes whatever was in flight.
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
+    let polling = app.clone();
+    let polling = tokio::spawn(async move { polling.kits.run().await });
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
     let reason = wait_for_shutdown(shutdown, following).await;
     tracing::info!("stopping: draining in-flight work");
@@ -83,6 +86,7 @@ pub async fn run(config: Config) -> Outcome {
     if timeout(config.drain_timeout, draining).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");
     }
+    polling.abort();
     app.tracer.flush(TRACE_FLUSH_TIMEOUT).await;
     close(&app).await;
     match reason {
@@ -123,6 +127,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
     Ok(App::new(Shared {
         registry: Registry::new(client.clone()),
         groups: Groups::new(client.clone()),
+        kits: KitCache::open(client.clone(), &config.dir),
         client,
         views,
         wakers: Wakers::default(),

@@ -9,14 +9,12 @@ use holdfast_sdk::model::{IdError, ItemId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter, Relay};
 use serde::Deserialize;
 
-use crate::view::{FeedRecord, InTransit, Incoming, Row, RowDetail, SnapshotRow};
+use crate::view::{DETAIL_MARKERS, FeedRecord, InTransit, Incoming, Promises, Row, RowDetail, SnapshotRow};
 
 /// The time limit for reading the cluster's sequence number. A late response would prove little.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(3);
 /// The time limit for reading the cluster's model version.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
-/// The model version from which snapshots and movements report the transfers to a row.
-const DETAILS_VERSION: u32 = 5;
 
 /// Why reading the feed or a snapshot failed.
 #[derive(Debug)]
@@ -79,9 +77,9 @@ pub async fn committed_seq(client: &Client) -> Option<u64> {
     response.applied_seq.filter(|_| response.status == 200)
 }
 
-/// Returns the cluster's epoch if its snapshots and movements report the details of rows, or `None` if they do not or no node
-/// responds. Within an epoch the model version only rises, so the result holds for every later snapshot of that epoch.
-pub async fn epoch_with_details(client: &Client) -> Option<Epoch> {
+/// Returns the cluster's epoch, and the newest model version whose row details it reports. Returns `None` if it reports none or no
+/// node responds. Within an epoch the model version only rises, so the result holds for every later snapshot of that epoch.
+pub async fn details_version(client: &Client) -> Option<(Epoch, u32)> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
     struct Status {
@@ -90,7 +88,8 @@ pub async fn epoch_with_details(client: &Client) -> Option<Epoch> {
     }
     let response = client.relay(&Relay::get("/cluster", STATUS_TIMEOUT)).await.ok()?;
     let status: Status = serde_json::from_slice(&response.body).ok()?;
-    (status.model_version >= DETAILS_VERSION).then_some(status.epoch)
+    let (version, _) = DETAIL_MARKERS.into_iter().rfind(|&(version, _)| version <= status.model_version)?;
+    Some((status.epoch, version))
 }
 
 /// Reads a snapshot, and keeps the rows that have a detail.
@@ -171,6 +170,7 @@ fn snapshot_row(row: &ClusterRow) -> Result<SnapshotRow, SourceError> {
             low_stock_at: row.low_stock_at,
             // Below model version 5 a row has a total but no transfers, and the feed could not keep that total current.
             incoming: transfers.iter().map(|transfer| u128::from(transfer.in_transit.qty)).sum(),
+            promises: Promises::of(row.preordered, row.signal_basis.as_deref()),
         },
     };
     Ok(SnapshotRow { store, item, row, transfers })

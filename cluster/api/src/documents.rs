@@ -1,5 +1,6 @@
 //! Assembles the OpenAPI document of a node from the resources' descriptions. The order and sync services assemble their own.
 
+pub use crate::catalog::routes::openapi::describe_catalog;
 pub use crate::cluster::routes::openapi::{
     describe_cluster, describe_itself, describe_keys, describe_service, describe_settings,
 };
@@ -29,6 +30,7 @@ pub fn node() -> Document {
     transfers::routes::openapi::describe_transfers(&mut document);
     describe_availability(&mut document);
     stock::routes::openapi::describe_groups(&mut document);
+    describe_catalog(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);
     batch::routes::openapi::describe_batch(&mut document);

@@ -6,6 +6,7 @@
 
 pub mod access;
 mod batch;
+mod catalog;
 mod cluster;
 mod compat;
 #[cfg(feature = "openapi")]
@@ -31,6 +32,7 @@ use std::time::Duration;
 pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), env!("HOLDFAST_VERSION_SUFFIX"));
 
 pub use batch::*;
+pub use catalog::*;
 pub use cluster::*;
 #[doc(hidden)]
 pub use compat::*;

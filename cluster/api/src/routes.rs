@@ -5,6 +5,7 @@
 //! variants, so code outside this repository should not match on them exhaustively.
 
 pub use crate::batch::routes::BatchRoute;
+pub use crate::catalog::routes::CatalogRoute;
 pub use crate::cluster::routes::{
     ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, HealthRoute, KeyRoute, OverviewRoute,
     SettingsRoute,
@@ -34,6 +35,7 @@ pub const NODE: &[Access] = routes_of![
     OrderRoute,
     BlockRoute,
     GroupRoute,
+    CatalogRoute,
     RegistryRoute,
     BatchRoute,
     MovementRoute,

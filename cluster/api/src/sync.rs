@@ -1,15 +1,17 @@
 //! The routes of the sync service, which describes them itself.
 
-use crate::wire::route::{ADMIN, READ, STOCK, families};
+use crate::wire::route::{ADMIN, ANY_ROLE, READ, STOCK, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
-    /// Routes that read from the sync service's view of the stock.
+    /// Routes that read from the sync service's view of the stock, and the catalog reads that it relays.
     ViewRoute {
         Stores: ("GET", "/stores", READ, AllStores),
         Rows: ("GET", "/state/{storeId}", READ, Named),
         Row: ("GET", "/state/{storeId}/{itemId}", READ, Named),
         Feed: ("GET", "/stores/{storeId}/feed", READ, Named),
+        Catalog: ("GET", "/catalog", ANY_ROLE, NoStore),
+        CatalogItem: ("GET", "/catalog/{itemId}", ANY_ROLE, NoStore),
     }
     /// Routes for a store's webhook subscriptions at the sync service.
     WebhookRoute {

@@ -19,12 +19,15 @@ mod types;
 mod version;
 
 pub use inventory::{
-    Audit, CompactReplay, CountQuery, Fetched, Frozen, History, HoldCursor, HoldFilter, Inventory,
-    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader,
-    Replay, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot, Scan, ScopeCheck, Stats,
-    TransferFilter, Violation,
+    Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Frozen, FrozenCatalog, History, HoldCursor,
+    HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page,
+    PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot,
+    Scan, ScopeCheck, Stats, TransferFilter, Violation,
 };
 pub use types::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
+pub use types::catalog::{
+    CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
+};
 pub use types::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use types::detail::{
     BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
@@ -40,6 +43,7 @@ pub use types::fulfillment::{
 };
 pub use types::key::{Key, fingerprint};
 pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
+pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress};
 pub use types::outcome::{Outcome, Reply};
 pub use types::properties::{Effect, Properties, Target};
 pub use types::qualified::{CommandOptions, Qualified, share_scopes};
@@ -57,8 +61,12 @@ pub use types::values::api_key::{
 pub use types::values::config::{Config, ConfigChange, Retention, Setting};
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
-    Actor, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId, OrderId,
-    Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId, TransferId,
+    Actor, Code, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId,
+    ItemName, OrderId, Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId,
+    TransferId,
+};
+pub use types::values::metadata::{
+    MAX_METADATA_ENTRIES, MAX_METADATA_KEY_BYTES, MAX_METADATA_VALUE_BYTES, Metadata, MetadataError,
 };
 pub use types::values::order::{
     Amount, AmountError, Currency, CurrencyError, OrderStatus, Payment, PaymentOutcome, PaymentState,
@@ -68,7 +76,7 @@ pub use types::values::registry::{
     DeadLetterView, Direction, LetterAction, LetterBody, LetterStatus, Secret, SecretError,
     SubscriptionAction, SubscriptionView, UrlError, WebhookUrl,
 };
-pub use types::values::signal::{Signal, SignalError, Signals};
+pub use types::values::signal::{Signal, SignalBasis, SignalError, Signals};
 pub use types::values::time::{ClusterTime, UtcMillis};
 pub use types::view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,

@@ -55,6 +55,10 @@ pub enum Bug {
     ReversalAddedAfterCount,
     /// Planted bug: `apply` trusts the node's check of a caller's stores, although the order may have moved since.
     ScopeCheckedOnlyByNode,
+    /// Planted bug: a pre-order ignores the units of a delivery that are promised already.
+    DeliverySoldTwice,
+    /// Planted bug: cancelling a paid order makes a refund due although the caller has waived it.
+    RefundAfterChargeback,
 }
 
 impl Bug {

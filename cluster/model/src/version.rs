@@ -4,7 +4,8 @@
 /// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
 /// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
 /// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them. Version 7
-/// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`.
+/// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`. It also adds pre-orders, order edits,
+/// picks, deposits and the catalog, and sources from shelves first.
 pub const MODEL_VERSION: u32 = 7;
 
 /// The first model version with command options, reversals, and store events that name a document.

@@ -4,6 +4,7 @@
 //! The files beside this one are the facade and start-up. Below them, each folder imports only from those after it:
 //! `backup`, `membership`, `raft`, `transport`, `storage`, `types`, `host`.
 
+mod archive_forecast;
 mod archive_scrub;
 pub mod backup;
 mod history;

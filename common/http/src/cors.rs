@@ -24,7 +24,7 @@ use crate::response::problem;
 const ANY_ORIGIN: &str = "*";
 
 /// The methods that the route table uses.
-const ALLOWED_METHODS: &str = "GET, HEAD, POST, PUT, DELETE";
+const ALLOWED_METHODS: &str = "GET, HEAD, POST, PUT, PATCH, DELETE";
 
 /// The response headers that a page may read, in addition to those that browsers always expose.
 const EXPOSED_HEADERS: &str = "Allow, Content-Disposition, Holdfast-Applied-Seq, Holdfast-Leader, Idempotency-Replayed, \

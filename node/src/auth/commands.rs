@@ -26,9 +26,8 @@ pub async fn check_commands(
     timeout: Duration,
 ) -> Result<Vec<(usize, Refusal)>, Problem> {
     for request in requests {
-        let properties = request.command.properties();
-        if !properties.other_role.is_some_and(|role| caller.roles.allow(role)) {
-            caller.judged().needs_role(properties.role)?;
+        if let Err(missing) = request.command.check_roles(caller.roles) {
+            caller.judged().needs_role(missing)?;
         }
         check_key_name(&request.command)?;
     }

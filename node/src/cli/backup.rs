@@ -110,14 +110,14 @@ impl Restore {
         Ok(restored_text(&restored, &members))
     }
 
-    /// Returns the topmost directories that the restore creates, including those that it leaves behind if it fails.
+    /// Returns the topmost directories that the restore creates.
     fn directories_to_create(&self, members: &[Member]) -> Vec<PathBuf> {
         let is_missing = |dir: &Path| !dir.as_os_str().is_empty() && dir.symlink_metadata().is_err();
         if let Some(topmost) = self.into.ancestors().take_while(|dir| is_missing(dir)).last() {
             return vec![topmost.to_owned()];
         }
         let dirs = members.iter().map(|member| self.into.join(format!("node-{}", member.id)));
-        dirs.flat_map(|dir| [dir.with_extension("partial"), dir]).filter(|dir| is_missing(dir)).collect()
+        dirs.filter(|dir| is_missing(dir)).collect()
     }
 }
 

@@ -191,6 +191,10 @@ impl Block {
         }
         let mut wanted = Vec::new();
         for place in (skip..self.records.len()).filter(|&place| filter.wants(&self.records[place])) {
+            if let Some(restricted) = filter.restricted(&self.records[place]) {
+                format.write(epoch, &restricted, &mut wanted);
+                continue;
+            }
             let end = encoded.starts.get(place + 1).copied().unwrap_or(encoded.bytes.len());
             wanted.extend_from_slice(&encoded.bytes[encoded.starts[place]..end]);
         }
@@ -218,7 +222,7 @@ impl Block {
 /// which subscribers do not share.
 pub fn write_wanted(records: &[Record], format: Format, epoch: &Epoch, filter: &Filter, out: &mut Vec<u8>) {
     for record in records.iter().filter(|record| filter.wants(record)) {
-        format.write(epoch, record, out);
+        format.write(epoch, filter.restricted(record).as_ref().unwrap_or(record), out);
     }
 }
 

@@ -1,12 +1,15 @@
 //! Parses the query of a `/feed` request, and filters records by store, item, kind and signal.
 
+use std::sync::Arc;
+
 use axum::extract::Query;
 use axum::http::Uri;
-use holdfast_api::Problem;
+use holdfast_api::{Problem, order_event_name};
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
-use holdfast_model::{ItemId, Signal, Signals, StoreId};
+use holdfast_model::{ItemId, OrderEventKind, Signal, Signals, StoreId};
 
+use super::order_events;
 use super::record::{self, Record};
 
 /// The maximum number of values for one parameter. A subscriber that needs more should subscribe without that filter.
@@ -15,7 +18,8 @@ const MAX_VALUES: usize = 1000;
 /// Selects records by store, item, kind and signal. A record must match all four lists, and an empty list matches everything.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Filter {
-    /// A record matches only if it belongs to one of these stores. An empty list matches every record.
+    /// A record matches only if it belongs to one of these stores. An order event belongs to every store in which the order
+    /// has a line, but only if `kinds` names it. An empty list matches every record.
     pub stores: Vec<StoreId>,
     /// A record matches only if it concerns one of these items. An empty list matches every record.
     pub items: Vec<ItemId>,
@@ -23,6 +27,8 @@ pub struct Filter {
     pub kinds: Vec<&'static str>,
     /// A record matches only if it is a movement with one of these signals. An empty set matches every record.
     pub signals: Signals,
+    /// The stores that the subscriber is restricted to, or `None` if it may see all. They include `stores`.
+    pub scope: Option<Arc<[StoreId]>>,
 }
 
 /// The query parameters of a `/feed` request.
@@ -96,9 +102,33 @@ impl Filter {
     pub fn wants(&self, record: &Record) -> bool {
         let among = |wanted: bool, is_any: bool| is_any || wanted;
         among(self.kinds.contains(&record::kind(record)), self.kinds.is_empty())
-            && among(record::store(record).is_some_and(|id| self.stores.contains(id)), self.stores.is_empty())
+            && (self.stores.is_empty() || self.is_in_stores(record))
             && among(record::item(record).is_some_and(|id| self.items.contains(id)), self.items.is_empty())
             && among(self.signals.intersects(record::signals(record)), self.signals.is_empty())
+    }
+
+    fn is_in_stores(&self, record: &Record) -> bool {
+        // A subscriber that names only stores expects only movements.
+        if let Record::Order(event) = record
+            && (self.kinds.is_empty()
+                || self.scope.as_ref().is_some_and(|scope| order_events::is_hidden(event, scope)))
+        {
+            return false;
+        }
+        record::stores(record).any(|store| self.stores.contains(store))
+    }
+
+    /// A matching record without the parts that are outside the subscriber's scope, or `None` if it has no such parts.
+    pub fn restricted(&self, record: &Record) -> Option<Record> {
+        let Record::Order(event) = record else { return None };
+        order_events::restricted(event, self.scope.as_ref()?).map(Record::Order)
+    }
+
+    /// Whether the filter selects nothing but order events by their stores, which they state from model version 7 on.
+    pub fn needs_order_stores(&self) -> bool {
+        let is_order_event =
+            |kind: &&str| OrderEventKind::all().any(|known| order_event_name(known) == *kind);
+        !self.stores.is_empty() && !self.kinds.is_empty() && self.kinds.iter().all(is_order_event)
     }
 }
 

@@ -7,6 +7,7 @@
 mod block;
 mod filter;
 mod hub;
+mod order_events;
 mod quorum;
 mod reader;
 mod record;

@@ -3,6 +3,8 @@
 use holdfast_api::{kind_name, order_event_name, record_kind_name};
 use holdfast_model::{ItemId, Movement, MovementKind, OrderEventKind, Seq, Signals, StoreId};
 
+use super::order_events;
+
 pub use holdfast_model::Record;
 
 pub fn seq(record: &Record) -> Seq {
@@ -14,9 +16,13 @@ pub fn kind(record: &Record) -> &'static str {
     record_kind_name(record)
 }
 
-/// The record's store, or `None` for an order event, because an order may span several stores.
-pub fn store(record: &Record) -> Option<&StoreId> {
-    record.store()
+/// The store of a movement, or the stores of an order event. They may repeat.
+pub fn stores(record: &Record) -> impl Iterator<Item = &StoreId> {
+    let event = match record {
+        Record::Movement(_) => None,
+        Record::Order(event) => Some(event),
+    };
+    record.store().into_iter().chain(event.into_iter().flat_map(order_events::stores))
 }
 
 /// The record's item, if it has one.

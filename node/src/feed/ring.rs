@@ -175,7 +175,7 @@ impl Ring {
     fn candidates(&self, block: &Block) -> Vec<u64> {
         let mut keys: Vec<u64> = self.others.iter().copied().collect();
         if !self.by_store.is_empty() {
-            collect_indexed(&self.by_store, block.records().iter().filter_map(record::store), &mut keys);
+            collect_indexed(&self.by_store, block.records().iter().flat_map(record::stores), &mut keys);
         }
         if !self.by_item.is_empty() {
             collect_indexed(&self.by_item, block.records().iter().filter_map(record::item), &mut keys);

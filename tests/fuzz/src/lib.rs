@@ -3,6 +3,8 @@
 //!
 //! `PROPTEST_CASES` sets the number of cases per test. `scripts/soak fuzz` keeps generating new cases for a given time.
 
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
@@ -127,8 +129,10 @@ pub fn cases(share: u32) -> Config {
 /// Runs `read`, and returns its result and its peak heap usage in bytes.
 pub fn peak_bytes<T>(read: impl FnOnce() -> T) -> (T, u64) {
     let mut value = None;
-    let taken = allocation_counter::measure(|| value = Some(read())).bytes_max;
-    (value.expect("the closure ran"), taken)
+    // A panic that unwinds through `measure` leaks one of its 64 nesting levels. Shrinking a failure would use them all up, and
+    // abort the process without the failing input.
+    let taken = allocation_counter::measure(|| value = Some(catch_unwind(AssertUnwindSafe(read)))).bytes_max;
+    (value.expect("the closure ran").unwrap_or_else(|panic| resume_unwind(panic)), taken)
 }
 
 /// Runs `read` on `bytes`, with a memory budget of `factor` times the input's length plus [`SLACK_BYTES`].
@@ -155,10 +159,18 @@ mod tests {
     }
 
     #[test]
+    fn measuring_still_works_after_many_panics() {
+        for _ in 0..100 {
+            assert!(catch_unwind(|| peak_bytes::<()>(|| resume_unwind(Box::new(())))).is_err());
+        }
+        assert_eq!(peak_bytes(|| std::hint::black_box(vec![0_u8; 10]).len()), (10, 10));
+    }
+
+    #[test]
     fn exceeding_the_memory_budget_panics() {
         let read = |bytes: usize| move |_: &[u8]| vec![0_u8; bytes].len();
         assert_eq!(within(1, b"x", read(10)), 10);
-        let too_much = std::panic::catch_unwind(|| within(1, b"x", read(2 << 20)));
+        let too_much = catch_unwind(|| within(1, b"x", read(2 << 20)));
         assert!(too_much.is_err());
     }
 }

@@ -1,13 +1,14 @@
 //! Independent checks of the state machine, shared by the model's tests, the simulation and the end-to-end tests.
 //!
-//! [`naive`] is a reference model, [`sequence`] generates commands for it, and [`invariants`] must hold after every entry. [`chain`]
-//! and [`floor`] simulate physical shelves, and so know the right balance without using any of Holdfast's rules.
+//! [`naive`] is a reference model, [`sequence`] generates commands for it, and [`invariants`] must hold after every entry. [`chain`],
+//! [`floor`] and [`desk`] simulate physical shelves, and so know the right balance without using any of Holdfast's rules.
 
 #![allow(missing_docs, reason = "only this repository's tests use the crate")]
 
 pub mod chain;
 pub mod chain_adapter;
 pub mod chain_driver;
+pub mod desk;
 pub mod floor;
 pub mod invariants;
 mod leader;

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_oracles::chain::SITUATIONS;
+use holdfast_oracles::desk;
 
 use crate::oracle::RETRIES;
 
@@ -268,6 +269,10 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
     "Unblock",
 ];
 
+/// The commands of the order desk that model version 7 adds. A run must see each of them both accepted and refused.
+const DESK_COMMANDS: [&str; 6] =
+    ["DeleteCatalogItem", "Order Commit", "Order Edit", "Order Pick", "PutCatalogItem", "Reschedule"];
+
 /// The cluster configurations that a run must cover.
 pub const CLUSTERS: [&str; 4] =
     ["clusters of 3", "clusters of 4", "clusters of 5", "clusters with read leases"];
@@ -296,12 +301,13 @@ const ARCHIVE: [&str; 6] = [
 ];
 
 /// The refusals that a run must cover. The list omits `ApiKeysFull`, `GroupsFull`, `OrderHistoryFull`, `StaleLookup` and
-/// `TooManyPairs`, whose limits no run reaches; `RefundExceedsPayment`, because the storefront states no amounts; and `KeyTableFull`
-/// and `EventTableFull`, which the current model version never returns.
-pub const REFUSALS: [&str; 59] = [
+/// `TooManyPairs`, whose limits no run reaches; and `KeyTableFull` and `EventTableFull`,
+/// which the current model version never returns.
+pub const REFUSALS: [&str; 61] = [
     "ApiKeyExists",
     "BatchAborted",
     "BelowZero",
+    "Catalog",
     "CursorCompacted",
     "DeadLetterExists",
     "DeadLetterTooLarge",
@@ -332,6 +338,7 @@ pub const REFUSALS: [&str; 59] = [
     "PartExists",
     "PaymentExists",
     "QuantityOutOfRange",
+    "RefundExceedsPayment",
     "RefundNotDue",
     "SameStore",
     "SeqAhead",
@@ -373,7 +380,7 @@ pub struct Coverage {
     pub commands: BTreeMap<String, u64>,
     /// How often each refusal was returned.
     pub refusals: BTreeMap<String, u64>,
-    /// How often each command of the online-shop workload was accepted, replayed and refused.
+    /// How often each command of the storefront and the order desk was accepted, replayed and refused.
     pub verdicts: BTreeMap<String, u64>,
     /// How often each Raft role transition was observed.
     pub roles: BTreeMap<String, u64>,
@@ -424,9 +431,11 @@ impl Coverage {
         let commands = COMMANDS.iter().filter(|name| !self.commands.contains_key(**name));
         let verdicts = STOREFRONT_COMMANDS
             .iter()
+            .chain(&DESK_COMMANDS)
             .flat_map(|name| ["accepted", "refused"].map(|verdict| format!("{name} {verdict}")))
             .filter(|verdict| !self.verdicts.contains_key(verdict));
-        let counts = CLUSTERS.iter().chain(&SITUATIONS).chain(&ARCHIVE).chain(&RETRIES);
+        let counts =
+            CLUSTERS.iter().chain(&SITUATIONS).chain(&desk::SITUATIONS).chain(&ARCHIVE).chain(&RETRIES);
         let counts = counts.filter(|kind| !self.counts.contains_key(**kind));
         let names = roles.chain(refusals).chain(feed).chain(commands).chain(counts).map(ToString::to_string);
         faults.map(|fault| format!("{fault:?}")).chain(names).chain(verdicts).collect()
@@ -442,7 +451,7 @@ impl Coverage {
             ("faults", list(&self.faults, |fault| format!("{fault:?}"))),
             ("commands applied", list(&self.commands, Clone::clone)),
             ("refusals", list(&self.refusals, Clone::clone)),
-            ("storefront commands", list(&self.verdicts, Clone::clone)),
+            ("storefront and desk commands", list(&self.verdicts, Clone::clone)),
             ("role changes", list(&self.roles, Clone::clone)),
             ("feed", list(&self.feed, ToString::to_string)),
             ("counts", list(&self.counts, ToString::to_string)),

@@ -100,8 +100,9 @@ fn size_label(members: u64) -> &'static str {
 
 async fn simulate(seed: u64, world: World) -> Duration {
     let shelves = storefront::shelves(seed);
-    let has_storefront = shelves.is_some();
-    let oracle = Oracle::new(world.clone(), shelves);
+    let desk = crate::workload::desk(seed);
+    let has_shelves = shelves.is_some() || desk.is_some();
+    let oracle = Oracle::new(world.clone(), shelves, desk);
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {
@@ -126,7 +127,7 @@ async fn simulate(seed: u64, world: World) -> Duration {
     };
     if await_write(&context, "founded").await {
         retention::configure(&context).await;
-        drop(SimRuntime::spawn(returning_client::run(context.clone(), !has_storefront)));
+        drop(SimRuntime::spawn(returning_client::run(context.clone(), !has_shelves)));
         let (callers, think_micros) = world.draw(|rng| (rng.u64(2..6), rng.u64(60_000..600_000)));
         for number in 0..callers {
             drop(SimRuntime::spawn(client::run(context.clone(), number, think_micros)));

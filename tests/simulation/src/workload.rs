@@ -1,11 +1,12 @@
 //! Generates client requests from the committed state, with the command generator of the model's property tests. Seeds that run the
-//! online-shop workload use the `storefront` module instead.
+//! online-shop workload use the `storefront` module instead, and others run the shelf oracle's order desk.
 
 use std::collections::VecDeque;
 
 use holdfast_model::{
     Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
 };
+use holdfast_oracles::desk::adapter::Judge;
 use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 use parking_lot::Mutex;
 use proptest::strategy::{Strategy, ValueTree};
@@ -29,6 +30,14 @@ const FLASH_SALE_SEEDS: u64 = 16;
 const FLASH_SALE_CALLS: u128 = 10;
 /// The number of holds in one flash sale. They share a deadline, so expiring them takes several log entries.
 const FLASH_SALE_HOLDS: u128 = 6;
+
+/// One seed in this many runs the order desk.
+const DESK_SEEDS: u64 = 8;
+
+/// The order desk, if the seed runs it: pre-orders, kits, deposits, cash on delivery, edits and picks.
+pub fn desk(seed: u64) -> Option<Judge> {
+    (seed % DESK_SEEDS == 6).then(|| Judge::new(seed))
+}
 
 /// The source of requests that all clients share.
 pub struct Workload(Mutex<Inner>);
@@ -95,6 +104,7 @@ impl Workload {
     pub fn next(&self, oracle: &Oracle) -> Vec<Request> {
         oracle
             .with_shelves(|shelves, inventory, ledger| self.0.lock().trade.next(shelves, inventory, ledger))
+            .or_else(|| oracle.desk_requests())
             .unwrap_or_else(|| oracle.look(|inventory, ledger| self.next_step(inventory, ledger)))
     }
 
@@ -147,7 +157,7 @@ pub fn with_actor(requests: &[Request], actor: &str) -> Vec<Request> {
 /// Whether a request is safe to retry, because it has an idempotency key or an id of its own.
 pub fn is_idempotent(request: &Request) -> bool {
     request.key.is_some()
-        || match &request.command {
+        || match request.command.plain() {
             Command::Reserve { .. }
             | Command::Transfer { .. }
             | Command::ReserveSourced { .. }
@@ -165,6 +175,7 @@ pub fn is_idempotent(request: &Request) -> bool {
                     | OrderAction::CancelLines { refund: Some(_), .. }
                     | OrderAction::RefundLines { .. }
                     | OrderAction::Return(_)
+                    | OrderAction::Edit(_)
             ),
             command => command.event().is_some(),
         }

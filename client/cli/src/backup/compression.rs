@@ -20,7 +20,8 @@ const TRAILER_START: [u8; 8] = [0x50, 0x2a, 0x4d, 0x18, 4, 0, 0, 0];
 /// How a backup is stored.
 #[derive(Debug, Clone, Copy, clap::Args)]
 pub struct Compression {
-    /// Store backups uncompressed, so that releases 0.1 and 0.2 can read them
+    /// Store backups uncompressed, so that releases 0.1 and 0.2 can read them while the cluster's model version is one that
+    /// they support
     #[arg(long)]
     no_compress: bool,
 }

@@ -17,24 +17,25 @@ use super::verification::{Verdict, check};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
-/// A shorter `--keep` probably has the wrong unit, unless full backups are as frequent.
+/// A shorter `--keep` may have the wrong unit.
 const SHORTEST_USUAL_KEEP: Duration = Duration::from_secs(86_400);
 
 /// The retention settings of a schedule.
 #[derive(Debug, Clone, Copy)]
 pub struct Policy {
     pub keep: Duration,
-    pub full_every: Duration,
+    /// The number of the newest backup that existed when this scheduler began to write, or 0.
+    pub last_inherited: u64,
     pub accepts_data_loss: bool,
 }
 
 impl Policy {
-    /// Returns whether deleting `expired` needs `--accept-data-loss`. Chains expire one at a time, so several at once mean that
-    /// `--keep` was shortened.
+    /// Returns whether deleting `expired` needs `--accept-data-loss`. Chains expire one at a time, so several at once suggest
+    /// that `--keep` was shortened. That cannot apply to this scheduler's own chains, which pile up only during an outage.
     fn needs_confirmation(self, expired: &[BackupName]) -> bool {
         !self.accepts_data_loss
-            && self.keep < self.full_every.min(SHORTEST_USUAL_KEEP)
-            && expired.iter().filter(|name| name.is_full()).count() > 1
+            && self.keep < SHORTEST_USUAL_KEEP
+            && expired.iter().filter(|name| name.is_full() && name.number <= self.last_inherited).count() > 1
     }
 }
 
@@ -200,4 +201,21 @@ fn describe(backups: &[BackupName]) -> String {
     let times = || backups.iter().map(|name| name.at);
     let [from, upto] = [times().min(), times().max()].map(|at| at.map(rfc3339).unwrap_or_default());
     format!("the backups from {from} to {upto} ({} in all)", backups.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_several_inherited_chains_under_a_short_keep_need_confirmation() {
+        let expired =
+            [3, 2, 1].map(|number| BackupName { number, at: UtcMillis(0), after: None, upto: number });
+        let needs = |minutes: u64, last_inherited| {
+            let keep = Duration::from_secs(minutes * 60);
+            Policy { keep, last_inherited, accepts_data_loss: false }.needs_confirmation(&expired)
+        };
+        assert_eq!([needs(14, 3), needs(14, 2), needs(14, 1), needs(14, 0)], [true, true, false, false]);
+        assert!(!needs(24 * 60, 3));
+    }
 }

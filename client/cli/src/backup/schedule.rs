@@ -1,6 +1,6 @@
 //! `holdfast backup schedule`: takes periodic backups of a running cluster and enforces their retention.
 //!
-//! The scheduler is stateless. The names in the repository determine when a backup is due, which backup it continues, and which
+//! The scheduler stores no state. The names in the repository determine when a backup is due, which backup it continues, and which
 //! backups can be deleted.
 
 use std::pin::{Pin, pin};
@@ -48,7 +48,7 @@ pub struct Schedule {
     /// Retention period: any point in time within it can be restored. Backups that are no longer needed for that are deleted
     #[arg(long, value_name = "DURATION", default_value = "14d", value_parser = duration::period)]
     keep: Duration,
-    /// Delete several chains at once even though --keep is shorter than a day and than --full-every, which suggests a wrong unit
+    /// Delete several existing chains at once even though --keep is shorter than a day, which suggests a wrong unit
     #[arg(long)]
     accept_data_loss: bool,
     /// Node to back up from, as host:port. Defaults to the first node that can serve a backup, trying the leader last
@@ -69,21 +69,23 @@ impl Schedule {
             select! { _ = interrupt.recv() => {}, _ = terminate.recv() => {} }
         });
         let (mut others, mut trouble) = (LeaseObserver::default(), RetryState::default());
+        let mut last_inherited = None;
         loop {
-            let pause = match self.run_once(client, out, &mut others, stop.as_mut()).await {
-                Ok(None) => return Ok(()),
-                Ok(Some(pause)) => {
-                    trouble = RetryState::default();
-                    pause
-                }
-                Err(failure) => {
-                    let text = failure.text();
-                    if trouble.is_new(&text) {
-                        report_retry(out, &text);
+            let pause =
+                match self.run_once(client, out, &mut others, &mut last_inherited, stop.as_mut()).await {
+                    Ok(None) => return Ok(()),
+                    Ok(Some(pause)) => {
+                        trouble = RetryState::default();
+                        pause
                     }
-                    trouble.next_backoff().min(self.every)
-                }
-            };
+                    Err(failure) => {
+                        let text = failure.text();
+                        if trouble.is_new(&text) {
+                            report_retry(out, &text);
+                        }
+                        trouble.next_backoff().min(self.every)
+                    }
+                };
             select! { () = sleep(pause) => {}, () = stop.as_mut() => return Ok(()) }
         }
     }
@@ -95,15 +97,17 @@ impl Schedule {
         client: &Client,
         out: &Output,
         others: &mut LeaseObserver,
+        last_inherited: &mut Option<u64>,
         stop: Pin<&mut impl Future<Output = ()>>,
     ) -> Result<Option<Duration>, Failure> {
         let place = Repository::open(&self.to)?;
-        if let Some(left) = self.left(&place.names().await?) {
+        let names = place.names().await?;
+        if let Some(left) = self.left(&names) {
             return Ok(Some(left));
         }
         let claim = others.claim(&place).await?;
-        let policy =
-            Policy { keep: self.keep, full_every: self.full_every, accepts_data_loss: self.accept_data_loss };
+        let last_inherited = *last_inherited.get_or_insert(names.last().map_or(0, |last| last.number));
+        let policy = Policy { keep: self.keep, last_inherited, accepts_data_loss: self.accept_data_loss };
         let writer =
             Writer { schedule: self, place: &place, pruner: Pruner::new(policy, &place, out), client, out };
         let done = select! {

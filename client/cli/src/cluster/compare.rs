@@ -148,6 +148,7 @@ fn is_same(row: &Row, seen: &ViewRow) -> bool {
     of_row == of_view
         && policy_of_row == (seen.safety_stock, seen.backorder_limit, seen.retired)
         && (row.committed, row.blocked, row.low_stock_at) == (seen.committed, seen.blocked, seen.low_stock_at)
+        && (row.preordered, &row.signal_basis) == (seen.preordered, &seen.signal_basis)
 }
 
 /// Below model version 5, neither snapshots nor the feed list what is in transit, so the view cannot know it.

@@ -9,6 +9,8 @@ pub mod key;
 pub mod ledger;
 pub mod ledger_extent;
 pub mod members;
+pub mod setting_change;
+pub mod setting_loss;
 pub mod settings;
 pub mod sink;
 pub mod status;

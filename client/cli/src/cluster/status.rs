@@ -1,8 +1,11 @@
 //! `holdfast status`: shows the state of each node. Other subcommands use it to find the leader.
 
+use std::time::Duration;
+
 use comfy_table::Table;
+use futures_util::future::join_all;
 use holdfast_sdk::api::{MemberState, Status};
-use holdfast_sdk::{Client, Error};
+use holdfast_sdk::{Client, Error, Relay};
 use serde_json::{Value, json};
 
 use crate::cluster::members::{NodeResponse, check_access, discover, fetch_statuses};
@@ -12,6 +15,9 @@ use crate::output::tables::table;
 
 /// The number of digest digits shown, which is enough to see that two digests differ.
 const DIGEST_DIGITS: usize = 12;
+
+/// The time limit for a node's metrics, so that a slow node does not hold up the report.
+const METRICS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Returns the status of the most up-to-date node that reports a current leader.
 pub async fn status_with_leader(client: &Client) -> Result<Status, Failure> {
@@ -29,14 +35,30 @@ pub async fn status(client: &Client, out: &Output) -> CliResult {
     if !out.is_json() {
         check_access(client, &nodes)?;
     }
-    let values = nodes.iter().map(|(endpoint, status)| match status {
-        Ok(status) => json!({"endpoint": endpoint, "status": status}),
+    let low = join_all(nodes.iter().map(|node| is_low_on_disk(client, node))).await;
+    let values = nodes.iter().zip(&low).map(|((endpoint, status), is_low)| match status {
+        Ok(status) => json!({"endpoint": endpoint, "status": status, "storageLow": is_low}),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
     });
     let value = json!({"leader": leader(&nodes), "nodes": values.collect::<Vec<Value>>()});
     out.print(&value, |_| status_table(&nodes))?;
+    for ((endpoint, status), is_low) in nodes.iter().zip(low) {
+        if let (Ok(Status { node_id, .. }), Some(true)) = (status, is_low) {
+            out.line(&format!(
+                "Node {node_id} ({endpoint}) is low on disk space. As the leader, it refuses new rows, holds and orders."
+            ))?;
+        }
+    }
     check_access(client, &nodes)?;
     check(nodes)
+}
+
+/// Reads from a node's metrics whether it is low on disk space. Returns `None` if they cannot be read from here.
+async fn is_low_on_disk(client: &Client, (endpoint, status): &NodeResponse<Status>) -> Option<bool> {
+    status.as_ref().ok()?;
+    let metrics = client.of([endpoint]).ok()?.relay(&Relay::get("/metrics", METRICS_TIMEOUT)).await.ok()?;
+    let mut lines = str::from_utf8(&metrics.body).ok()?.lines();
+    lines.find_map(|line| line.strip_prefix("holdfast_storage_low ")).map(|value| value != "0")
 }
 
 /// Returns the leader reported by the node with the highest term, because a partitioned node may still report an old leader.

@@ -7,6 +7,7 @@ use comfy_table::{CellAlignment, Table, presets};
 use hdrhistogram::Histogram;
 use holdfast_files::cell_text::printable;
 use holdfast_sdk::api::{Hold, HoldLine, OrderEvent, Record, Row, Transfer};
+use holdfast_sdk::model::SignalBasis;
 use serde_json::{Value, json};
 
 use crate::output::row_name::row_name;
@@ -63,7 +64,10 @@ fn blank_if_zero(qty: u64) -> String {
 /// Formats stock rows.
 pub fn rows(rows: &[Row]) -> Table {
     let line = |row: &Row| {
-        let is_low = row.low_stock_at.is_some_and(|level| i128::from(row.sellable) <= i128::from(level));
+        let follows_shelf = row.signal_basis.as_deref() == Some(SignalBasis::Shelf.name());
+        let signalled =
+            i128::from(row.sellable) - i128::from(if follows_shelf { row.backorder_limit } else { 0 });
+        let is_low = row.low_stock_at.is_some_and(|level| signalled <= i128::from(level));
         let flags = [(row.oversold, "oversold"), (row.retired, "retired"), (is_low && !row.retired, "low")];
         let flags: Vec<&str> = flags.iter().filter(|(set, _)| *set).map(|(_, name)| *name).collect();
         vec![
@@ -80,12 +84,14 @@ pub fn rows(rows: &[Row]) -> Table {
             blank_if_zero(row.committed),
             blank_if_zero(row.blocked),
             blank_if_zero(row.incoming),
+            or_blank(row.preordered),
             or_blank(row.low_stock_at),
+            or_blank(row.signal_basis.as_ref()),
         ]
     };
     let always =
         ["store", "item", "available", "reserved", "on hand", "sellable", "sold", "version", "seq", "flags"];
-    let optional = ["committed", "blocked", "incoming", "low stock at"];
+    let optional = ["committed", "blocked", "incoming", "preordered", "low stock at", "signal basis"];
     numbers(sparse_table(&always, &optional, rows.iter().map(line).collect()), 2)
 }
 
@@ -101,11 +107,13 @@ pub fn hold_lines(lines: &[HoldLine]) -> Table {
         let counts =
             [line.requested, line.granted, line.reserved, line.confirmed, line.released, line.expired];
         cells.extend(counts.map(|count| count.to_string()));
-        cells.extend([line.written_off, line.returned].map(or_blank));
+        cells.extend([line.written_off, line.returned, line.picked, line.backordered].map(or_blank));
+        cells.push(or_blank(line.expected_at.as_ref()));
         cells
     };
     let always = ["store", "item", "requested", "granted", "reserved", "confirmed", "released", "expired"];
-    numbers(sparse_table(&always, &["written off", "returned"], lines.iter().map(line).collect()), 2)
+    let optional = ["written off", "returned", "picked", "backordered", "expected at"];
+    numbers(sparse_table(&always, &optional, lines.iter().map(line).collect()), 2)
 }
 
 /// Formats holds, one per line.
@@ -143,6 +151,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
             transfer.in_transit.to_string(),
             transfer.shortfall.to_string(),
             transfer.returned.to_string(),
+            or_blank(transfer.excess),
             or_blank(transfer.kind.as_ref()),
             or_blank(transfer.supplier.as_ref()),
             or_blank(transfer.expected_at.as_ref()),
@@ -160,7 +169,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
         "shortfall",
         "returned",
     ];
-    let optional = ["kind", "supplier", "expected at"];
+    let optional = ["excess", "kind", "supplier", "expected at"];
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 
@@ -207,6 +216,7 @@ pub fn records(records: &[Record]) -> Table {
                 String::new(),
                 or_blank(movement.reference.as_ref()),
                 or_blank(movement.reverses_seq),
+                or_blank(movement.preordered),
             ]
         }
         Record::Order(event) => {
@@ -222,7 +232,7 @@ pub fn records(records: &[Record]) -> Table {
             cells
         }
     };
-    let optional = ["committed", "blocked", "signals", "part", "reference", "reverses"];
+    let optional = ["committed", "blocked", "signals", "part", "reference", "reverses", "preordered"];
     sparse_table(&always, &optional, records.iter().map(line).collect())
 }
 
@@ -234,9 +244,14 @@ pub fn actor(record: &Record) -> Option<&String> {
     }
 }
 
-/// The ID of the fulfillment, refund or return that an order event records.
+/// The ID of the fulfillment, refund, return or edit that an order event records.
 pub fn order_part(event: &OrderEvent) -> Option<&String> {
-    event.fulfillment_id.as_ref().or(event.refund_id.as_ref()).or(event.return_id.as_ref())
+    event
+        .fulfillment_id
+        .as_ref()
+        .or(event.refund_id.as_ref())
+        .or(event.return_id.as_ref())
+        .or(event.edit_id.as_ref())
 }
 
 /// Creates an auto-resizing histogram for durations in microseconds, with three significant digits.

@@ -11,6 +11,7 @@ use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::row_name::{self, RowId, row_name};
 use crate::output::tables::{numbers, sparse_table};
+use crate::retail::occurred::rfc3339_time;
 use crate::retail::row_args::value;
 
 /// The maximum number of missing rows that are named in table format.
@@ -27,6 +28,9 @@ struct Words {
     /// Read the stores of this group
     #[arg(long)]
     group: Option<GroupId>,
+    /// Count the incoming units that are due by this time as sellable, in RFC 3339 format
+    #[arg(long, value_name = "TIME", value_parser = rfc3339_time)]
+    accept_until: Option<String>,
     /// Read from the sync service at this address, whose view may lag behind the cluster
     #[arg(long, value_name = "HOST:PORT")]
     sync: Option<String>,
@@ -43,12 +47,16 @@ pub struct AvailabilityArgs {
 
 impl Words {
     fn resolve(self) -> Result<AvailabilityArgs, String> {
-        let Self { items: words, store: stores, group, sync } = self;
+        let Self { items: words, store: stores, group, accept_until, sync } = self;
+        let args = |mut query: AvailabilityQuery, rows| {
+            query.accept_until = accept_until;
+            AvailabilityArgs { query, rows, sync }
+        };
         if stores.is_empty() && group.is_none() {
             let rows: Result<Vec<_>, _> = words.iter().map(|word| row_name::parse(word)).collect();
             let rows = rows.map_err(|error| format!("{error}; to read items, add --store or --group"))?;
             let (stores, items) = row_name::stores_and_items(&rows);
-            return Ok(AvailabilityArgs { query: AvailabilityQuery::in_stores(items, stores), rows, sync });
+            return Ok(args(AvailabilityQuery::in_stores(items, stores), rows));
         }
         let items: Result<Vec<ItemId>, _> =
             words.iter().map(|word| value("ITEMS", word, str::parse)).collect();
@@ -56,7 +64,7 @@ impl Words {
             Some(group) => AvailabilityQuery::in_group(items?, group),
             None => AvailabilityQuery::in_stores(items?, stores),
         };
-        Ok(AvailabilityArgs { query, rows: Vec::new(), sync })
+        Ok(args(query, Vec::new()))
     }
 }
 

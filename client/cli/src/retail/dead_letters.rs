@@ -3,7 +3,7 @@
 //! A replay marks the letter as requeued in the cluster. The sync service polls for such letters and tries each once. It deletes the
 //! letter on success, and otherwise stores it again with the new reason, so the letter's state tells the outcome.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand, ValueEnum};
@@ -23,6 +23,9 @@ use crate::retail::paging;
 
 /// Pages are small because each letter comes with its body, which may have 1 MiB.
 const PAGE_SIZE: usize = 50;
+
+/// The most stores whose letters are counted separately before a deletion.
+const MAX_NAMED_STORES: usize = 10;
 
 /// The delay between two reads of a letter that is still requeued.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -47,7 +50,7 @@ pub enum DeadLetterCommand {
     },
     /// Delete dead letters permanently, without applying or delivering them
     ///
-    /// With --all, says first how many will be lost, and asks if it runs at a terminal.
+    /// With --all, says first how many of each store will be lost, and asks if it runs at a terminal.
     Delete {
         #[command(flatten)]
         selection: Selection,
@@ -134,10 +137,10 @@ impl DeadLetterCommand {
             Self::List(args) => return args.run(client, out).await,
             Self::Replay { selection, wait } => replay(client, &selection, wait, &mut outcomes).await,
             Self::Delete { selection, confirmation } => {
-                let ids = selection.ids(client).await?;
+                let (ids, stores) = selection.read(client).await?;
                 let mut loss = Loss::default();
                 if selection.all && !ids.is_empty() || confirmation.is_dry_run() {
-                    loss.sentences.push(format!("This permanently deletes {} dead letters.", ids.len()));
+                    loss.sentences.push(describe_deletion(ids.len(), &stores));
                 }
                 if !confirmation.ask(out, &loss)? {
                     return Ok(());
@@ -174,18 +177,24 @@ fn with_body(letter: DeadLetter) -> Result<Shown, Error> {
 }
 
 impl Selection {
-    async fn ids(&self, client: &Client) -> Result<Vec<DeadLetterId>, Error> {
+    /// Returns the selected IDs and, with `--all`, the number of letters of each store.
+    async fn read(&self, client: &Client) -> Result<(Vec<DeadLetterId>, BTreeMap<String, usize>), Error> {
+        let (mut ids, mut stores) = (Vec::new(), BTreeMap::new());
         if !self.all {
             let mut seen = BTreeSet::new();
-            return Ok(self.letters.iter().copied().filter(|id| seen.insert(*id)).collect());
+            return Ok((self.letters.iter().copied().filter(|id| seen.insert(*id)).collect(), stores));
         }
-        paging::collect(usize::MAX, async |after, _| {
+        let letters = paging::collect(usize::MAX, async |after, _| {
             let page = client.dead_letter_page(self.store.as_ref(), after, PAGE_SIZE).await?;
-            let ids = page.dead_letters.iter().map(|letter| letter.dead_letter_id.parse::<DeadLetterId>());
-            let ids = ids.collect::<Result<_, _>>().map_err(|error| Error::Protocol(error.to_string()))?;
-            Ok((ids, page.next))
-        })
-        .await
+            let letters =
+                page.dead_letters.into_iter().map(|letter| (letter.dead_letter_id, letter.store_id));
+            Ok((letters.collect(), page.next))
+        });
+        for (id, store) in letters.await? {
+            ids.push(id.parse::<DeadLetterId>().map_err(|error| Error::Protocol(error.to_string()))?);
+            *stores.entry(store).or_default() += 1;
+        }
+        Ok((ids, stores))
     }
 
     /// Sends `write` for each of `ids`, and records it with `result`. Stops at the first error.
@@ -208,6 +217,19 @@ impl Selection {
     }
 }
 
+fn describe_deletion(count: usize, stores: &BTreeMap<String, usize>) -> String {
+    let named =
+        stores.iter().take(MAX_NAMED_STORES).map(|(store, count)| format!("{count} of store {store}"));
+    let mut parts: Vec<String> = named.collect();
+    if stores.len() > MAX_NAMED_STORES {
+        parts.push(format!("and those of {} more stores", stores.len() - MAX_NAMED_STORES));
+    }
+    let stores = if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
+    format!(
+        "This permanently deletes {count} dead letters{stores}. Their events and messages are never applied or delivered."
+    )
+}
+
 fn is_gone(error: &Error) -> bool {
     error.problem().is_some_and(|problem| problem.code == ErrorCode::UnknownDeadLetter)
 }
@@ -220,7 +242,7 @@ async fn replay(
 ) -> CliResult {
     selection
         .change(
-            selection.ids(client).await?,
+            selection.read(client).await?.0,
             async |id| client.requeue_dead_letter(id).await,
             State::Queued,
             outcomes,

@@ -15,6 +15,7 @@ use crate::output::{Output, tables};
 use crate::retail::line_args::{line, sourced_line, unless_empty};
 use crate::retail::occurred::Occurred;
 use crate::retail::paging;
+use crate::retail::sourcing::Sourcing;
 
 /// Arguments of `holdfast reserve`.
 #[derive(Debug, Args)]
@@ -34,9 +35,8 @@ pub struct Reserve {
     /// Reserve as much of each line as is in stock, instead of refusing the whole hold
     #[arg(long)]
     allow_partial: bool,
-    /// Let several stores share a group's line that no single store can supply
-    #[arg(long)]
-    allow_split: bool,
+    #[command(flatten)]
+    sourcing: Sourcing,
     /// Owner of the hold, such as a customer or a basket
     #[arg(long)]
     owner: Option<Owner>,
@@ -105,11 +105,13 @@ pub enum HoldCommand {
         /// Hold ID
         hold: HoldId,
         /// New lines, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY (see reserve --help)
-        #[arg(required = true, value_parser = sourced_line)]
+        #[arg(required_unless_present = "empty", value_parser = sourced_line)]
         lines: Vec<SourcedLineBody>,
-        /// Let several stores share a group's line that no single store can supply
-        #[arg(long)]
-        allow_split: bool,
+        /// Remove all lines. The hold stays open and reserves nothing
+        #[arg(long, conflicts_with_all = ["lines", "allow_split", "accept_until", "force"])]
+        empty: bool,
+        #[command(flatten)]
+        sourcing: Sourcing,
     },
 }
 
@@ -157,7 +159,7 @@ enum Status {
 enum Kind {
     /// A cart or an unpaid order.
     Reservation,
-    /// A paid order with deferred fulfillment.
+    /// A paid or committed order with deferred fulfillment.
     Committed,
     /// Stock that must not be sold.
     Block,
@@ -177,11 +179,12 @@ pub fn print(out: &Output, hold: &Hold) -> CliResult {
 
 impl Reserve {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self { lines, ttl, allow_partial, allow_split, owner, id } = self;
+        let Self { lines, ttl, allow_partial, sourcing, owner, id } = self;
         let id = id.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
-        let mut body = NewSourcedHold::new(lines);
+        let mut body = NewSourcedHold::new(sourcing.lines(lines)?);
         (body.ttl_seconds, body.hold_id, body.owner) = (ttl, Some(id), owner);
-        (body.allow_partial, body.allow_split) = (allow_partial, allow_split);
+        body.allow_partial = allow_partial;
+        (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
         let held =
             client.hold_sourced(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?;
         print(out, &held)
@@ -216,9 +219,9 @@ impl HoldCommand {
         match self {
             Self::Get { hold } => print(out, &client.get_hold(hold).await?),
             Self::List(args) => args.run(client, out).await,
-            Self::Lines { hold, lines, allow_split } => {
-                let mut body = NewHoldLines::new(lines);
-                body.allow_split = allow_split;
+            Self::Lines { hold, lines, empty: _, sourcing } => {
+                let mut body = NewHoldLines::new(sourcing.lines(lines)?);
+                (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
                 print(out, &client.replace_hold_lines(hold, &body).await?)
             }
         }

@@ -1,12 +1,25 @@
 //! Parses the lines of holds, blocks and orders on the command line.
 
-use holdfast_sdk::api::{LineBody, SourcedLineBody};
+use holdfast_sdk::api::{LineBody, PickLine, SourcedLineBody};
+use holdfast_sdk::model::Quantity;
 
-use crate::output::row_name::{self, GROUP_PREFIX};
+use crate::output::row_name::{self, GROUP_PREFIX, RowId};
 use crate::retail::sku::quantity;
 
 /// Parses a `STORE/ITEM=QTY` argument. The quantity follows the last equals sign.
 pub fn line(text: &str) -> Result<LineBody, String> {
+    let ((store_id, item_id), qty) = row_and_quantity(text)?;
+    Ok(LineBody { store_id, item_id, qty: quantity(qty)? })
+}
+
+/// Like [`line()`], but the quantity may be 0.
+pub fn pick_line(text: &str) -> Result<PickLine, String> {
+    let ((store, item), qty) = row_and_quantity(text)?;
+    let qty = if qty.parse() == Ok(0_u64) { 0 } else { quantity(qty).map(Quantity::get)? };
+    Ok(PickLine::new(store, item, qty))
+}
+
+fn row_and_quantity(text: &str) -> Result<(RowId, &str), String> {
     if text.starts_with(GROUP_PREFIX) {
         return Err(format!(
             "this command needs a store, not a group: expected STORE/ITEM=QTY, got {text:?}"
@@ -14,8 +27,7 @@ pub fn line(text: &str) -> Result<LineBody, String> {
     }
     let expected = || format!("expected STORE/ITEM=QTY, got {text:?}");
     let (row, qty) = text.rsplit_once('=').ok_or_else(expected)?;
-    let (store_id, item_id) = row_name::parse(row)?;
-    Ok(LineBody { store_id, item_id, qty: quantity(qty)? })
+    Ok((row_name::parse(row)?, qty))
 }
 
 /// Parses a `STORE/ITEM=QTY` or `//GROUP/ITEM=QTY` argument.

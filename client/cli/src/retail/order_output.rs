@@ -1,14 +1,14 @@
 //! Prints one order, or a list of orders, for `holdfast order`.
 
 use comfy_table::Table;
-use holdfast_sdk::api::{HoldLine, Order, OrderUnits};
+use holdfast_sdk::api::{HoldLine, Order, OrderEdit, OrderUnits};
 
 use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::row_name::row_name;
-use crate::output::tables::{hold_lines, numbers, table};
+use crate::output::tables::{hold_lines, numbers, or_blank, sparse_table};
 
-/// Prints an order's lines and status, followed by its fulfillments, refunds and returns.
+/// Prints an order's lines and status, followed by its labels and its history.
 pub fn print(out: &Output, order: &Order) -> CliResult {
     out.print(order, |order| hold_lines(&order.lines))?;
     let left = match (order.status.as_str(), order.expires_in_ms) {
@@ -19,12 +19,31 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     let payments = order.payments.iter().map(|payment| {
         let amount = amount(payment.amount_minor, payment.currency.as_deref());
         let key = refund_key(payment.idempotency_key.as_deref());
-        format!(", payment {}{amount} {}{key}", payment.payment_id, payment.status)
+        let kind = if payment.partial { "partial payment" } else { "payment" };
+        format!(", {kind} {}{amount} {}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;
     if order.fulfillment == "DEFERRED" {
         out.line(&format!("deferred fulfillment, hold {}", order.hold_id))?;
+    }
+    let times = [("placed", &order.created_at), ("committed", &order.committed_at), ("paid", &order.paid_at)];
+    let times = times.iter().filter_map(|(name, at)| Some(format!("{name} at {}", at.as_ref()?)));
+    let times = Vec::from_iter(times).join(", ");
+    if !times.is_empty() {
+        out.line(&times)?;
+    }
+    for (key, value) in &order.metadata {
+        out.line(&format!("metadata {key}={value}"))?;
+    }
+    for store in &order.ready {
+        out.line(&format!("ready in {} since {}", store.store_id, store.ready_at))?;
+    }
+    for part in &order.edits {
+        out.line(&edit(part))?;
+    }
+    for part in &order.cancellations {
+        out.line(&format!("cancellation {} without a refund: {}", part.refund_id, units(&part.lines)))?;
     }
     for part in &order.fulfillments {
         out.line(&format!("fulfillment {}: {}", part.fulfillment_id, units_or_reversed(&part.lines)))?;
@@ -32,7 +51,9 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     for part in &order.refunds {
         let amount = amount(part.amount_minor, part.currency.as_deref());
         let key = refund_key(part.idempotency_key.as_deref());
-        out.line(&format!("refund {}{amount} {}: {}{key}", part.refund_id, part.status, units(&part.lines)))?;
+        let lines = if part.lines.is_empty() { String::new() } else { format!(": {}", units(&part.lines)) };
+        let (id, payment) = (&part.refund_id, &part.payment_id);
+        out.line(&format!("refund {id}{amount} {}{lines}{key}, of payment {payment}", part.status))?;
     }
     for part in &order.returns {
         let to = part.to_store_id.as_ref().map(|store| format!(" to {store}")).unwrap_or_default();
@@ -40,6 +61,15 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         out.line(&format!("return {}{to}{block}: {}", part.return_id, units_or_reversed(&part.lines)))?;
     }
     Ok(())
+}
+
+fn edit(edit: &OrderEdit) -> String {
+    let changes = [("added", &edit.added), ("removed", &edit.removed)];
+    let changes = changes.iter().filter(|(_, lines)| !lines.is_empty());
+    let changes = changes.map(|(name, lines)| format!("{name} {}", units(lines)));
+    let parts = Vec::from_iter(changes.chain(edit.refund_id.iter().map(|id| format!("refund {id}"))));
+    let summary = if parts.is_empty() { "no change".to_owned() } else { parts.join(", ") };
+    format!("edit {}: {summary}", edit.edit_id)
 }
 
 fn amount(minor_units: Option<u64>, currency: Option<&str>) -> String {
@@ -63,18 +93,31 @@ pub fn units(lines: &[OrderUnits]) -> String {
 
 /// Formats orders, one per line.
 pub fn list(orders: &[Order]) -> Table {
-    let mut table = table(&["order", "status", "refund due", "owner", "reference", "units", "payments"]);
-    let units = |line: &HoldLine| u128::from(line.granted);
-    for order in orders {
-        table.add_row(vec![
+    let line = |order: &Order| {
+        let total = |units: fn(&HoldLine) -> u64| order.lines.iter().map(units).map(u128::from).sum::<u128>();
+        let unless_zero = |total: u128| or_blank((total > 0).then_some(total));
+        vec![
             order.order_id.clone(),
             order.status.clone(),
-            if order.refund_due { "yes".to_owned() } else { String::new() },
-            order.owner.clone().unwrap_or_default(),
-            order.reference.clone().unwrap_or_default(),
-            order.lines.iter().map(units).sum::<u128>().to_string(),
+            or_blank(order.refund_due.then_some("yes")),
+            or_blank(order.owner.as_ref()),
+            or_blank(order.reference.as_ref()),
+            total(|line| line.granted).to_string(),
             order.payments.len().to_string(),
-        ]);
-    }
-    numbers(table, 5)
+            unless_zero(total(|line| line.backordered.unwrap_or(0))),
+            or_blank(expected_at(order)),
+            unless_zero(total(|line| line.picked.unwrap_or(0))),
+            or_blank(order.ready.iter().map(|store| &store.ready_at).min()),
+            or_blank(order.created_at.as_ref()),
+        ]
+    };
+    let always = ["order", "status", "refund due", "owner", "reference", "units", "payments"];
+    let optional = ["backordered", "expected at", "picked", "ready since", "placed at"];
+    numbers(sparse_table(&always, &optional, orders.iter().map(line).collect()), 5)
+}
+
+/// When an order's last backordered unit is expected, if all of them have a date. The cluster's times are in UTC, so they sort as text.
+fn expected_at(order: &Order) -> Option<&String> {
+    let waiting = order.lines.iter().filter(|line| line.backordered.is_some());
+    waiting.map(|line| line.expected_at.as_ref()).collect::<Option<Vec<_>>>()?.into_iter().max()
 }

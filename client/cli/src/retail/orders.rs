@@ -1,26 +1,28 @@
-//! `holdfast order`: takes orders from checkout to fulfillment, cancellation and return, and lists them.
+//! `holdfast order`: takes orders from checkout to fulfillment, cancellation and return.
 
-use clap::{Args, Subcommand, ValueEnum};
+use std::collections::BTreeMap;
+
+use clap::{Args, Subcommand};
 use holdfast_sdk::api::{
-    CancelOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, ReportPayment,
-    ReportRefund, SourcedLineBody,
+    CancelOrder, CommitOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order,
+    OrderPicks, PickLine, ReportPayment, ReportRefund, SourcedLineBody,
 };
 use holdfast_sdk::model::{
-    Currency, FulfillmentId, HoldId, ItemId, OrderId, Owner, PaymentId, Reason, Reference, RefundId,
-    ReturnId, StoreId,
+    Currency, EditId, FulfillmentId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
+    RefundId, ReturnId, StoreId,
 };
-use holdfast_sdk::{Client, Error, OrderQuery};
+use holdfast_sdk::{Client, Error};
 use uuid::Uuid;
 
 use crate::duration;
 use crate::output::Output;
 use crate::output::failure::CliResult;
-use crate::output::row_name::{self, RowId};
-use crate::retail::line_args::{line, sourced_line, unless_empty};
+use crate::retail::line_args::{line, pick_line, sourced_line, unless_empty};
 use crate::retail::occurred::Occurred;
-use crate::retail::order_output::{list, print};
-use crate::retail::paging;
+use crate::retail::order_list::{ListArgs, at_risk};
+use crate::retail::order_output::print;
 use crate::retail::row_args::RowArgs;
+use crate::retail::sourcing::Sourcing;
 
 /// Subcommands of `holdfast order`.
 #[derive(Debug, Subcommand)]
@@ -36,27 +38,20 @@ pub enum OrderCommand {
     },
     /// List orders, oldest first
     ///
-    /// Example: holdfast order list --store S1 --status awaiting-fulfillment
+    /// Example: holdfast order list --store S1 --status ready-to-pick
+    ///
+    /// Example: holdfast order list --store S1 --ready-for 3d
     List(ListArgs),
     /// Replace the lines of a placed order, or move a paid order's open units to other stores, atomically
     ///
-    /// After payment, list all open units: each item's total must stay the same.
-    Lines {
-        /// Order ID
-        order: OrderId,
-        /// New lines, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY (see reserve --help)
-        #[arg(required = true, value_parser = sourced_line)]
-        lines: Vec<SourcedLineBody>,
-        /// ID of the order's new hold, generated if omitted. Reuse it to retry safely
-        #[arg(long)]
-        hold: Option<HoldId>,
-        /// Let several stores share a group's line that no single store can supply
-        #[arg(long)]
-        allow_split: bool,
-        /// Apply the change only if the order still has this hold, which means that it has not been moved
-        #[arg(long, value_name = "HOLD")]
-        if_hold: Option<HoldId>,
-    },
+    /// After payment, list all open units: each item's total must stay the same. To change the totals, use order edit.
+    Lines(LinesArgs),
+    /// Substitute, add or remove open units of an order, atomically and with an optional refund
+    ///
+    /// List all units that are open after the edit. Holdfast has no prices, so money is given back only with --amount-minor.
+    ///
+    /// Example: holdfast order edit ORDER S1/MUG-BLUE=1 S1/TEE=2 --amount-minor 150 --currency EUR --reason substitution
+    Edit(EditArgs),
     /// Extend the time in which an order can be paid
     Extend {
         /// Order ID
@@ -74,6 +69,10 @@ pub enum OrderCommand {
         /// Record a failed payment. The buyer can try again
         #[arg(long)]
         failed: bool,
+        /// Record a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+        /// order ends unpaid
+        #[arg(long)]
+        partial: bool,
         /// Amount in the currency's minor unit, such as cents
         #[arg(long, requires = "currency")]
         amount_minor: Option<u64>,
@@ -88,7 +87,32 @@ pub enum OrderCommand {
         #[arg(long)]
         hold: Option<HoldId>,
     },
-    /// Record that units of a paid, deferred order were shipped or picked up
+    /// Commit a deferred order without a payment, as for cash on delivery
+    ///
+    /// The order no longer expires, and can be picked, fulfilled and paid in any order.
+    Commit {
+        /// Order ID
+        order: OrderId,
+        /// Apply the change only if the order still has this hold, which means that it has not been moved
+        #[arg(long, value_name = "HOLD")]
+        if_hold: Option<HoldId>,
+    },
+    /// Record which open units of a paid or committed order are set aside
+    ///
+    /// The order is ready in a store once all of its open units there are picked. No balance changes.
+    ///
+    /// Example: holdfast order pick ORDER S1/MUG=2 S1/TEE=0
+    Pick {
+        /// Order ID
+        order: OrderId,
+        /// Picked totals, each as STORE/ITEM=QTY (see reserve --help), where 0 puts the units back. Defaults to all open units
+        #[arg(value_parser = pick_line)]
+        lines: Vec<PickLine>,
+        /// Apply the change only if the order still has this hold, which means that it has not been moved
+        #[arg(long, value_name = "HOLD")]
+        if_hold: Option<HoldId>,
+    },
+    /// Record that units of a paid or committed order were shipped or picked up
     ///
     /// Example: holdfast order fulfil ORDER S1/MUG=1 --id parcel-1
     #[command(visible_alias = "fulfill")]
@@ -110,9 +134,9 @@ pub enum OrderCommand {
         #[command(flatten)]
         occurred: Occurred,
     },
-    /// Cancel an unpaid order, or open units of a paid, deferred order
+    /// Cancel an unpaid order, or open units of a paid or committed order
     ///
-    /// After payment, a refund becomes due for the cancelled units.
+    /// After payment, a refund becomes due for the cancelled units, unless --no-refund is given.
     ///
     /// Example: holdfast order cancel ORDER S1/MUG=1 --amount-minor 950 --currency EUR --reason 'short pick'
     Cancel(CancelArgs),
@@ -148,14 +172,13 @@ pub struct PlaceArgs {
     #[arg(required_unless_present = "from_hold", value_parser = sourced_line)]
     lines: Vec<SourcedLineBody>,
     /// Order everything that this open hold reserves, without releasing its stock
-    #[arg(long, value_name = "HOLD", conflicts_with_all = ["lines", "allow_split"])]
+    #[arg(long, value_name = "HOLD", conflicts_with_all = ["lines", "allow_split", "accept_until", "force"])]
     from_hold: Option<HoldId>,
     /// Keep the units on hand and reserved after payment, until they are fulfilled
     #[arg(long)]
     deferred: bool,
-    /// Let several stores share a group's line that no single store can supply
-    #[arg(long)]
-    allow_split: bool,
+    #[command(flatten)]
+    sourcing: Sourcing,
     /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
     /// expires, or keeps the deadline of --from-hold
     #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
@@ -166,32 +189,57 @@ pub struct PlaceArgs {
     /// External reference, such as a customer number
     #[arg(long)]
     reference: Option<Reference>,
+    /// Label that the order keeps. The key ends at the first equals sign. May be repeated
+    #[arg(long, value_name = "KEY=VALUE", value_parser = label)]
+    metadata: Vec<(String, String)>,
     /// Order ID, generated if omitted. Reuse it to retry safely
     #[arg(long)]
     id: Option<OrderId>,
 }
 
-/// Arguments of `holdfast order list`.
+/// Arguments of `holdfast order lines`.
 #[derive(Debug, Args)]
-pub struct ListArgs {
-    /// List only orders with a line of this row
-    #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
-    row: Option<RowId>,
-    /// List only orders with this status. refund-due selects orders that are owed a refund
-    #[arg(long, value_enum)]
-    status: Option<Status>,
-    /// List only orders with a line in this store
+pub struct LinesArgs {
+    /// Order ID
+    order: OrderId,
+    /// New lines, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY (see reserve --help)
+    #[arg(required = true, value_parser = sourced_line)]
+    lines: Vec<SourcedLineBody>,
+    /// ID of the order's new hold, generated if omitted. Reuse it to retry safely
     #[arg(long)]
-    store: Option<StoreId>,
-    /// List only orders with a line of this item
+    hold: Option<HoldId>,
+    #[command(flatten)]
+    sourcing: Sourcing,
+    /// Apply the change only if the order still has this hold, which means that it has not been moved
+    #[arg(long, value_name = "HOLD")]
+    if_hold: Option<HoldId>,
+}
+
+/// Arguments of `holdfast order edit`.
+#[derive(Debug, Args)]
+pub struct EditArgs {
+    /// Order ID
+    order: OrderId,
+    /// Open units after the edit, each as STORE/ITEM=QTY or //GROUP/ITEM=QTY (see reserve --help)
+    #[arg(required = true, value_parser = sourced_line)]
+    lines: Vec<SourcedLineBody>,
+    /// Edit ID, generated if omitted. Reuse it to retry safely
     #[arg(long)]
-    item: Option<ItemId>,
-    /// List only orders with this external reference
+    id: Option<EditId>,
+    /// Amount to refund, in the currency's minor unit
+    #[arg(long, requires = "currency")]
+    amount_minor: Option<u64>,
+    /// Currency code, such as EUR
+    #[arg(long, requires = "amount_minor")]
+    currency: Option<Currency>,
+    /// Reason to record in the ledger
     #[arg(long)]
-    reference: Option<Reference>,
-    /// Maximum number of orders to list
-    #[arg(long, default_value_t = 100)]
-    limit: usize,
+    reason: Option<Reason>,
+    #[command(flatten)]
+    sourcing: Sourcing,
+    /// Apply the change only if the order still has this hold, which means that it has not been moved
+    #[arg(long, value_name = "HOLD")]
+    if_hold: Option<HoldId>,
 }
 
 /// Arguments of `holdfast order cancel`.
@@ -208,6 +256,9 @@ pub struct CancelArgs {
     /// ID of the refund, generated if omitted. Reuse it to retry safely
     #[arg(long)]
     refund_id: Option<RefundId>,
+    /// Free the stock and owe nothing, as after a chargeback
+    #[arg(long, conflicts_with_all = ["amount_minor", "currency"])]
+    no_refund: bool,
     /// Amount to refund, in the currency's minor unit. Cancelling a whole order defaults to the payment's amount
     #[arg(long, requires = "currency")]
     amount_minor: Option<u64>,
@@ -243,26 +294,6 @@ pub struct ReturnArgs {
     occurred: Occurred,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Status {
-    /// Awaiting payment.
-    Placed,
-    /// Paid.
-    Paid,
-    /// Deferred, and every unit has left or was cancelled.
-    Fulfilled,
-    /// Cancelled before any unit left.
-    Cancelled,
-    /// Not paid in time.
-    Expired,
-    /// A payment or cancelled units must be refunded.
-    RefundDue,
-    /// Paid and deferred, with open units.
-    AwaitingFulfillment,
-    /// Awaiting payment or fulfillment.
-    Open,
-}
-
 impl OrderCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let order = match self {
@@ -270,20 +301,25 @@ impl OrderCommand {
             Self::AtRisk { row, limit } => return at_risk(client, out, &row, limit).await,
             Self::Place(args) => args.send(client).await?,
             Self::Get { order } => client.get_order(order).await?,
-            Self::Lines { order, lines, hold, allow_split, if_hold } => {
-                let hold = hold.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
-                let mut body = NewOrderLines::new(lines);
-                (body.hold_id, body.allow_split, body.if_hold_id) = (Some(hold), allow_split, if_hold);
-                let replaced = client.move_order_lines(order, body).await;
-                replaced.map_err(|error| error.about(&format!("retry with --hold {hold}")))?
-            }
+            Self::Lines(args) => args.send(client).await?,
+            Self::Edit(args) => args.send(client).await?,
             Self::Extend { order, ttl } => client.extend_order(order, ttl).await?,
-            Self::Pay { order, payment, failed, amount_minor, currency, reacquire, hold } => {
+            Self::Pay { order, payment, failed, partial, amount_minor, currency, reacquire, hold } => {
                 let mut body =
                     ReportPayment::new(payment, if failed { "FAILED" } else { "SUCCEEDED" }.to_owned());
-                (body.amount_minor, body.currency) = (amount_minor, currency);
+                (body.amount_minor, body.currency, body.partial) = (amount_minor, currency, partial);
                 (body.reacquire, body.hold_id) = (reacquire.then_some(true), hold);
                 client.report_payment(order, &body).await?
+            }
+            Self::Commit { order, if_hold } => {
+                let mut body = CommitOrder::new();
+                body.if_hold_id = if_hold;
+                client.commit_order(order, &body).await?
+            }
+            Self::Pick { order, lines, if_hold } => {
+                let mut body = OrderPicks::new();
+                (body.lines, body.if_hold_id) = (unless_empty(lines), if_hold);
+                client.pick_order(order, &body).await?
             }
             Self::Fulfil { order, lines, id, force, if_hold, occurred } => {
                 let mut body = NewFulfillment::new(id.unwrap_or_else(|| generated_id("F")));
@@ -307,24 +343,57 @@ impl OrderCommand {
 impl PlaceArgs {
     async fn send(self, client: &Client) -> Result<Order, Error> {
         let id = self.id.unwrap_or_else(|| OrderId::from_uuid(Uuid::now_v7()));
-        let mut body = self.from_hold.map_or_else(|| NewOrder::of_lines(self.lines), NewOrder::of_cart);
-        (body.order_id, body.ttl_seconds, body.allow_split) = (Some(id), self.ttl, self.allow_split);
+        let lines = self.sourcing.lines(self.lines)?;
+        let mut body = self.from_hold.map_or_else(|| NewOrder::of_lines(lines), NewOrder::of_cart);
+        (body.order_id, body.ttl_seconds, body.metadata) = (Some(id), self.ttl, metadata(self.metadata)?);
+        (body.allow_split, body.accept_until) = (self.sourcing.allow_split, self.sourcing.accept_until);
         (body.owner, body.reference) = (self.owner, self.reference);
         let placed = client.check_out(if self.deferred { body.deferred() } else { body }).await;
         placed.map_err(|error| error.about(&format!("retry with --id {id}")))
     }
 }
 
-impl ListArgs {
-    async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let mut query = OrderQuery::default();
-        (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
-        (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
-        let found = paging::collect(paging::one_more(self.limit), async |after, size| {
-            (query.after, query.limit) = (after, Some(size));
-            client.find_orders(&query).await.map(|page| (page.orders, page.next))
-        });
-        paging::print(out, &found.await?, self.limit, list)
+fn label(text: &str) -> Result<(String, String), String> {
+    let (key, value) = text.split_once('=').ok_or("expected KEY=VALUE")?;
+    Ok((key.to_owned(), value.to_owned()))
+}
+
+fn metadata(labels: Vec<(String, String)>) -> Result<Option<Metadata>, Error> {
+    let mut map = BTreeMap::new();
+    for (key, value) in labels {
+        if map.contains_key(&key) {
+            return Err(Error::Invalid(format!("--metadata has the key {key:?} twice")));
+        }
+        map.insert(key, value);
+    }
+    let metadata = Metadata::try_from(map).map_err(|error| Error::Invalid(error.to_string()))?;
+    Ok(Some(metadata).filter(|metadata| !metadata.is_empty()))
+}
+
+fn new_lines(lines: Vec<SourcedLineBody>, sourcing: Sourcing) -> Result<NewOrderLines, Error> {
+    let mut body = NewOrderLines::new(sourcing.lines(lines)?);
+    (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
+    Ok(body)
+}
+
+impl LinesArgs {
+    async fn send(self, client: &Client) -> Result<Order, Error> {
+        let hold = self.hold.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
+        let mut body = new_lines(self.lines, self.sourcing)?;
+        (body.hold_id, body.if_hold_id) = (Some(hold), self.if_hold);
+        let replaced = client.move_order_lines(self.order, body).await;
+        replaced.map_err(|error| error.about(&format!("retry with --hold {hold}")))
+    }
+}
+
+impl EditArgs {
+    async fn send(self, client: &Client) -> Result<Order, Error> {
+        let id = self.id.unwrap_or_else(|| generated_id("E"));
+        let mut body = new_lines(self.lines, self.sourcing)?;
+        (body.edit_id, body.if_hold_id, body.reason) = (Some(id.clone()), self.if_hold, self.reason);
+        (body.amount_minor, body.currency) = (self.amount_minor, self.currency);
+        let edited = client.move_order_lines(self.order, body).await;
+        edited.map_err(|error| error.about(&format!("retry with --id {id}")))
     }
 }
 
@@ -334,6 +403,7 @@ impl CancelArgs {
         (body.lines, body.reason, body.refund_id) = (unless_empty(self.lines), self.reason, self.refund_id);
         (body.amount_minor, body.currency, body.if_hold_id) =
             (self.amount_minor, self.currency, self.if_hold);
+        body.refund = self.no_refund.then_some(false);
         client.cancel_order_lines(self.order, body).await
     }
 }
@@ -350,19 +420,4 @@ impl ReturnArgs {
 
 fn generated_id<T: std::str::FromStr<Err: std::fmt::Debug>>(prefix: &str) -> T {
     format!("{prefix}-{}", Uuid::now_v7()).parse().expect("a UUID is short and printable")
-}
-
-async fn at_risk(client: &Client, out: &Output, row: &RowArgs, limit: usize) -> CliResult {
-    let mut found = client.orders_at_risk(&row.store, &row.item, None).await?;
-    while found.next.is_some() && found.orders.len() < limit {
-        let page = client.orders_at_risk(&row.store, &row.item, found.next).await?;
-        found.orders.extend(page.orders);
-        found.next = page.next;
-    }
-    let has_more = found.next.is_some() || found.orders.len() > limit;
-    found.orders.truncate(limit);
-    let value = serde_json::json!({"shortBy": found.short_by, "orders": found.orders, "truncated": has_more});
-    out.print(&value, |_| list(&found.orders))?;
-    let more = if has_more { "; raise --limit to see more orders" } else { "" };
-    out.line(&format!("short by {}{more}", found.short_by))
 }

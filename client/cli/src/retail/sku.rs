@@ -1,9 +1,9 @@
 //! `holdfast sku`: manages stock rows and records sales, receipts and counts. A row is the stock of one item in one store.
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::{Adjustment, Count, NewSku, Receive, Row, RowPolicy, Sale};
-use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, StoreId};
+use holdfast_sdk::model::{EventId, ItemId, Quantity, Reason, Reference, SignalBasis, StoreId};
 use holdfast_sdk::{Client, RowQuery};
 
 use crate::output::failure::CliResult;
@@ -80,12 +80,12 @@ pub enum Sku {
         #[command(flatten)]
         about: About,
     },
-    /// Set a row's safety stock, backorder limit and low-stock level
+    /// Set a row's safety stock, backorder limit, low-stock level and signal basis
     Policy {
         #[command(flatten)]
         row: RowArgs,
         /// Units that holds and transfers cannot take. Unchanged if omitted
-        #[arg(long, required_unless_present_any = ["backorder_limit", "low_stock_at", "no_low_stock"])]
+        #[arg(long, required_unless_present_any = ["backorder_limit", "low_stock_at", "no_low_stock", "signal_basis"])]
         safety_stock: Option<u64>,
         /// Units that holds can reserve beyond the stock on hand. Unchanged if omitted
         #[arg(long)]
@@ -96,6 +96,9 @@ pub enum Sku {
         /// Remove the low-stock level
         #[arg(long, conflicts_with = "low_stock_at")]
         no_low_stock: bool,
+        /// Quantity that signals and the low-stock list follow. Unchanged if omitted
+        #[arg(long, value_enum, ignore_case = true, value_name = "BASIS")]
+        signal_basis: Option<Basis>,
         /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
@@ -110,6 +113,24 @@ pub enum Sku {
     },
     /// Reactivate a retired row so that it accepts holds again
     Reactivate(RowArgs),
+}
+
+/// The values of `--signal-basis`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Basis {
+    /// The sellable quantity.
+    Sellable,
+    /// The sellable quantity without the backorder limit.
+    Shelf,
+}
+
+impl From<Basis> for SignalBasis {
+    fn from(basis: Basis) -> Self {
+        match basis {
+            Basis::Sellable => Self::Sellable,
+            Basis::Shelf => Self::Shelf,
+        }
+    }
 }
 
 /// The quantity of `holdfast sku create`.
@@ -223,12 +244,13 @@ impl Sku {
                 backorder_limit,
                 low_stock_at,
                 no_low_stock,
+                signal_basis,
                 expected_version,
             } => {
                 let mut body = RowPolicy::new();
                 (body.safety_stock, body.backorder_limit) = (safety_stock, backorder_limit);
                 body.low_stock_at = if no_low_stock { Some(None) } else { low_stock_at.map(Some) };
-                body.expected_version = expected_version;
+                (body.signal_basis, body.expected_version) = (signal_basis.map(Into::into), expected_version);
                 client.set_row_policy(&row.store, &row.item, &body).await?
             }
             Self::Retire { row, remove: false } => client.retire(&row.store, &row.item).await?,

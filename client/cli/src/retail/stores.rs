@@ -2,22 +2,25 @@
 //!
 //! A store has no record of its own. It exists while it has rows, so removing it means removing those and what refers to them.
 
+use std::collections::BTreeSet;
+
 use clap::Subcommand;
 use futures_util::TryStreamExt;
-use holdfast_sdk::api::{BatchCommand, ErrorCode, Group, Row};
+use holdfast_sdk::api::{BatchCommand, ErrorCode, Group, Problem, Row};
 use holdfast_sdk::model::{Command, ItemId, Reason, StoreId, SubscriptionId};
 use holdfast_sdk::{Client, Error, HoldQuery, TransferQuery};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::output::Output;
 use crate::output::confirm::{Confirmation, Loss};
 use crate::output::failure::{CliResult, Failure};
+use crate::output::row_name::row_name;
 use crate::output::tables::one_row;
 
 /// The rows that one atomic batch removes. Each takes up to two commands.
 const ROWS_PER_BATCH: usize = 1000;
 
-/// The most open holds, and the most open transfers, that a refusal names.
+/// The most rows, open holds or open transfers that a refusal names.
 const MAX_NAMED: usize = 10;
 
 /// Subcommands of `holdfast store`.
@@ -28,6 +31,9 @@ pub enum StoreCommand {
     /// Counts its rows as 0 and removes them, takes it out of its groups, and deletes its webhook subscriptions. The ledger keeps its
     /// movements. Says first what will be removed, and needs --yes unless it runs at a terminal. A store with open holds, orders,
     /// blocks or transfers is refused. An interrupted removal is resumed by running it again.
+    ///
+    /// A later return of one of its orders creates the row again, with a new history, unless `order return --to` names another
+    /// store.
     ///
     /// Example: holdfast store remove Cost --dry-run
     Remove {
@@ -54,17 +60,24 @@ impl StoreCommand {
         let Self::Remove { store, reason, confirmation } = self;
         let removal = Removal::read(client, store).await?;
         let store = &removal.store;
-        if removal.rows.is_empty() && removal.groups.is_empty() && removal.subscriptions.is_empty() {
+        if removal.is_empty() {
             return Err(Failure::Check(format!(
                 "there is no store {store}: it has no rows, groups or subscriptions"
             )));
         }
-        refuse_open_work(client, store).await?;
+        let open = open_work(client, store).await?;
+        if !open.is_empty() {
+            return Err(Failure::Check(format!(
+                "the store {store} has open work, so nothing was changed:\n  {}",
+                open.join("\n  ")
+            )));
+        }
         let keys = keys_of(client, store).await?;
         if !confirmation.ask(out, &removal.loss())? {
             return Ok(());
         }
         removal.apply(client, out, &reason).await?;
+        Removal::read(client, store.clone()).await?.check_nothing_remains()?;
         let (rows, units, subscriptions) = (removal.rows.len(), removal.units(), removal.subscriptions.len());
         let groups: Vec<_> = removal.groups.iter().map(|group| &group.group_id).collect();
         let report = json!({
@@ -96,6 +109,26 @@ impl Removal {
         Ok(Self { store, rows, groups, subscriptions })
     }
 
+    fn is_empty(&self) -> bool {
+        self.rows.is_empty() && self.groups.is_empty() && self.subscriptions.is_empty()
+    }
+
+    /// Fails if this, read after a removal, is not empty. The operator has not agreed to lose what was added meanwhile.
+    fn check_nothing_remains(&self) -> CliResult {
+        if self.is_empty() {
+            return Ok(());
+        }
+        let store = &self.store;
+        let rows = self.rows.iter().map(|row| format!("row {}", row_name(store.as_str(), &row.item_id)));
+        let groups = self.groups.iter().map(|group| format!("its place in the group {}", group.group_id));
+        let subscriptions = self.subscriptions.iter().map(|id| format!("subscription {id}"));
+        Err(Failure::Check(format!(
+            "the store {store} still exists, because these were added during its removal:\n  {}\n\
+             Everything else was removed. Stop what writes to the store, and run the command again.",
+            abridged(rows.chain(groups).chain(subscriptions).collect()).join("\n  ")
+        )))
+    }
+
     fn units(&self) -> i64 {
         self.rows.iter().fold(0, |sum, row| row.on_hand.saturating_add(sum))
     }
@@ -117,42 +150,92 @@ impl Removal {
     async fn apply(&self, client: &Client, out: &Output, reason: &Reason) -> CliResult {
         // Groups go first, so that no new order is sourced from the store.
         for Group { group_id, .. } in &self.groups {
-            let mut stores = client.group(group_id).await?.store_ids;
-            stores.retain(|store| *store != self.store);
-            if stores.is_empty() {
-                client.delete_group(group_id).await?;
-            } else {
-                client.set_group(group_id, &stores).await?;
-            }
+            let leave = async {
+                let mut stores = client.group(group_id).await?.store_ids;
+                stores.retain(|store| *store != self.store);
+                if stores.is_empty() {
+                    client.delete_group(group_id).await.map(drop)
+                } else {
+                    client.set_group(group_id, &stores).await.map(drop)
+                }
+            };
+            unless_gone(leave.await, ErrorCode::UnknownGroup)?;
         }
         let progress = out.progress(self.rows.len() as u64, "removing");
         for (done, rows) in (0..).step_by(ROWS_PER_BATCH).zip(self.rows.chunks(ROWS_PER_BATCH)) {
-            // The batch is atomic, so a row that gets a hold meanwhile keeps its stock.
-            match client.batch_atomic(self.commands(rows, reason)?).await {
-                Err(error @ Error::Refused(_)) => {
-                    return Err(Failure::Check(format!(
-                        "{}\n{done} of {} rows were removed. Resolve the cause, and run the command again.",
-                        Failure::from(error).text(),
-                        self.rows.len()
-                    )));
-                }
-                replies => progress.inc(replies.map(|_| rows.len() as u64)?),
+            let obstacles = self.remove_rows(client, rows, reason).await?;
+            if !obstacles.is_empty() {
+                progress.finish_and_clear();
+                let lines = [abridged(obstacles), open_work(client, &self.store).await?].concat();
+                return Err(Failure::Check(format!(
+                    "the removal of {} stopped after {done} of {} rows, and the others keep their stock:\n  {}\n\
+                     Resolve that, and run the command again.",
+                    self.store,
+                    self.rows.len(),
+                    lines.join("\n  ")
+                )));
             }
+            progress.inc(rows.len() as u64);
         }
         progress.finish_and_clear();
         for &subscription in &self.subscriptions {
-            client.remove_subscription(subscription).await?;
+            unless_gone(
+                client.remove_subscription(subscription).await.map(drop),
+                ErrorCode::UnknownSubscription,
+            )?;
         }
         Ok(())
     }
 
-    fn commands(&self, rows: &[Row], reason: &Reason) -> Result<Vec<BatchCommand>, Error> {
+    /// Removes those of `rows` that still exist, or else returns what prevents that. The batch is atomic, so a row that gets a
+    /// hold meanwhile keeps its stock.
+    async fn remove_rows(
+        &self,
+        client: &Client,
+        rows: &[Row],
+        reason: &Reason,
+    ) -> Result<Vec<String>, Error> {
+        let mut rows: Vec<&Row> = rows.iter().collect();
+        loop {
+            let (items, commands): (Vec<_>, Vec<_>) = self.commands(&rows, reason)?.into_iter().unzip();
+            let problem = match client.batch_atomic(commands).await {
+                Err(Error::Refused(problem)) => problem,
+                done => return done.map(|_| Vec::new()),
+            };
+            let (mut gone, mut obstacles) = (BTreeSet::new(), Vec::new());
+            for (index, failure) in failures(&problem) {
+                let Some(&item) = items.get(index) else { continue };
+                if failure["code"] == ErrorCode::UnknownItem.as_str() {
+                    gone.insert(item);
+                } else {
+                    obstacles.push(format!(
+                        "row {}: {}",
+                        row_name(self.store.as_str(), item),
+                        cause(failure)
+                    ));
+                }
+            }
+            if gone.is_empty() && obstacles.is_empty() {
+                obstacles.push(Failure::from(Error::Refused(problem)).text());
+            }
+            if !obstacles.is_empty() {
+                return Ok(obstacles);
+            }
+            rows.retain(|row| !gone.contains(row.item_id.as_str()));
+        }
+    }
+
+    /// The commands that remove `rows`, each with its item.
+    fn commands<'a>(&self, rows: &[&'a Row], reason: &Reason) -> Result<Vec<(&'a str, BatchCommand)>, Error> {
         let mut commands = Vec::new();
-        for row in rows {
+        for &row in rows {
+            let mut add = |command| {
+                commands.push((row.item_id.as_str(), BatchCommand { command, idempotency_key: None }));
+            };
             let (store, item): (_, ItemId) = (self.store.clone(), parsed(&row.item_id)?);
             if row.on_hand != 0 {
                 let (store, item, reason) = (store.clone(), item.clone(), Some(reason.clone()));
-                commands.push(Command::Count {
+                add(Command::Count {
                     store,
                     item,
                     counted: 0,
@@ -162,14 +245,44 @@ impl Removal {
                     event: None,
                 });
             }
-            commands.push(Command::RetireSku { store, item, remove: true });
+            add(Command::RetireSku { store, item, remove: true });
         }
-        Ok(commands.into_iter().map(|command| BatchCommand { command, idempotency_key: None }).collect())
+        Ok(commands)
     }
 }
 
-/// Fails if the store has promised stock, or has goods in transit.
-async fn refuse_open_work(client: &Client, store: &StoreId) -> CliResult {
+/// The refused commands of an aborted batch, each with its index.
+fn failures(problem: &Problem) -> impl Iterator<Item = (usize, &Value)> {
+    let failures = problem.more.get("failures").and_then(Value::as_array).into_iter().flatten();
+    failures.filter_map(|failure| Some((usize::try_from(failure["index"].as_u64()?).ok()?, failure)))
+}
+
+/// Says why a row could not be removed. The refusal's own figure for the stock on hand includes the count that was rolled back.
+fn cause(failure: &Value) -> String {
+    if failure["code"] != ErrorCode::NotEmpty.as_str() {
+        return failure["detail"].as_str().unwrap_or_default().to_owned();
+    }
+    match (&failure["reserved"], &failure["inTransit"]) {
+        (reserved, _) if *reserved != 0 => format!("{reserved} reserved meanwhile"),
+        (_, in_transit) if *in_transit != 0 => format!("{in_transit} shipped meanwhile"),
+        _ => "its stock changed meanwhile".to_owned(),
+    }
+}
+
+/// Treats the refusal `gone` as success: a concurrent removal got there first.
+fn unless_gone(result: Result<(), Error>, gone: ErrorCode) -> Result<(), Error> {
+    result.or_else(|error| if error.code() == Some(gone) { Ok(()) } else { Err(error) })
+}
+
+fn abridged(mut lines: Vec<String>) -> Vec<String> {
+    let omitted = lines.len().saturating_sub(MAX_NAMED);
+    lines.truncate(MAX_NAMED);
+    lines.extend((omitted > 0).then(|| format!("and {omitted} more")));
+    lines
+}
+
+/// Lists the store's promised stock and its goods in transit, each with the commands that end it.
+async fn open_work(client: &Client, store: &StoreId) -> Result<Vec<String>, Error> {
     let mut holds = HoldQuery::default();
     (holds.store_id, holds.limit) = (Some(store.clone()), Some(MAX_NAMED));
     let mut transfers = TransferQuery::default();
@@ -179,26 +292,23 @@ async fn refuse_open_work(client: &Client, store: &StoreId) -> CliResult {
     let mut open = Vec::new();
     for hold in &holds.holds {
         open.push(match &hold.order_id {
-            Some(order) => format!("order {order}: fulfil, move or cancel it"),
+            Some(order) => format!("order {order}: fulfil, move or cancel it (see holdfast order --help)"),
             None if hold.kind.as_deref() == Some("BLOCK") => {
-                format!("block {}: release it or write it off", hold.hold_id)
+                format!("block {}: run holdfast block release or holdfast block write-off", hold.hold_id)
             }
-            None => format!("hold {}: confirm or release it", hold.hold_id),
+            None => format!("hold {}: run holdfast confirm or holdfast release", hold.hold_id),
         });
     }
     for transfer in &transfers.transfers {
-        open.push(format!("transfer {}: receive, close or cancel it", transfer.transfer_id));
-    }
-    if open.is_empty() {
-        return Ok(());
+        open.push(format!(
+            "transfer {}: run holdfast transfer receive, close or cancel",
+            transfer.transfer_id
+        ));
     }
     if holds.next.is_some() || transfers.next.is_some() {
         open.push("and more: see holdfast hold list and holdfast transfer list".to_owned());
     }
-    Err(Failure::Check(format!(
-        "the store {store} has open work, so nothing was changed:\n  {}",
-        open.join("\n  ")
-    )))
+    Ok(open)
 }
 
 /// The names of the API keys that are scoped to the store, as far as the caller may list them.

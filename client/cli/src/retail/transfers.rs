@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use holdfast_sdk::api::{
-    NewShipment, Transfer, TransferCancellation, TransferClosure, TransferReceipt, time,
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
 };
 use holdfast_sdk::model::{HoldId, ItemId, Quantity, Reason, Reference, StoreId, TransferId};
 use holdfast_sdk::{Client, Error, TransferQuery};
@@ -11,7 +11,7 @@ use uuid::Uuid;
 use crate::output::failure::CliResult;
 use crate::output::row_name::{self, RowId};
 use crate::output::{Output, tables};
-use crate::retail::occurred::Occurred;
+use crate::retail::occurred::{Occurred, rfc3339_time};
 use crate::retail::paging;
 use crate::retail::row_args::{ITEM, Operands, Positional, RowArgs, value};
 use crate::retail::sku::quantity;
@@ -57,6 +57,19 @@ pub enum TransferCommand {
         /// Transfer ID
         transfer: TransferId,
     },
+    /// Change when an open transfer or delivery is expected
+    ///
+    /// Example: holdfast transfer change TRANSFER --expected-at 2026-12-01T09:00:00+01:00
+    Change {
+        /// Transfer ID
+        transfer: TransferId,
+        /// Expected time of arrival in RFC 3339 format
+        #[arg(long, value_name = "TIME", value_parser = rfc3339_time, required_unless_present = "no_expected_at")]
+        expected_at: Option<String>,
+        /// Remove the expected time, so that the units cannot be pre-ordered
+        #[arg(long, conflicts_with = "expected_at")]
+        no_expected_at: bool,
+    },
     /// Record the receipt of all or part of a transfer
     Receive {
         /// Transfer ID
@@ -64,6 +77,9 @@ pub enum TransferCommand {
         /// Units received. Defaults to everything still in transit
         #[arg(value_parser = quantity)]
         qty: Option<Quantity>,
+        /// Book all of the units even if that is more than is in transit
+        #[arg(long, requires = "qty")]
+        allow_excess: bool,
         #[command(flatten)]
         occurred: Occurred,
     },
@@ -196,11 +212,6 @@ enum Status {
     Cancelled,
 }
 
-fn rfc3339_time(text: &str) -> Result<String, &'static str> {
-    let parsed = time::parse(text).map(|_| text.to_owned());
-    parsed.ok_or("expected an RFC 3339 time with an offset, such as 2026-11-24T09:00:00+01:00")
-}
-
 impl ShipmentArgs {
     async fn send(self, client: &Client, mut body: NewShipment) -> Result<Transfer, Error> {
         let id = self.id.unwrap_or_else(|| TransferId::from_uuid(Uuid::now_v7()));
@@ -240,9 +251,12 @@ impl TransferCommand {
                 details.send(client, body).await?
             }
             Self::Get { transfer } => client.get_transfer(transfer).await?,
-            Self::Receive { transfer, qty, occurred } => {
+            Self::Change { transfer, expected_at, no_expected_at: _ } => {
+                client.change_transfer(transfer, &TransferChange::expected_at(expected_at)).await?
+            }
+            Self::Receive { transfer, qty, allow_excess, occurred } => {
                 let mut body = TransferReceipt::new();
-                (body.qty, body.occurred_at) = (qty, occurred.at);
+                (body.qty, body.allow_excess, body.occurred_at) = (qty, allow_excess, occurred.at);
                 client.receive_shipment(transfer, &body).await?
             }
             Self::Close { transfer, reason } => {

@@ -19,7 +19,7 @@ pub struct Watch {
     /// Show only movements of these rows
     #[arg(value_name = "STORE/ITEM", value_parser = row_name::parse, conflicts_with_all = ["store", "item"])]
     rows: Vec<RowId>,
-    /// Show only records of this store. May be repeated
+    /// Show only records of this store, including the order events that --kind names. May be repeated
     #[arg(long, value_name = "STORE")]
     store: Vec<StoreId>,
     /// Show only records of this item. May be repeated
@@ -120,17 +120,23 @@ fn line(cursor: &Cursor, record: &Record) -> String {
     format!("{}\n", printable(&line))
 }
 
-/// Returns what a movement reverses, its committed and blocked balances and its signals, or the part of an order that an event records.
+/// Returns what a movement reverses, its other balances and its signals, or the part of an order that an event records.
 fn annotations(record: &Record) -> Vec<String> {
     match record {
         Record::Movement(movement) => {
-            let balances = [("committed", movement.committed), ("blocked", movement.blocked)];
+            let balances = [
+                ("committed", movement.committed),
+                ("blocked", movement.blocked),
+                ("preordered", movement.preordered),
+            ];
             let balances = balances.into_iter().filter_map(|(name, qty)| Some(format!("{name} {}", qty?)));
             let reversed = movement.reverses_seq.map(|seq| format!("reverses {seq}"));
             reversed.into_iter().chain(balances).chain(movement.signals.iter().cloned()).collect()
         }
         Record::Order(event) => {
-            order_part(event).map(|id| format!("{id}: {}", units(&event.lines))).into_iter().collect()
+            let lines = (!event.lines.is_empty()).then(|| units(&event.lines));
+            let parts = Vec::from_iter(order_part(event).cloned().into_iter().chain(lines));
+            if parts.is_empty() { parts } else { vec![parts.join(": ")] }
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Decides which columns of a stock file hold the store, the item and the quantity. `--column` decides first, then the layout.
 //! Without either, two plausible columns for a field are an error.
 
+use super::catalog::{CatalogColumns, KIT};
 use super::content::Sampler;
 use super::header::{Field, Header, ITEM_NAME, Names, SKU, STORE, STORE_NAME, STORE_NAMES, is_listed};
 use super::layout::Layout;
@@ -35,6 +36,26 @@ const HOLDFAST_QUANTITY_NAMES: Names =
 /// Returns whether a row is the header of a stock file. The store is not required, because `--store` can supply it.
 pub fn is_header(header: &Header) -> bool {
     (header.offers(&ITEM_NAMES) && header.offers(&QUANTITY_NAMES)) || Layout::of(header) != Layout::Plain
+}
+
+/// Returns whether a row is the header of a file that describes items, with or without their stock.
+pub fn is_catalog_header(header: &Header) -> bool {
+    let layout = Layout::of(header);
+    let columns = catalog_item(header, layout).and_then(|item| CatalogColumns::of(header, layout, &[item]));
+    columns.is_ok_and(|columns| !columns.is_empty())
+}
+
+/// Returns the item's column in a file without stock. In a list of components, that is the kit.
+pub fn catalog_item(header: &Header, layout: Layout) -> Result<usize, String> {
+    match header.unclaimed(&[KIT])[..] {
+        [kit]
+            if !header.is_chosen(Field::Item)
+                && CatalogColumns::of(header, layout, &[kit])?.component.is_some() =>
+        {
+            Ok(kit)
+        }
+        _ => item(header, layout),
+    }
 }
 
 /// Returns the store's column, if the file has one.

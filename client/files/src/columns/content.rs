@@ -13,7 +13,7 @@ const YES_OR_NO: [&str; 10] =
 /// Returns the content of each of the given columns. A pipe cannot be read twice, so its columns all appear empty.
 pub type Sampler<'a> = &'a dyn Fn(&[usize]) -> Vec<Content>;
 
-/// The number of cells of each kind in a column, apart from empty ones.
+/// The number of cells of each kind in a column.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Content {
     words_for_yes_or_no: usize,
@@ -53,6 +53,20 @@ impl Content {
     /// Returns whether the column has a whole number that cannot be a flag.
     pub fn has_counts(self) -> bool {
         self.other_whole_numbers > 0
+    }
+
+    /// Returns whether the column has the words that Shopify writes only under a location.
+    pub fn has_not_stocked(self) -> bool {
+        self.not_stocked > 0
+    }
+
+    /// Returns the number of cells that are not empty.
+    pub fn filled(self) -> usize {
+        self.words_for_yes_or_no
+            + self.zeros_and_ones
+            + self.other_whole_numbers
+            + self.not_stocked
+            + self.others
     }
 
     /// Returns whether the column has only words such as `yes` and `no`.

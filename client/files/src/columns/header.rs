@@ -4,6 +4,7 @@ use std::str::FromStr;
 
 use super::vocabulary::likelihood;
 use super::warnings::quoted;
+use crate::input::is_separator;
 
 /// The most column names that an error message lists.
 const MAX_LISTED_COLUMNS: usize = 30;
@@ -35,9 +36,27 @@ pub enum Field {
     LowStockAt,
     Retired,
     Basket,
+    Name,
+    Code,
+    CodeQty,
+    CaseCode,
+    CaseQty,
+    Component,
+    ComponentQty,
 }
 
 impl Field {
+    /// The fields of an item's catalog entry.
+    pub const CATALOG: [Self; 7] = [
+        Self::Name,
+        Self::Code,
+        Self::CodeQty,
+        Self::CaseCode,
+        Self::CaseQty,
+        Self::Component,
+        Self::ComponentQty,
+    ];
+
     /// Returns the name of the field in `--column` and in reports.
     pub fn name(self) -> &'static str {
         match self {
@@ -49,6 +68,13 @@ impl Field {
             Self::LowStockAt => "lowStockAt",
             Self::Retired => "retired",
             Self::Basket => "basket",
+            Self::Name => "name",
+            Self::Code => "barcode",
+            Self::CodeQty => "barcodeQty",
+            Self::CaseCode => "caseBarcode",
+            Self::CaseQty => "caseQty",
+            Self::Component => "component",
+            Self::ComponentQty => "componentQty",
         }
     }
 }
@@ -75,9 +101,16 @@ impl FromStr for ColumnChoice {
             "lowstockat" => Field::LowStockAt,
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
+            "name" => Field::Name,
+            "barcode" | "barcodes" | "code" | "codes" => Field::Code,
+            "barcodeqty" | "codeqty" => Field::CodeQty,
+            "casebarcode" => Field::CaseCode,
+            "caseqty" => Field::CaseQty,
+            "component" | "components" => Field::Component,
+            "componentqty" => Field::ComponentQty,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired or basket"
+                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty or basket"
                 ));
             }
         };
@@ -215,6 +248,13 @@ impl Header {
 
     /// Returns the message for a required field that has no column.
     pub fn missing(&self, field: Field, usual: &str) -> String {
+        if let Some(separator) = self.unused_separator() {
+            let name = quoted(&self.names[0]);
+            return format!(
+                "the header is the single column {name}; if {separator:?} separates the fields, pass --separator {:?}",
+                if separator == '\t' { "tab".to_owned() } else { separator.to_string() }
+            );
+        }
         let remedy = match field {
             Field::Store => "Give the store with --store, or name its column",
             _ => "Name one",
@@ -224,6 +264,15 @@ impl Header {
             self.likely_first(field),
             field.name()
         )
+    }
+
+    /// Returns the character that seems to separate the fields of a header that was read as one column.
+    fn unused_separator(&self) -> Option<char> {
+        let [name] = &self.names[..] else { return None };
+        let count = |c: char| name.matches(c).count();
+        let is_in_names = |c: char| " _-./()#".contains(c);
+        let marks = name.chars().filter(|c| u8::try_from(*c).is_ok_and(is_separator));
+        marks.filter(|c| !is_in_names(*c) || count(*c) > 1).max_by_key(|c| (!is_in_names(*c), count(*c)))
     }
 
     /// Lists all columns, starting with those whose names fit `field`, so that the end of a long list hides none of them.

@@ -13,11 +13,49 @@ use crate::input::{Cell, CellKind, UNCALCULATED};
 /// The most stores that `Stores` remembers, which bounds its memory. Further stores are still read.
 const MAX_REMEMBERED_STORES: usize = 10_000;
 
-const SPREADSHEET_ERRORS: [&str; 9] =
+pub const SPREADSHEET_ERRORS: [&str; 9] =
     ["#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#ERROR!"];
-const MISSING_VALUES: [&str; 6] = ["nan", "null", "none", "n/a", "<na>", "\\n"];
-const TOTAL_LABELS: [&str; 8] =
-    ["total", "totals", "total:", "grand total", "subtotal", "sum", "summe", "gesamt"];
+const MISSING_VALUES: [&str; 12] = [
+    "n.a.",
+    "undefined",
+    "(blank)",
+    "(empty)",
+    "(none)",
+    "(null)",
+    "nan",
+    "null",
+    "none",
+    "n/a",
+    "<na>",
+    "\\n",
+];
+/// What a total row has in place of the IDs that it sums over.
+pub const ALL_LABELS: [&str; 9] = [
+    "all",
+    "(all)",
+    "alle",
+    "all items",
+    "all products",
+    "all skus",
+    "all stores",
+    "all locations",
+    "overall",
+];
+const TOTAL_LABELS: [&str; 13] = [
+    "grand totals",
+    "grand total:",
+    "sub-total",
+    "sub total",
+    "gesamtergebnis",
+    "total",
+    "totals",
+    "total:",
+    "grand total",
+    "subtotal",
+    "sum",
+    "summe",
+    "gesamt",
+];
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -100,7 +138,7 @@ impl Stores {
         let store = StoreId::new(text).map_err(|error| error.to_string())?;
         if self.by_text.len() < MAX_REMEMBERED_STORES {
             self.by_text.insert(text.to_owned(), store.clone());
-            let first = self.by_key.entry(key(store.as_str())).or_insert_with(|| store.clone());
+            let first = self.by_key.entry(similarity_key(store.as_str())).or_insert_with(|| store.clone());
             if *first != store {
                 warnings.once("similar stores", || {
                     let (first, second) = (quoted(first.as_str()), quoted(store.as_str()));
@@ -117,6 +155,17 @@ impl Stores {
 /// Returns whether `text` is one of the `words`, in any case.
 pub fn is_one_of(words: &[&str], text: &str) -> bool {
     words.iter().any(|word| word.eq_ignore_ascii_case(text))
+}
+
+/// Returns the text that IDs share if they differ only in case or punctuation.
+pub fn similarity_key(id: &str) -> String {
+    key(id)
+}
+
+/// Returns whether `text` is what people and programs write for a missing value, such as `N/A` or a dash.
+pub fn is_placeholder(text: &str) -> bool {
+    let is_filler = |c: char| matches!(c, '-' | '\u{2013}' | '\u{2014}' | '?' | '*' | '_' | '/');
+    is_one_of(&MISSING_VALUES, text) || (!text.is_empty() && text.chars().all(is_filler))
 }
 
 pub fn is_total_label(text: &str) -> bool {

@@ -11,7 +11,7 @@ pub const UNTRACKED: &str = "stock not tracked";
 /// The label of items that a location does not carry.
 pub const NOT_STOCKED: &str = "not stocked";
 /// The label of records that describe an item that is made of others, which hold the stock.
-const COMPOSITE: &str = "composite item";
+pub const COMPOSITE: &str = "composite item";
 
 const NO: Condition = Condition::OneOf(&["n", "no", "0", "0.0", "false"]);
 const EMPTY: Condition = Condition::OneOf(&[""]);
@@ -21,6 +21,7 @@ const EMPTY: Condition = Condition::OneOf(&[""]);
 pub enum Layout {
     Plain,
     Holdfast,
+    HoldfastCatalog,
     ShopifyInventory,
     ShopifyLocations,
     ShopifyProducts,
@@ -69,6 +70,9 @@ pub type RuleByKeys = (&'static [(&'static str, Condition)], &'static str);
 
 impl Layout {
     pub fn of(header: &Header) -> Self {
+        if Self::HoldfastCatalog.matches(header) {
+            return Self::HoldfastCatalog;
+        }
         let has_own_ids = header.has("storeid") && header.has("itemid");
         let layouts: &[Self] = if has_own_ids { &[Self::Holdfast] } else { &VENDORS };
         layouts.iter().copied().find(|layout| layout.matches(header)).unwrap_or(Self::Plain)
@@ -82,6 +86,10 @@ impl Layout {
         match self {
             Self::Plain => true,
             Self::Holdfast => all("storeid itemid onhand reserved lastseq"),
+            Self::HoldfastCatalog => {
+                ["itemId", "codes", "components"].iter().all(|name| header.has_spelling(name))
+                    && ![ON_HAND, AVAILABLE, QUANTITY].into_iter().any(any)
+            }
             Self::ShopifyInventory => {
                 all("handle sku location")
                     && (any(ON_HAND) || any(AVAILABLE) || any("onhandnew") || all("title option1value"))
@@ -137,6 +145,7 @@ impl Layout {
         match self {
             Self::Plain => "plain",
             Self::Holdfast => "Holdfast export",
+            Self::HoldfastCatalog => "Holdfast catalog",
             Self::ShopifyInventory => "Shopify inventory",
             Self::ShopifyLocations => "Shopify inventory by location",
             Self::ShopifyProducts => "Shopify products",
@@ -182,7 +191,7 @@ impl Layout {
     /// Returns the lists of keys under which the product writes the item's code, best first.
     pub fn item_keys(self) -> &'static [&'static str] {
         match self {
-            Self::Plain | Self::Holdfast | Self::Odoo => &[],
+            Self::Plain | Self::Holdfast | Self::HoldfastCatalog | Self::Odoo => &[],
             Self::ShopifyProducts => &["variantsku", "sku"],
             Self::LightspeedR => &["customsku"],
             Self::PrestaShopProducts | Self::PrestaShopCombinations => &["reference"],
@@ -196,6 +205,23 @@ impl Layout {
             | Self::Loyverse
             | Self::LightspeedX => &["sku"],
         }
+    }
+
+    /// Returns the lists of keys under which the product writes the item's name, best first, or `None` if any may occur.
+    pub fn name_keys(self) -> Option<&'static [&'static str]> {
+        Some(match self {
+            Self::Plain | Self::Holdfast | Self::MagentoSources | Self::Odoo => return None,
+            Self::ShopifyInventory | Self::ShopifyLocations | Self::ShopifyProducts => &["title"],
+            Self::Square => &["itemname"],
+            Self::LightspeedR => &["item", "description"],
+            Self::PrestaShopCombinations | Self::PrestaShopStock => &["productname"],
+            Self::HoldfastCatalog
+            | Self::MagentoProducts
+            | Self::WooCommerce
+            | Self::Loyverse
+            | Self::LightspeedX
+            | Self::PrestaShopProducts => &["name"],
+        })
     }
 
     /// Returns the key of the column that identifies an item whose code is empty.
@@ -220,6 +246,7 @@ impl Layout {
             Self::PrestaShopStock => &["physicalquantity"],
             Self::Plain
             | Self::Holdfast
+            | Self::HoldfastCatalog
             | Self::ShopifyLocations
             | Self::Square
             | Self::Loyverse

@@ -7,7 +7,7 @@ use holdfast_model::StoreId;
 use super::content::Sampler;
 use super::header::{Header, is_listed, key};
 use super::layout::Layout;
-use super::vocabulary::is_attribute;
+use super::vocabulary::{is_attribute, is_place_or_attribute};
 use super::warnings::quoted;
 
 /// The columns of Shopify's export with one column per location that are not locations, apart from the options.
@@ -19,7 +19,9 @@ pub struct Locations<'a> {
     /// Each quantity column, with the name of its location.
     pub columns: Vec<(usize, &'a str)>,
     /// The columns that are in the place of a location, but hold a property of the item.
-    pub attributes: Vec<usize>,
+    pub attributes: Vec<(usize, &'a str)>,
+    /// Those of `columns` that someone may have added to the export. They may be read only for a store that already exists.
+    pub doubtful: Vec<usize>,
 }
 
 impl<'a> Locations<'a> {
@@ -34,7 +36,7 @@ impl<'a> Locations<'a> {
             Layout::Loyverse => {
                 let mut columns = prefixed_columns(header, "instock");
                 columns.retain(|(column, _)| header.name(*column).ends_with(']'));
-                Self { columns, attributes: Vec::new() }
+                Self { columns, ..Self::default() }
             }
             _ => Self::default(),
         }
@@ -51,30 +53,89 @@ impl<'a> Locations<'a> {
     fn split(columns: Vec<(usize, &'a str)>, is_attribute: impl Fn(&str) -> bool) -> Self {
         let (attributes, columns): (Vec<_>, _) =
             columns.into_iter().partition(|(_, name)| is_attribute(name));
-        Self { columns, attributes: attributes.into_iter().map(|(column, _)| column).collect() }
+        Self { columns, attributes, doubtful: Vec::new() }
+    }
+
+    /// Takes back the columns of a Shopify export that are named like attributes but prove to be locations: by a cell that says
+    /// `not stocked`, or by a name such as `Returns` in a header that has all of Shopify's own columns and no other attribute.
+    pub fn restore_proven(&mut self, header: &Header, sample: Sampler<'_>) {
+        let is_unedited = header.has("hscode")
+            && header.has("coo")
+            && self.attributes.iter().all(|(_, name)| is_place_or_attribute(name));
+        let attributes = std::mem::take(&mut self.attributes);
+        for (&attribute, content) in attributes.iter().zip(sample(&positions(&attributes))) {
+            if content.has_not_stocked() || (is_unedited && !content.is_unlike_stock()) {
+                self.columns.push(attribute);
+            } else {
+                self.attributes.push(attribute);
+            }
+        }
+        self.columns.sort_unstable();
+    }
+
+    /// Keeps exactly the locations that `--location` names, whatever they look like.
+    pub fn choose(&mut self, header: &Header, names: &[String]) -> Result<(), String> {
+        let mut all = [std::mem::take(&mut self.columns), std::mem::take(&mut self.attributes)].concat();
+        all.sort_unstable();
+        for wanted in names {
+            let exact = all.iter().find(|(_, name)| name == wanted);
+            let found = exact.or_else(|| {
+                all.iter()
+                    .find(|(column, name)| key(name) == key(wanted) || header.key(*column) == key(wanted))
+            });
+            self.columns.push(*found.ok_or_else(|| {
+                let (wanted, all) = (quoted(wanted), header.listed(positions(&all).into_iter()));
+                if all.is_empty() {
+                    "--location applies only to an export with one column per location".to_owned()
+                } else {
+                    format!("--location {wanted} is not one of the columns {all}")
+                }
+            })?);
+        }
+        self.columns.sort_unstable();
+        self.columns.dedup();
+        Ok(())
     }
 
     /// Sets aside the columns that hold only text, and checks that the others hold stock. This is needed where nothing in a
     /// column's name marks it as a location.
     pub fn check_content(&mut self, header: &Header, sample: Sampler<'_>) -> Result<(), String> {
-        let columns: Vec<usize> = self.columns.iter().map(|(column, _)| *column).collect();
-        let contents = sample(&columns);
+        let columns = self.columns.clone();
+        let contents = sample(&positions(&columns));
         let has_stock = contents.iter().any(|content| !content.is_only_text());
-        let mut doubtful = Vec::new();
-        for (column, content) in columns.into_iter().zip(contents) {
+        let mut unlike_stock = Vec::new();
+        for (&(column, name), content) in columns.iter().zip(&contents) {
             if has_stock && content.is_only_text() {
                 self.columns.retain(|(other, _)| *other != column);
-                self.attributes.push(column);
+                self.attributes.push((column, name));
             } else if content.is_unlike_stock() {
-                doubtful.push(column);
+                unlike_stock.push(column);
             }
         }
-        if doubtful.is_empty() {
+        if unlike_stock.is_empty() {
+            // Shopify writes its locations side by side, and fills every cell. In a file with other columns, one that breaks this
+            // pattern may have been added too.
+            if self.attributes.is_empty() {
+                return Ok(());
+            }
+            let fullest = contents.iter().map(|content| content.filled()).max().unwrap_or(0);
+            let first = columns[0].0;
+            let run_end =
+                self.attributes.iter().map(|(column, _)| *column).filter(|column| *column > first).min();
+            for (&(column, _), content) in columns.iter().zip(contents) {
+                let is_apart = run_end.is_some_and(|end| column > end);
+                if (is_apart || content.filled() < fullest)
+                    && !content.has_not_stocked()
+                    && self.columns.iter().any(|(kept, _)| *kept == column)
+                {
+                    self.doubtful.push(column);
+                }
+            }
             return Ok(());
         }
         Err(format!(
-            "the file has one column per location, but the values in {} do not look like stock; remove every column that is not a location",
-            header.listed(doubtful.into_iter())
+            "the file has one column per location, but the values in {} do not look like stock; remove every column that is not a location, or name each location with --location",
+            header.listed(unlike_stock.into_iter())
         ))
     }
 
@@ -107,6 +168,10 @@ impl<'a> Locations<'a> {
         }
         Ok(stores)
     }
+}
+
+pub fn positions(columns: &[(usize, &str)]) -> Vec<usize> {
+    columns.iter().map(|(column, _)| *column).collect()
 }
 
 /// Returns the columns whose key starts with `prefix`, each with the rest of its name.

@@ -2,6 +2,7 @@
 //! which records are not data. `import` uses `StockReader`, and `replay` uses `SaleReader`.
 
 mod candidates;
+mod catalog;
 mod content;
 mod header;
 mod ids;
@@ -20,17 +21,20 @@ mod warnings;
 use clap::Args;
 use holdfast_model::{ItemId, StoreId};
 
+pub use self::catalog::CatalogLine;
 use self::header::ColumnChoice;
+pub use self::ids::similarity_key;
 use self::number::DecimalMark;
 pub use self::sales::{SaleOutcome, SaleReader};
 pub use self::stock::StockReader;
 use crate::input::FormatArgs;
 
 /// The options of `import` and `replay` that say how to read the input file.
-#[derive(Debug, Args)]
+#[derive(Debug, Clone, Args)]
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
-    /// quantity; also safetyStock, backorderLimit, lowStockAt and retired for import, and basket for replay
+    /// quantity; also safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component
+    /// and componentQty for import, and basket for replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
     /// Store of every row, for a file that does not name one or that calls its only store something else
@@ -45,6 +49,23 @@ pub struct StockArgs {
     pub raw: bool,
     #[command(flatten)]
     format: FormatArgs,
+    /// The options that `replay` lacks.
+    #[arg(skip)]
+    pub import: ImportArgs,
+}
+
+/// The options that only `import` has for reading the input file.
+#[derive(Debug, Clone, Default, Args)]
+pub struct ImportArgs {
+    /// In an export with one column per location, read this location and none that is not named. May be repeated
+    #[arg(long = "location", value_name = "NAME")]
+    locations: Vec<String>,
+    /// Import only names, barcodes and kits, even if the file has stock
+    #[arg(long, conflicts_with_all = ["no_catalog", "locations"])]
+    catalog_only: bool,
+    /// Import only stock, even if the file has names, barcodes or kits
+    #[arg(long)]
+    no_catalog: bool,
 }
 
 /// The stock of one item in one store, as a file states it.
@@ -75,6 +96,8 @@ pub enum StockOutcome {
     Skipped(&'static str),
     /// The record cannot be used, for this reason.
     Rejected(String),
+    /// The record describes an item, and no stock is read from the file.
+    CatalogOnly,
 }
 
 /// One result of reading a stock file. A record with one quantity column per location yields one result for each.
@@ -84,4 +107,6 @@ pub struct StockLine {
     pub line: u64,
     /// What the record holds.
     pub outcome: StockOutcome,
+    /// What the record says about its item. Only the record's first result has this.
+    pub catalog: Option<CatalogLine>,
 }

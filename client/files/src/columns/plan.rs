@@ -2,11 +2,14 @@
 
 use holdfast_model::StoreId;
 
-use super::candidates::{self, QUANTITY};
+use super::StockArgs;
+use super::candidates::{self, AVAILABLE, ON_HAND, QUANTITY};
+use super::catalog::CatalogColumns;
 use super::content::Sampler;
-use super::header::{Field, Header, Names};
+use super::header::{Field, Header, Names, STORE_NAMES};
 use super::layout::{Condition, Layout, RuleByKeys};
-use super::locations::Locations;
+use super::locations::{Locations, positions};
+use super::vocabulary::{Likelihood, is_attribute, likelihood};
 use super::warnings::quoted;
 
 const SAFETY_STOCK: Names =
@@ -94,7 +97,7 @@ pub struct Plan {
     pub item: usize,
     /// The column that identifies an item whose cell in `item` is empty.
     pub item_fallback: Option<usize>,
-    /// Never empty.
+    /// Empty if only the catalog is read.
     pub slots: Vec<Slot>,
     pub safety_stock: Option<usize>,
     pub backorder_limit: Option<usize>,
@@ -110,15 +113,128 @@ pub struct Plan {
     pub balance: Option<(usize, usize)>,
     /// A warning about columns that could be expected to hold stock, but are not read.
     pub unread_warning: Option<String>,
+    /// The quantity columns that may not be locations at all.
+    pub doubtful: Vec<usize>,
+    pub catalog: CatalogColumns,
+    /// Whether the item's cell also holds its name, as in Odoo's `[CODE] name`.
+    pub reads_name_from_item: bool,
 }
 
 impl Plan {
-    /// Plans how to read a table. `store` is the value of `--store`.
-    pub fn new(header: &Header, store: Option<&StoreId>, sample: Sampler<'_>) -> Result<Self, String> {
+    /// Plans how to read a table.
+    pub fn new(header: &Header, args: &StockArgs, sample: Sampler<'_>) -> Result<Self, String> {
         use Field::{BackorderLimit, Item, LowStockAt, Quantity, Retired, SafetyStock, Store};
-        header.check_choices(&[Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired])?;
+        let stock = [Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired];
+        header.check_choices(&[stock, Field::CATALOG].concat())?;
         let layout = Layout::of(header);
+        if args.import.catalog_only {
+            return Self::for_catalog(header, layout);
+        }
+        let mut plan = match Self::for_stock(header, layout, args, sample) {
+            Ok(plan) => plan,
+            Err(reason) => {
+                let plan = Self::for_catalog(header, layout).ok().filter(|_| !args.import.no_catalog);
+                let Some(plan) = plan else { return Err(reason) };
+                if args.store.is_some() || plan.may_have_stock(header, sample) {
+                    return Err(format!(
+                        "{reason}. To import only names, barcodes and kits, pass --catalog-only"
+                    ));
+                }
+                return Ok(plan);
+            }
+        };
+        if !args.import.no_catalog {
+            let mut taken = vec![plan.item];
+            for slot in &plan.slots {
+                taken.push(slot.quantity);
+                if let StoreSource::Column(column) = slot.store {
+                    taken.push(column);
+                }
+            }
+            plan.catalog = CatalogColumns::of(header, layout, &taken)?;
+            plan.reads_name_from_item = layout == Layout::Odoo && !args.raw && !header.is_chosen(Field::Name);
+        }
+        Ok(plan)
+    }
+
+    /// Plans to read only names, barcodes and kits.
+    fn for_catalog(header: &Header, layout: Layout) -> Result<Self, String> {
+        let item = candidates::catalog_item(header, layout)?;
+        let mut catalog = CatalogColumns::of(header, layout, &[item])?;
+        let reads_name_from_item = layout == Layout::Odoo && !header.is_chosen(Field::Name);
+        if catalog.is_empty() && !reads_name_from_item {
+            return Err(catalog
+                .doubt
+                .unwrap_or_else(|| header.missing(Field::Name, "name, barcode or component")));
+        }
+        // In a list of components, a plain quantity is that of the component.
+        if let (Some(component), None, [quantity]) =
+            (catalog.component, catalog.component_qty, &header.unclaimed(&["quantity qty"])[..])
+            && !header.key(component).ends_with('s')
+            && !header.offers(&STORE_NAMES)
+        {
+            catalog.component_qty = Some(*quantity);
+        }
+        Ok(Self {
+            layout,
+            item,
+            item_fallback: item_fallback(header, layout, item),
+            slots: Vec::new(),
+            safety_stock: None,
+            backorder_limit: None,
+            low_stock_at: None,
+            retired: None,
+            uncarried: Vec::new(),
+            skip_rules: skip_rules(header, layout),
+            replaced_store: None,
+            new_counts: Vec::new(),
+            balance: None,
+            unread_warning: None,
+            doubtful: Vec::new(),
+            catalog,
+            reads_name_from_item,
+        })
+    }
+
+    /// Returns whether a column that this plan leaves unread could be a store or a quantity.
+    fn may_have_stock(&self, header: &Header, sample: Sampler<'_>) -> bool {
+        let used = self.catalog.fields();
+        let is_unread = |column: &usize| *column != self.item && used.iter().all(|(_, used)| used != column);
+        let mut unread: Vec<usize> = (0..header.width()).filter(is_unread).collect();
+        let quantities = header.unclaimed(&[ON_HAND, AVAILABLE, QUANTITY]);
+        if header.offers(&STORE_NAMES)
+            || header.is_chosen(Field::Quantity)
+            || quantities.iter().any(is_unread)
+            || !Locations::of(header, self.layout).columns.is_empty()
+        {
+            return true;
+        }
+        let is_likely =
+            |column: &usize| likelihood(Field::Quantity, header.name(*column)) == Likelihood::Likely;
+        if self.layout == Layout::Plain && unread.iter().any(is_likely) {
+            return true;
+        }
+        // In a plain file, any column of counts may be named after a store.
+        unread.retain(|column| {
+            is_likely(column) || (self.layout == Layout::Plain && !is_attribute(header.name(*column)))
+        });
+        sample(&unread).iter().any(|content| content.has_counts() && !content.is_unlike_stock())
+    }
+
+    fn for_stock(
+        header: &Header,
+        layout: Layout,
+        args: &StockArgs,
+        sample: Sampler<'_>,
+    ) -> Result<Self, String> {
+        use Field::{Quantity, Store};
+        let store = args.store.as_ref();
         let mut locations = Locations::of(header, layout);
+        if !args.import.locations.is_empty() {
+            locations.choose(header, &args.import.locations)?;
+        } else if layout == Layout::ShopifyLocations {
+            locations.restore_proven(header, sample);
+        }
         if header.is_chosen(Quantity) {
             let chosen = candidates::quantity(header, layout, sample)?;
             locations.columns.retain(|(column, _)| *column == chosen);
@@ -137,7 +253,7 @@ impl Plan {
             let (store, replaced) = StoreSource::choose(header, store, column, "storeId")?;
             (item, vec![Slot { store, quantity }], replaced)
         } else {
-            let slots = location_slots(header, layout, &mut locations, store, sample)?;
+            let slots = location_slots(header, layout, &mut locations, args, sample)?;
             (candidates::item(header, layout)?, slots, None)
         };
         let is_new_count = |column: &usize| {
@@ -147,11 +263,10 @@ impl Plan {
         };
         let new_counts = (0..header.width()).filter(is_new_count).collect();
         let is_balanced = layout == Layout::Holdfast && !header.is_chosen(Quantity);
-        let item_fallback = layout.item_fallback_key().and_then(|key| header.position(key));
         Ok(Self {
             layout,
             item,
-            item_fallback: item_fallback.filter(|column| *column != item && !header.is_chosen(Item)),
+            item_fallback: item_fallback(header, layout, item),
             safety_stock: header.find(&SAFETY_STOCK)?,
             backorder_limit: header.find(&BACKORDER_LIMIT)?,
             low_stock_at: header.find(&LOW_STOCK_AT)?,
@@ -162,9 +277,17 @@ impl Plan {
             new_counts,
             balance: header.position("available").zip(header.position("reserved")).filter(|_| is_balanced),
             unread_warning: unread_warning(header, &locations, slots[0].quantity),
+            doubtful: locations.doubtful,
+            catalog: CatalogColumns::default(),
+            reads_name_from_item: false,
             slots,
         })
     }
+}
+
+fn item_fallback(header: &Header, layout: Layout, item: usize) -> Option<usize> {
+    let column = header.position(layout.item_fallback_key()?)?;
+    (column != item && !header.is_chosen(Field::Item)).then_some(column)
 }
 
 /// Turns location columns into slots. `--store` selects the location of that name, or renames the only one.
@@ -172,13 +295,17 @@ fn location_slots(
     header: &Header,
     layout: Layout,
     locations: &mut Locations<'_>,
-    store: Option<&StoreId>,
+    args: &StockArgs,
     sample: Sampler<'_>,
 ) -> Result<Vec<Slot>, String> {
+    let store = args.store.as_ref();
     if let Some(store) = store {
         locations.select(header, store)?;
     }
-    if layout == Layout::ShopifyLocations && !header.is_chosen(Field::Quantity) {
+    if layout == Layout::ShopifyLocations
+        && !header.is_chosen(Field::Quantity)
+        && args.import.locations.is_empty()
+    {
         locations.check_content(header, sample)?;
     }
     let stores = match store {
@@ -198,7 +325,7 @@ fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -
     if !locations.attributes.is_empty() {
         return Some(format!(
             "these columns were not read as stores, because they seem to hold money, a measure, a level or another property of the item: {}",
-            header.listed(locations.attributes.iter().copied())
+            header.listed(positions(&locations.attributes).into_iter())
         ));
     }
     let rival = *header.unclaimed(&[QUANTITY]).first().filter(|_| header.name(quantity) == "available")?;

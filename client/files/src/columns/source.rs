@@ -12,7 +12,9 @@ use serde_json::{Value, json};
 use super::StockArgs;
 use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
-use super::ids::{IdRules, Stores, is_one_of, is_total_label, product_code, text_formula};
+use super::ids::{
+    ALL_LABELS, IdRules, Stores, is_one_of, is_placeholder, is_total_label, product_code, text_formula,
+};
 use super::layout::Layout;
 use super::number::{DecimalMark, NumberError, proven_mark, whole};
 use super::plan::StoreSource;
@@ -24,7 +26,7 @@ use crate::input::{Cell, CellKind, FormatArgs, Record, Table, UNCALCULATED};
 /// The label of rows that sum up others.
 pub const TOTAL_ROW: &str = "total row";
 /// The label of copies of the header, which joined files and printed reports have.
-const REPEATED_HEADER: &str = "repeated header";
+pub const REPEATED_HEADER: &str = "repeated header";
 
 /// The columns that a reader uses.
 #[derive(Default)]
@@ -52,9 +54,10 @@ pub struct Source {
     choices: Vec<ColumnChoice>,
     is_header: fn(&Header) -> bool,
     table: Table,
-    raw: bool,
+    /// The value of `--raw`.
+    pub raw: bool,
     /// Whether text cells may carry the protection of a CSV export.
-    unescapes: bool,
+    pub unescapes: bool,
     stores: Stores,
     /// The value of `--decimal-mark`.
     given_mark: Option<DecimalMark>,
@@ -124,6 +127,11 @@ impl Source {
     /// Returns the trimmed text of a cell, which is empty if the cell is missing.
     pub fn text(&self, column: usize) -> &str {
         text_of(&self.record, column)
+    }
+
+    /// Returns the trimmed text of a cell, without its protection against spreadsheets.
+    pub fn unescaped(&self, column: usize) -> Cow<'_, str> {
+        unprotected(self.text(column), self.unescapes)
     }
 
     pub fn store(&mut self, source: &StoreSource) -> Result<StoreId, String> {
@@ -199,11 +207,32 @@ impl Source {
         }
     }
 
-    /// Returns whether every ID of the record is a label such as `Total`, so that it would be misread as a valid row.
+    /// Returns whether the record's IDs are labels such as `Total` and `All`, so that it would be misread as a valid row.
     pub fn has_only_total_labels(&self) -> bool {
+        let ids = || self.mapping.id_columns().map(|column| self.text(column));
+        let is_total = |text: &str| is_total_label(text) || text.ends_with(" Total");
+        let spans_all = |text: &str| is_one_of(&ALL_LABELS, text) || is_placeholder(text);
+        self.doubts_labels()
+            && (ids().any(is_total_label) || (ids().any(is_total) && ids().any(spans_all)))
+            && ids().all(|text| is_total(text) || spans_all(text))
+    }
+
+    /// Refuses a cell that has a placeholder or the label of a total where an ID belongs.
+    pub fn check_names_something(&self, column: usize) -> Result<(), String> {
+        let what = match self.text(column) {
+            _ if !self.doubts_labels() => return Ok(()),
+            text if is_placeholder(text) => "stands for a missing value",
+            text if is_total_label(text) => "looks like the label of a total row",
+            _ => return Ok(()),
+        };
+        let (name, text) = (self.header.name(column), quoted(self.text(column)));
+        Err(format!("{name} {text} {what}; pass --raw if this is the ID"))
+    }
+
+    /// Holdfast's own exports have neither totals nor placeholders.
+    fn doubts_labels(&self) -> bool {
         !self.id_rules.trusts_text
-            && self.mapping.layout != Layout::Holdfast.name()
-            && self.mapping.id_columns().all(|column| is_total_label(self.text(column)))
+            && ![Layout::Holdfast, Layout::HoldfastCatalog].map(Layout::name).contains(&self.mapping.layout)
     }
 
     /// Returns the label of a record that could not be read because it is a total row or a copy of the header.
@@ -211,7 +240,13 @@ impl Source {
     /// # Errors
     /// Fails at a second header with another column order, below which every row would be misread.
     pub fn non_data_label(&self) -> Result<Option<&'static str>, FileError> {
-        let used = || self.mapping.columns.iter().map(|(_, column, _)| *column);
+        let used = || {
+            self.mapping
+                .columns
+                .iter()
+                .filter(|(field, ..)| !Field::CATALOG.contains(field))
+                .map(|(_, column, _)| *column)
+        };
         let cells = || 0..self.header.width();
         let names = |cell: usize, column: usize| {
             !self.text(cell).is_empty() && key_chars(self.text(cell)).eq(self.header.key(column).chars())
@@ -379,10 +414,15 @@ impl Source {
         *self.file_mark.insert(proof.map(|(mark, ..)| mark))
     }
 
+    /// Returns whether the input is a file rather than a pipe.
+    pub fn can_reread(&self) -> bool {
+        // On some systems, reopening a descriptor by its path shares the read position.
+        self.path.is_file() && !self.path.starts_with("/dev/stdin") && !self.path.starts_with("/dev/fd")
+    }
+
     /// Reads the file a second time and passes each well-formed record to `visit`. Returns false for a pipe, which cannot be reread.
     fn scan(&self, mut visit: impl FnMut(&Record) -> ControlFlow<()>) -> Result<bool, FileError> {
-        // On some systems, reopening a descriptor by its path shares the read position.
-        if !self.path.is_file() || self.path.starts_with("/dev/stdin") || self.path.starts_with("/dev/fd") {
+        if !self.can_reread() {
             return Ok(false);
         }
         let mut table =
@@ -420,11 +460,13 @@ fn id_text<'a>(
 ) -> Result<(Cow<'a, str>, CellKind), String> {
     let cell = record.cell(column).filter(|cell| !cell.text.trim().is_empty());
     let cell = cell.ok_or_else(|| format!("{name} is missing"))?;
-    let text = cell.text.trim();
-    let text = if unescapes {
+    Ok((unprotected(cell.text.trim(), unescapes), cell.kind))
+}
+
+fn unprotected(text: &str, unescapes: bool) -> Cow<'_, str> {
+    if unescapes {
         text_formula(text).map_or_else(|| unescape(text), Cow::Borrowed)
     } else {
         Cow::Borrowed(text)
-    };
-    Ok((text, cell.kind))
+    }
 }

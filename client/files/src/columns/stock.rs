@@ -6,14 +6,15 @@ use holdfast_model::StoreId;
 use indicatif::ProgressBar;
 use serde_json::Value;
 
-use super::candidates::is_header;
-use super::header::Field;
+use super::candidates::{is_catalog_header, is_header};
+use super::catalog::CatalogReader;
+use super::header::{Field, Header, key};
 use super::ids::{is_one_of, product_code};
-use super::layout::{Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
+use super::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
 use super::plan::{Plan, StoreSource, Uncarried};
-use super::source::{Mapping, Source, TOTAL_ROW};
+use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
 use super::warnings::quoted;
-use super::{StockArgs, StockLine, StockOutcome, StockRow};
+use super::{CatalogLine, StockArgs, StockLine, StockOutcome, StockRow};
 use crate::FileError;
 
 /// Odoo books the other side of each sale, purchase and loss in locations under these parents, which hold no real stock.
@@ -23,8 +24,8 @@ const ODOO_VIRTUAL_LOCATIONS: [&str; 3] = ["Virtual Locations/", "Partner Locati
 pub struct StockReader {
     source: Source,
     plan: Plan,
-    /// The value of `--store`.
-    store: Option<StoreId>,
+    args: StockArgs,
+    catalog: CatalogReader,
     /// The slot of the current record to read next. The record is finished if there is no such slot.
     next_slot: usize,
 }
@@ -35,10 +36,28 @@ impl StockReader {
     /// # Errors
     /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
     pub fn open(path: &Path, args: &StockArgs, bar: &ProgressBar) -> Result<Self, FileError> {
-        let mut source = Source::open(path, args, is_header, bar)?;
-        let plan = match_columns(&mut source, args.store.as_ref())?;
-        source.id_rules.trusts_text |= plan.layout == Layout::Holdfast && !source.is_spreadsheet();
-        Ok(Self { source, plan, store: args.store.clone(), next_slot: usize::MAX })
+        let qualifies: fn(&Header) -> bool =
+            if args.import.catalog_only { is_catalog_header } else { is_header };
+        let mut source = Source::open(path, args, qualifies, bar)?;
+        // Only a file without a table of stock is searched for a table of items, so that a workbook may have both.
+        if !qualifies(&source.header)
+            && !is_catalog_header(&source.header)
+            && source.can_reread()
+            && let Ok(other) = Source::open(path, args, is_catalog_header, bar)
+            && is_catalog_header(&other.header)
+        {
+            source = other;
+        }
+        let plan = match_columns(&mut source, args)?;
+        source.id_rules.trusts_text |=
+            matches!(plan.layout, Layout::Holdfast | Layout::HoldfastCatalog) && !source.is_spreadsheet();
+        Ok(Self {
+            source,
+            plan,
+            args: args.clone(),
+            catalog: CatalogReader::default(),
+            next_slot: usize::MAX,
+        })
     }
 
     /// Returns the next result, or `None` at the end of the file.
@@ -50,31 +69,34 @@ impl StockReader {
         reason = "an error ends the file, which an iterator cannot express"
     )]
     pub fn next(&mut self) -> Result<Option<StockLine>, FileError> {
-        if self.next_slot >= self.plan.slots.len() {
+        let mut catalog = None;
+        let outcome = if self.next_slot < self.plan.slots.len() {
+            self.next_outcome()?
+        } else {
             if !self.source.advance()? {
                 return Ok(None);
             }
             self.next_slot = usize::MAX;
             self.match_new_columns()?;
-            if let Some(outcome) = self.outcome_of_record() {
-                return Ok(Some(StockLine { line: self.source.record.line(), outcome }));
-            }
-            self.warn_of_new_counts();
-            self.next_slot = 0;
-        }
-        let slot = self.next_slot;
-        self.next_slot += 1;
-        let outcome = match self.read_slot(slot) {
-            Ok(outcome) => outcome,
-            Err(reason) => match self.source.non_data_label()? {
-                Some(label) => {
-                    self.next_slot = usize::MAX;
-                    StockOutcome::Skipped(label)
+            let outcome = match self.outcome_of_record() {
+                Some(outcome) => outcome,
+                None if self.is_catalog_only() => self.outcome_without_stock(),
+                None => {
+                    self.warn_of_new_counts();
+                    self.next_slot = 0;
+                    self.next_outcome()?
                 }
-                None => StockOutcome::Rejected(reason),
-            },
+            };
+            catalog = self.read_catalog(&outcome);
+            // Whether a shop counts an item's stock does not matter to the catalog.
+            if self.is_catalog_only() && catalog.is_some() { StockOutcome::CatalogOnly } else { outcome }
         };
-        Ok(Some(StockLine { line: self.source.record.line(), outcome }))
+        Ok(Some(StockLine { line: self.source.record.line(), outcome, catalog }))
+    }
+
+    /// Returns whether only names, barcodes and kits are read.
+    pub fn is_catalog_only(&self) -> bool {
+        self.plan.slots.is_empty()
     }
 
     /// Returns the record of the last result as it is written in the file.
@@ -97,10 +119,17 @@ impl StockReader {
         self.source.warnings.texts()
     }
 
+    /// Returns the stores that are named after columns which may not be locations. An import must not create them.
+    pub fn doubtful_stores(&self) -> Vec<StoreId> {
+        let slots = self.plan.slots.iter().filter(|slot| self.plan.doubtful.contains(&slot.quantity));
+        slots.filter_map(|slot| slot.store.fixed()).collect()
+    }
+
     /// Says where the stores' names come from, and how to import into other stores.
     pub fn store_hint(&self) -> String {
         let header = &self.source.header;
-        match self.plan.slots[0].store {
+        let Some(slot) = self.plan.slots.first() else { return String::new() };
+        match slot.store {
             StoreSource::Column(column) => {
                 let origin = format!("the names come from the column {}", quoted(header.name(column)));
                 let key = header.key(column);
@@ -112,11 +141,11 @@ impl StockReader {
                     )
                 }
             }
-            StoreSource::Fixed(_) if self.store.is_some() => {
+            StoreSource::Fixed(_) if self.args.store.is_some() => {
                 "the name comes from --store; to use an existing store, spell its ID exactly".to_owned()
             }
             StoreSource::Fixed(_) => {
-                "the names come from the header; to import one location into another store, pass --store STORE --column quantity=HEADER".to_owned()
+                "the names come from the header; to read only some, pass --location NAME for each; to import one location into another store, pass --store STORE --column quantity=HEADER".to_owned()
             }
         }
     }
@@ -124,7 +153,7 @@ impl StockReader {
     /// Plans again if the current record has JSON keys that no earlier one had.
     fn match_new_columns(&mut self) -> Result<(), FileError> {
         if self.source.refresh_header() {
-            self.plan = match_columns(&mut self.source, self.store.as_ref())?;
+            self.plan = match_columns(&mut self.source, &self.args)?;
         }
         Ok(())
     }
@@ -148,13 +177,63 @@ impl StockReader {
                 Condition::Filled => !source.text(column).is_empty(),
             })
         })?;
-        let quantity = source.text(self.plan.slots[0].quantity);
+        let quantity = self.plan.slots.first().map_or("", |slot| source.text(slot.quantity));
         if rule.label == PARENT && quantity.contains(|c: char| matches!(c, '1'..='9')) {
             self.source.warnings.once("parent stock", || {
                 format!("line {line}: a parent product was skipped although it has stock of its own")
             });
         }
         Some(StockOutcome::Skipped(rule.label))
+    }
+
+    /// Reads the next slot of the current record.
+    fn next_outcome(&mut self) -> Result<StockOutcome, FileError> {
+        let slot = self.next_slot;
+        self.next_slot += 1;
+        Ok(match self.read_slot(slot) {
+            Ok(outcome) => outcome,
+            Err(reason) => match self.source.non_data_label()? {
+                Some(label) => {
+                    self.next_slot = usize::MAX;
+                    StockOutcome::Skipped(label)
+                }
+                None => StockOutcome::Rejected(reason),
+            },
+        })
+    }
+
+    /// Returns the outcome of a catalog file's record, for the case that it has nothing for the catalog.
+    fn outcome_without_stock(&mut self) -> StockOutcome {
+        let source = &mut self.source;
+        let is_header =
+            |(_, column, _): &(Field, usize, _)| key(source.text(*column)) == source.header.key(*column);
+        if source.mapping.columns.iter().all(is_header) {
+            return StockOutcome::Skipped(REPEATED_HEADER);
+        }
+        let item = item_column(source, &self.plan);
+        let is_blank = source.mapping.columns.iter().all(|(_, column, _)| source.text(*column).is_empty());
+        match source.check_names_something(item).and_then(|()| source.item(item)) {
+            Err(reason) if !is_blank => StockOutcome::Rejected(reason),
+            _ => StockOutcome::Skipped("nothing for the catalog"),
+        }
+    }
+
+    fn read_catalog(&mut self, outcome: &StockOutcome) -> Option<CatalogLine> {
+        let (source, plan) = (&mut self.source, &self.plan);
+        if plan.catalog.is_empty() && !plan.reads_name_from_item {
+            return None;
+        }
+        // Magento repeats a product for each translation.
+        let is_translation = plan.layout == Layout::MagentoProducts
+            && filled(source, source.header.position("storeviewcode")).is_some();
+        if source.record.problem().is_some() {
+            return self.catalog.interrupt();
+        }
+        if is_translation || matches!(outcome, StockOutcome::Skipped(TOTAL_ROW | REPEATED_HEADER | PARENT)) {
+            return None;
+        }
+        let item = item_column(source, plan);
+        self.catalog.read(source, plan, item)
     }
 
     fn warn_of_new_counts(&mut self) {
@@ -177,6 +256,12 @@ impl StockReader {
         if quantity.eq_ignore_ascii_case(NOT_STOCKED) {
             return Ok(StockOutcome::Skipped(NOT_STOCKED));
         }
+        if quantity.is_empty()
+            && !plan.layout.leaves_untracked_empty()
+            && filled(source, plan.catalog.component).is_some_and(|column| source.text(column) != "[]")
+        {
+            return Ok(StockOutcome::Skipped(COMPOSITE));
+        }
         if quantity.is_empty() && plan.layout.leaves_untracked_empty() {
             return Ok(StockOutcome::Skipped(UNTRACKED));
         }
@@ -188,6 +273,10 @@ impl StockReader {
         }
         let on_hand = source.whole(slot.quantity)?;
         let item = item_column(source, plan);
+        source.check_names_something(item)?;
+        if let StoreSource::Column(column) = slot.store {
+            source.check_names_something(column)?;
+        }
         let row = StockRow {
             item: source.item(item)?,
             store: source.store(&slot.store)?,
@@ -209,14 +298,17 @@ impl StockReader {
 }
 
 /// Plans how to read the file with its current header, and prepares `source` for that.
-fn match_columns(source: &mut Source, store: Option<&StoreId>) -> Result<Plan, FileError> {
-    let plan = Plan::new(&source.header, store, &|columns| source.sample(columns));
+fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileError> {
+    let plan = Plan::new(&source.header, args, &|columns| source.sample(columns));
     let plan = plan.map_err(|reason| source.failure(&reason))?;
     if let Some(column) = plan.replaced_store {
         source.check_single_store(column)?;
     }
     if let Some(warning) = &plan.unread_warning {
         source.warnings.once("unread columns", || warning.clone());
+    }
+    if let Some(doubt) = &plan.catalog.doubt {
+        source.warnings.once("catalog columns", || doubt.clone());
     }
     source.mapping = mapping(&plan);
     source.has_three_decimals = plan.layout.writes_three_decimals();
@@ -272,7 +364,7 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
 
 fn mapping(plan: &Plan) -> Mapping {
     let mut columns = Vec::new();
-    if let StoreSource::Column(column) = plan.slots[0].store {
+    if let Some(&StoreSource::Column(column)) = plan.slots.first().map(|slot| &slot.store) {
         columns.push((Field::Store, column, None));
     }
     columns.push((Field::Item, plan.item, None));
@@ -286,5 +378,6 @@ fn mapping(plan: &Plan) -> Mapping {
     ] {
         columns.extend(column.map(|column| (field, column, None)));
     }
+    columns.extend(plan.catalog.fields().into_iter().map(|(field, column)| (field, column, None)));
     Mapping { layout: plan.layout.name(), columns }
 }

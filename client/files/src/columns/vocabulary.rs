@@ -8,17 +8,30 @@ const MONEY: &str = "price prices pricing cost costs cogs value valuation amount
     coste prezzo prijs";
 /// These also occur in the names of places, as in `Retail Park` and `Wholesale Depot`, so they count only as the whole name.
 const BARE_WORDS: &str = "retail wholesale sale net gross map low par pack case rate ek vk uvp order ordered id no number \
-    type status year rank position";
+    type status year rank position aisle shelf bin rack bay row slot zone section department dept class group grade \
+    tier priority model style material batch lot code ref reference age month week quarter period score stars points \
+    views orders picked packed shipped received counted expected pending transit inbound outbound ordering delta diff \
+    change adjustment opening closing average avg cover turnover velocity demand usage waste loss lost faulty spare \
+    multiple pallet carton inner outer each returns returned refunds backorders preorder preorders presale";
 const MEASURES: &str = "weight grams gram kg lb lbs oz length width height depth volume size dimension dimensions cm mm ml \
     litres liters uom units percent days gewicht poids peso";
 const LEVELS: &str = "reorder restock level threshold minimum maximum min max safety buffer target optimal desired limit \
-    alert moq backorder forecast mindestbestand meldebestand";
+    alert moq eoq rop backorder backordered forecast mindestbestand meldebestand";
 const OTHER_QUANTITIES: &str = "total sum qty quantity count sold incoming committed reserved allocated blocked \
-    damaged unavailable available variance difference";
+    damaged unavailable available variance difference discrepancy shrinkage expired";
 const DESCRIPTIONS: &str = "name description category vendor supplier brand tags note notes comment comments date updated \
-    barcode ean upc gtin isbn mpn sales active published retired colour color image url";
+    barcode ean upc gtin isbn mpn sales active published retired colour color image url rating ratings reviews \
+    ranking season collection manufacturer expiry sequence sort";
 /// Keys that give a column away wherever they occur in its key, since headers are also written without spaces.
-const FRAGMENTS: [&str; 10] = [
+const FRAGMENTS: [&str; 18] = [
+    "shelflife",
+    "binlocation",
+    "shelflocation",
+    "aisleno",
+    "aislenumber",
+    "binnumber",
+    "shelfnumber",
+    "casepack",
     "lowstock",
     "onorder",
     "onhand",
@@ -60,6 +73,11 @@ pub fn is_attribute(name: &str) -> bool {
         || FRAGMENTS.iter().any(|fragment| key.contains(fragment))
 }
 
+/// Returns whether shops give this name to a location as well as to a figure.
+pub fn is_place_or_attribute(name: &str) -> bool {
+    is_listed("returns inbound outbound transit spare", &key(name))
+}
+
 /// How well a column's name fits a field, best first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Likelihood {
@@ -82,6 +100,10 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::LowStockAt => "low reorder threshold alert",
         Field::Retired => "retired archived active discontinued",
         Field::Basket => "basket cart order transaction receipt invoice",
+        Field::Name => "name title description",
+        Field::Code | Field::CaseCode => "code ean upc gtin isbn",
+        Field::CodeQty | Field::CaseQty | Field::ComponentQty => "qty quantit units size",
+        Field::Component => "component included composite part",
     };
     let key = key(name);
     if !fragments.split(' ').any(|fragment| key.contains(fragment)) {

@@ -27,7 +27,7 @@ use self::delimited::DelimitedReader;
 pub use self::detected::Detected;
 pub use self::formulas::UNCALCULATED;
 use self::json::JsonReader;
-pub use self::options::FormatArgs;
+pub use self::options::{FormatArgs, is_separator};
 use self::parquet_file::ParquetReader;
 pub use self::record::{Cell, CellKind, Record};
 use self::window::Window;

@@ -3,7 +3,7 @@
 //! A request with an idempotency key gets no generated id. Its caller's retry would get another one, and so count as a different
 //! request under the same key.
 
-use holdfast_api::{NewOrder, NewOrderLines, NewSourcedHold, ReportPayment, Reserve};
+use holdfast_api::{LineReservation, NewOrder, NewOrderLines, NewSourcedHold, ReportPayment};
 use holdfast_sdk::model::{HoldId, OrderId};
 use uuid::Uuid;
 
@@ -14,7 +14,7 @@ pub type Defaults<B> = fn(&mut B, &Config, bool);
 
 pub const fn none<B>(_: &mut B, _: &Config, _: bool) {}
 
-/// An order always gets a deadline, because the buyer may never return.
+/// An order always gets a deadline, because the buyer may never return. A deposit does not lift it, but a commit does.
 pub fn order(body: &mut NewOrder, config: &Config, has_key: bool) {
     body.ttl_seconds.get_or_insert(config.order_ttl_seconds);
     if !has_key {
@@ -41,7 +41,7 @@ pub fn hold(body: &mut NewSourcedHold, config: &Config, has_key: bool) {
 }
 
 /// A hold always gets a deadline, because the client may crash before it confirms.
-pub fn row_hold(body: &mut Reserve, config: &Config, has_key: bool) {
+pub fn row_hold(body: &mut LineReservation, config: &Config, has_key: bool) {
     body.ttl_seconds.get_or_insert(config.hold_ttl_seconds);
     identify(&mut body.hold_id, has_key);
 }

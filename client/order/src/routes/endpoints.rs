@@ -8,7 +8,7 @@ use holdfast_api::{AvailabilityQuery, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Endpoint, endpoint};
-use holdfast_sdk::model::{Command, HoldId, ItemId, OrderId, StoreId, Target};
+use holdfast_sdk::model::{Command, HoldId, ItemId, OrderAction, OrderId, StoreId, Target};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -39,6 +39,14 @@ impl PathIds for () {
 impl PathIds for HoldId {
     fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
         id(&values[0]).map(|hold: Self| (hold, route.path_with(&[&hold])))
+    }
+}
+
+impl PathIds for ItemId {
+    fn parse(route: &Access, values: &[String]) -> Result<(Self, String), Problem> {
+        let item: Self = id(&values[0])?;
+        let path = route.path_with(&[&item]);
+        Ok((item, path))
     }
 }
 
@@ -116,8 +124,10 @@ fn placed_order(command: &Command) -> Option<OrderId> {
 }
 
 /// Whether the service must add a key so that its own retries are safe. A command on some lines must bring its caller's key or id
-/// instead: under a generated key, the caller's retry would confirm, cancel or refund further units.
+/// instead: under a generated key, the caller's retry would confirm, cancel or refund further units. A pick states totals, so
+/// the caller's retry is harmless, whereas a delayed attempt of the service could undo a later pick.
 fn needs_generated_key(command: &Command) -> bool {
     let properties = command.properties();
-    !properties.idempotent && properties.lines.is_none()
+    let is_pick = matches!(command.plain(), Command::Order { action: OrderAction::Pick { .. }, .. });
+    !properties.idempotent && (properties.lines.is_none() || is_pick)
 }

@@ -2,19 +2,22 @@
 
 use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RowHoldRoute};
 use holdfast_api::{
-    CancelOrder, Extend, HoldConfirmation, LineConfirmation, NewFulfillment, NewHoldLines, NewOrder,
-    NewOrderLines, NewReturn, NewSourcedHold, Release, ReleaseHold, ReportPayment, ReportRefund, Reserve,
+    CancelOrder, CommitOrder, Extend, HoldConfirmation, LineConfirmation, LineReservation, NewFulfillment,
+    NewHoldLines, NewOrder, NewOrderLines, NewReturn, NewSourcedHold, OrderPicks, Release, ReleaseHold,
+    ReportPayment, ReportRefund,
 };
 use holdfast_http::Routes;
 use holdfast_sdk::model::{HoldId, OrderId};
 
+use super::catalog;
 use super::defaults::{self, none};
 use super::endpoints::{query, read, write};
 use crate::app::App;
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
-    orders().merge(row_holds()).merge(holds()).merge(Routes::of(|route: AvailabilityRoute| query(route)))
+    let availability = Routes::of(|route: AvailabilityRoute| query(route));
+    orders().merge(row_holds()).merge(holds()).merge(availability).merge(catalog::routes())
 }
 
 fn orders() -> Routes<App> {
@@ -35,6 +38,8 @@ fn orders() -> Routes<App> {
             write(route, none, |body: NewFulfillment, order| Some(body.into_command(order)))
         }
         OrderRoute::Return => write(route, none, |body: NewReturn, order| Some(body.into_command(order))),
+        OrderRoute::Pick => write(route, none, |body: OrderPicks, order| body.into_command(order).ok()),
+        OrderRoute::Commit => write(route, none, |body: CommitOrder, order| Some(body.into_command(order))),
     })
 }
 
@@ -58,8 +63,8 @@ fn holds() -> Routes<App> {
 
 fn row_holds() -> Routes<App> {
     Routes::of(|route| match route {
-        RowHoldRoute::Reserve => write(route, defaults::row_hold, |body: Reserve, (store, item)| {
-            Some(body.into_command(store, item))
+        RowHoldRoute::Reserve => write(route, defaults::row_hold, |body: LineReservation, (store, item)| {
+            body.into_command(store, item).ok()
         }),
         RowHoldRoute::Confirm => {
             write(route, none, |body: LineConfirmation, (store, item)| Some(body.into_command(store, item)))

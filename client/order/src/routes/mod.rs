@@ -1,5 +1,6 @@
 //! The HTTP routes. `run` serves them.
 
+mod catalog;
 mod defaults;
 mod endpoints;
 mod forwarded;

@@ -30,6 +30,7 @@ fn document() -> Document {
     openapi::describe_holds_of_a_row(&mut document);
     openapi::describe_holds(&mut document);
     openapi::describe_availability(&mut document);
+    super::catalog::describe(&mut document);
     openapi::describe_service(&mut document, "Check readiness: the cluster must respond", CONTENT_TYPE);
     openapi::describe_itself(&mut document);
     openapi::describe_refund_webhook(&mut document);

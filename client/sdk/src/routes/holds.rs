@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 use holdfast_api::{
-    EndBlock, Extend, Hold, HoldConfirmation, LineConfirmation, NewBlock, NewHoldLines, NewSourcedHold,
-    Release, ReleaseHold, Reserve,
+    EndBlock, Extend, Hold, HoldConfirmation, LineConfirmation, LineReservation, NewBlock, NewHoldLines,
+    NewSourcedHold, Release, ReleaseHold, Reserve,
 };
 use holdfast_model::{HoldId, ItemId, StoreId};
 
@@ -21,6 +21,18 @@ impl Client {
     pub async fn reserve(&self, store: &StoreId, item: &ItemId, mut body: Reserve) -> Result<Hold, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         let command = body.clone().into_command(store.clone(), item.clone());
+        self.execute_on_hold(at(RowHoldRoute::Reserve, &[store, item]), &body, command).await
+    }
+
+    /// Like [`Client::reserve`], with a body that can also accept incoming units or force the reservation.
+    pub async fn reserve_line(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        mut body: LineReservation,
+    ) -> Result<Hold, Error> {
+        body.hold_id.get_or_insert_with(new_hold_id);
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
         self.execute_on_hold(at(RowHoldRoute::Reserve, &[store, item]), &body, command).await
     }
 
@@ -54,7 +66,7 @@ impl Client {
         self.get(&path(HoldRoute::Get, &[&hold])).await
     }
 
-    /// Replaces what an open hold reserves, all or nothing. The hold keeps its ID and its deadline.
+    /// Replaces what an open hold reserves, all or nothing. The hold keeps its ID and its deadline, even with no lines.
     pub async fn replace_hold_lines(&self, hold: HoldId, body: &NewHoldLines) -> Result<Hold, Error> {
         let command = body.clone().into_command(hold).ok();
         self.execute(at(HoldRoute::ReplaceLines, &[&hold]), body, command).await

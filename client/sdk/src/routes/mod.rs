@@ -3,6 +3,7 @@
 pub mod archive;
 pub mod availability;
 pub mod batch;
+pub mod catalog;
 pub mod cluster;
 pub mod holds;
 pub mod ids;

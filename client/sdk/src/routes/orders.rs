@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
-    CancelOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, ReportPayment,
-    ReportRefund,
+    CancelOrder, CommitOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPicks,
+    ReportPayment, ReportRefund,
 };
 use holdfast_model::OrderId;
 
@@ -33,7 +33,8 @@ impl Client {
     }
 
     /// Replaces an order's lines, which may name groups. After the payment of a deferred order, this moves its open units to
-    /// other stores. Generates the ID of the replacement hold if the body has none.
+    /// other stores. With an `edit_id`, it may also change the items and their totals, and give money back. Generates the ID of the
+    /// replacement hold if the body has none.
     pub async fn move_order_lines(&self, order: OrderId, mut body: NewOrderLines) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         let command = body.clone().into_command(order).ok();
@@ -41,10 +42,22 @@ impl Client {
     }
 
     /// Records the result of a payment. If the body names a hold that the order no longer has, the payment sells nothing and is
-    /// due for a refund.
+    /// due for a refund. A `partial` payment sells nothing either, and is due for a refund only if the order ends unpaid.
     pub async fn report_payment(&self, order: OrderId, body: &ReportPayment) -> Result<Order, Error> {
         let command = body.clone().into_command(order).ok();
         self.execute(at(OrderRoute::Pay, &[&order]), body, command).await
+    }
+
+    /// Commits a deferred order without a payment, as for cash on delivery. It no longer expires, and can be picked and fulfilled.
+    pub async fn commit_order(&self, order: OrderId, body: &CommitOrder) -> Result<Order, Error> {
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Commit, &[&order]), body, command).await
+    }
+
+    /// Records that all open units of a paid or committed order are set aside, or sets the picked totals of the rows in `body`.
+    pub async fn pick_order(&self, order: OrderId, body: &OrderPicks) -> Result<Order, Error> {
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(OrderRoute::Pick, &[&order]), body, command).await
     }
 
     /// Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already.
@@ -54,14 +67,14 @@ impl Client {
         self.execute(at(OrderRoute::Extend, &[&order]), &body, command).await
     }
 
-    /// Records that all open units of a paid order have left their stores, or only the lines given in `body`.
+    /// Records that all open units of a paid or committed order have left their stores, or only the lines given in `body`.
     pub async fn fulfil_order(&self, order: OrderId, body: &NewFulfillment) -> Result<Order, Error> {
         let command = body.clone().into_command(order);
         self.execute(at(OrderRoute::Fulfil, &[&order]), body, command).await
     }
 
-    /// Cancels all open units of an order, or only the lines given in `body`. After payment, this records a refund that is due.
-    /// Generates a refund ID for a partial cancellation that has neither one nor an idempotency key.
+    /// Cancels all open units of an order, or only the lines given in `body`. After payment, this records a refund that is due,
+    /// unless `refund` is `false`. Generates a refund ID for a partial cancellation that has neither one nor an idempotency key.
     pub async fn cancel_order_lines(&self, order: OrderId, mut body: CancelOrder) -> Result<Order, Error> {
         // Under the caller's key, a generated ID would make the caller's own retry differ from the first request.
         let needs_id = body.lines.is_some() && body.refund_id.is_none() && self.key().is_none();

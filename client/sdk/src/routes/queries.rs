@@ -1,13 +1,12 @@
 //! Filtered lists of holds, orders, transfers, rows and ledger records. Each call returns one page, whose `next` is the `after` of
 //! the following query.
 
-use std::fmt::Display;
-
 use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, StockRoute, TransferRoute};
+use holdfast_api::time::Timestamp;
 use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage};
 use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
-use crate::transport::url::{parameter, path};
+use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
 /// Selects holds. A hold must meet every condition that is set.
@@ -34,7 +33,8 @@ pub struct HoldQuery {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OrderQuery {
-    /// `PLACED`, `PAID`, `FULFILLED`, `CANCELLED`, `EXPIRED`, `REFUND_DUE`, `AWAITING_FULFILLMENT` or `OPEN`.
+    /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED`, `EXPIRED`, `REFUND_DUE`, `AWAITING_FULFILLMENT`, `READY_TO_PICK`,
+    /// `READY` or `OPEN`.
     pub status: Option<String>,
     /// A store in which the order has a line.
     pub store_id: Option<StoreId>,
@@ -42,6 +42,12 @@ pub struct OrderQuery {
     pub item_id: Option<ItemId>,
     /// The external reference with which the order was placed.
     pub reference: Option<Reference>,
+    /// The owner with which the order was placed.
+    pub owner: Option<Owner>,
+    /// A time before which the order was placed.
+    pub created_before: Option<Timestamp>,
+    /// A time before which a store had picked all of its open units of the order.
+    pub ready_before: Option<Timestamp>,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -102,20 +108,6 @@ pub struct MovementQuery {
     pub limit: Option<usize>,
 }
 
-/// A path to which query parameters are appended.
-struct Url(String);
-
-impl Url {
-    fn with(mut self, name: &str, value: Option<impl Display>) -> Self {
-        if let Some(value) = value {
-            // IDs in the path are percent-encoded, so only the query can have contributed a question mark.
-            self.0.push(if self.0.contains('?') { '&' } else { '?' });
-            self.0.push_str(&parameter(name, &value.to_string())[1..]);
-        }
-        self
-    }
-}
-
 /// Filtered lists.
 ///
 /// # Errors
@@ -141,6 +133,9 @@ impl Client {
             .with("storeId", query.store_id.as_ref())
             .with("itemId", query.item_id.as_ref())
             .with("reference", query.reference.as_ref())
+            .with("owner", query.owner.as_ref())
+            .with("createdBefore", query.created_before)
+            .with("readyBefore", query.ready_before)
             .with("after", query.after)
             .with("limit", query.limit);
         self.get(&url.0).await

@@ -1,8 +1,8 @@
 //! A client for the sync service, which serves a read-only view of the stock that may lag behind the cluster.
 
 use holdfast_api::routes::{SinkRoute, ViewRoute};
-use holdfast_api::{Availability, AvailabilityQuery, Cursor};
-use holdfast_model::{ItemId, StoreId};
+use holdfast_api::{Availability, AvailabilityQuery, CatalogItem, CatalogPage, Cursor};
+use holdfast_model::{Code, ItemId, Quantity, StoreId};
 use reqwest::Method;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::client::{parse, payload};
 use crate::transport::attempt::Call;
 use crate::transport::url::{parameter, path};
-use crate::{Client, Error};
+use crate::{CatalogQuery, Client, Error};
 
 /// A stock row in the sync service's view.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -44,6 +44,12 @@ pub struct ViewRow {
     /// The sellable quantity at or below which the row is low on stock, if one is set.
     #[serde(default)]
     pub low_stock_at: Option<u64>,
+    /// The promised units that rest on dated deliveries, if there are any.
+    #[serde(default)]
+    pub preordered: Option<u64>,
+    /// `SHELF` if signals and the low-stock list leave out the backorder limit.
+    #[serde(default)]
+    pub signal_basis: Option<String>,
 }
 
 /// A consistent page of one store's rows.
@@ -127,6 +133,30 @@ impl SyncService {
     /// See [`Error`].
     pub async fn availability(&self, query: &AvailabilityQuery) -> Result<Availability, Error> {
         self.0.availability(query).await
+    }
+
+    /// Like [`Client::catalog_item`], for a caller that can reach only the sync service.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn catalog_item(&self, item: &ItemId) -> Result<CatalogItem, Error> {
+        self.0.catalog_item(item).await
+    }
+
+    /// Like [`Client::catalog`], for a caller that can reach only the sync service.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn catalog(&self, query: &CatalogQuery) -> Result<CatalogPage, Error> {
+        self.0.catalog(query).await
+    }
+
+    /// Like [`Client::item_with_code`], for a caller that can reach only the sync service.
+    ///
+    /// # Errors
+    /// See [`Error`].
+    pub async fn item_with_code(&self, code: &Code) -> Result<Option<(CatalogItem, Quantity)>, Error> {
+        self.0.item_with_code(code).await
     }
 
     /// Returns the page of a store's rows that follows the item `after`. An unknown store has no rows.

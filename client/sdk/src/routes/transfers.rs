@@ -1,7 +1,9 @@
 //! Transfers between stores, and suppliers' deliveries.
 
 use holdfast_api::routes::TransferRoute;
-use holdfast_api::{NewShipment, Transfer, TransferCancellation, TransferClosure, TransferReceipt};
+use holdfast_api::{
+    NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
+};
 use holdfast_model::TransferId;
 
 use crate::routes::ids::new_transfer_id;
@@ -26,7 +28,7 @@ impl Client {
         self.get(&path(TransferRoute::Get, &[&transfer])).await
     }
 
-    /// Records the arrival of all or part of the units in transit.
+    /// Records the arrival of all or part of the units in transit, or of more with `allow_excess`.
     pub async fn receive_shipment(
         &self,
         transfer: TransferId,
@@ -34,6 +36,16 @@ impl Client {
     ) -> Result<Transfer, Error> {
         let command = body.clone().into_command(transfer);
         self.execute(at(TransferRoute::Receive, &[&transfer]), body, command).await
+    }
+
+    /// Changes when an open transfer or delivery is expected.
+    pub async fn change_transfer(
+        &self,
+        transfer: TransferId,
+        body: &TransferChange,
+    ) -> Result<Transfer, Error> {
+        let command = body.clone().into_command(transfer).ok();
+        self.execute(at(TransferRoute::Change, &[&transfer]), body, command).await
     }
 
     /// Closes a transfer or delivery whose remaining units will not arrive.

@@ -23,7 +23,8 @@ const OPEN_TIMEOUT: Duration = Duration::from_secs(1);
 /// Selects feed records. An empty list matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct FeedFilter {
-    /// The stores whose records are selected. An empty list matches every record.
+    /// The stores whose records are selected. An empty list matches every record. An order event is selected only if `kinds` names
+    /// it and its order has a line in one of the stores.
     pub stores: Vec<StoreId>,
     /// The items whose records are selected. An empty list matches every record.
     pub items: Vec<ItemId>,

@@ -5,14 +5,14 @@ use std::collections::VecDeque;
 use futures_util::stream::{self, Stream};
 use holdfast_api::routes::{MovementRoute, OrderRoute, RegistryRoute, StockRoute};
 use holdfast_api::{
-    DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row, RowPage, Subscription,
-    SubscriptionPage,
+    CatalogItem, CatalogPage, DeadLetter, DeadLetterPage, MovementPage, Order, OrderPage, Record, Row,
+    RowPage, Subscription, SubscriptionPage,
 };
 use holdfast_model::{ItemId, StoreId};
 use serde::de::DeserializeOwned;
 
 use crate::transport::url::{parameter, path};
-use crate::{Client, Error};
+use crate::{CatalogQuery, Client, Error};
 
 const PAGE_SIZE: usize = 1000;
 
@@ -53,6 +53,13 @@ impl Paged for OrderPage {
     }
 }
 
+impl Paged for CatalogPage {
+    type Record = CatalogItem;
+    fn split(self) -> (Vec<CatalogItem>, Option<u64>) {
+        (self.items, self.next)
+    }
+}
+
 impl Paged for SubscriptionPage {
     type Record = Subscription;
     fn split(self) -> (Vec<Subscription>, Option<u64>) {
@@ -88,6 +95,14 @@ impl Client {
             "after",
             None,
         )
+    }
+
+    /// Streams the catalog entries that `query` selects, in the order in which they were first put. Its `limit` is the page size.
+    pub fn catalog_items(
+        &self,
+        query: &CatalogQuery,
+    ) -> impl Stream<Item = Result<CatalogItem, Error>> + Unpin + use<> {
+        self.pages::<CatalogPage>(query.url(query.limit.or(Some(PAGE_SIZE))).0, "after", query.after)
     }
 
     /// Streams webhook subscriptions, optionally of one store. `with_secrets` includes their signing secrets.

@@ -21,3 +21,18 @@ pub fn parameter(name: &str, value: &str) -> String {
     }
     text
 }
+
+/// A path to which query parameters are appended.
+pub struct Url(pub String);
+
+impl Url {
+    /// Appends the parameter `name` if it has a value.
+    pub fn with(mut self, name: &str, value: Option<impl Display>) -> Self {
+        if let Some(value) = value {
+            // IDs in the path are percent-encoded, so only the query can have contributed a question mark.
+            self.0.push(if self.0.contains('?') { '&' } else { '?' });
+            self.0.push_str(&parameter(name, &value.to_string())[1..]);
+        }
+        self
+    }
+}

@@ -1,5 +1,6 @@
 //! Integration tests of the SDK against scripted nodes on real sockets.
 
+mod absolute_writes;
 mod batches_and_pages;
 mod fast_path;
 mod feed;

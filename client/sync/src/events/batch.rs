@@ -6,12 +6,14 @@
 use std::collections::HashMap;
 
 use holdfast_api::{BatchCommand, ErrorCode, Problem};
-use holdfast_sdk::model::{Command, EventId, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis};
+use holdfast_sdk::model::{
+    Command, EventId, FactKind, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis,
+};
 use holdfast_sdk::{Client, Error};
 use holdfast_service::{is_basic_id, of_cluster};
 
 /// Tests for the commands that an older cluster refuses, newest feature first.
-const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document, has_unicode_id];
+const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document_or_code, has_unicode_id];
 
 /// Executes the commands and returns one result for each, in their order. If the cluster refuses the batch because of a newer
 /// feature, the commands that use it get that refusal, and the others are executed without them.
@@ -23,7 +25,7 @@ pub async fn submit(
     requests: Vec<BatchCommand>,
 ) -> Result<Vec<Result<Reply, Problem>>, Problem> {
     let mut pending: Vec<(usize, BatchCommand)> = requests.into_iter().enumerate().collect();
-    if pending.iter().any(|(_, request)| names_document(request)) {
+    if pending.iter().any(|(_, request)| names_document_or_code(request)) {
         sort_by_occurrence(&mut pending);
     }
     let mut results = Vec::with_capacity(pending.len());
@@ -52,7 +54,7 @@ pub async fn submit(
 /// after its event, or first if the event is not in the batch. It also comes first for a count, which can be voided only until it arrives.
 fn sort_by_occurrence(pending: &mut [(usize, BatchCommand)]) {
     let mut places: HashMap<EventId, (UtcMillis, usize)> = HashMap::new();
-    for (position, request) in pending.iter().filter(|(_, it)| !matches!(it.command, Command::Count { .. })) {
+    for (position, request) in pending.iter().filter(|(_, it)| !is_count(&it.command)) {
         if let Some((_, event)) = request.command.event() {
             places.entry(event.id.clone()).or_insert((event.occurred_at, *position));
         }
@@ -63,13 +65,22 @@ fn sort_by_occurrence(pending: &mut [(usize, BatchCommand)]) {
     });
 }
 
+fn is_count(command: &Command) -> bool {
+    match command {
+        Command::StoreEvent(event) => {
+            matches!(event.kind, StoreEventKind::Scan { kind: FactKind::Count { .. }, .. })
+        }
+        other => matches!(other, Command::Count { .. }),
+    }
+}
+
 fn voided_by(command: &Command) -> Option<&EventId> {
     let Command::StoreEvent(reported) = command else { return None };
     if let StoreEventKind::Void { event } = &reported.kind { Some(event) } else { None }
 }
 
-fn names_document(request: &BatchCommand) -> bool {
-    request.command.model_version() >= SHOP_FLOOR_VERSION
+fn names_document_or_code(request: &BatchCommand) -> bool {
+    request.command.needed_model_version() >= SHOP_FLOOR_VERSION
 }
 
 /// Whether a store event's command has an ID that needs model version 4.

@@ -15,6 +15,7 @@ const BODIES: &[&str] = &[
     r#"{"events":[{"eventId":"e1","occurredAt":"2026-11-24T13:05:00.5+01:00","type":"COUNT","itemId":"A","counted":0,
         "asOfSeq":7},{"eventId":"e2","occurredAt":"2026-11-24T13:05:00Z","type":"RETURN","itemId":"B","qty":1}]}"#,
     r#"[{"eventId":"e1","occurredAt":"2026-11-24T13:05:00Z","type":"RECEIPT","itemId":"A","qty":9007199254740991}]"#,
+    r#"{"eventId":"e1","occurredAt":"2026-11-24T13:05:00Z","type":"COUNT","code":"(01)04006381333931","counted":2}"#,
     r#"[{"eventId":"e1","occurredAt":"2026-11-24T13:05:00Z","type":"FULFILLMENT","lines":[{"itemId":"A","qty":1}],
         "orderId":"O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5"},
         {"eventId":"e2","occurredAt":"2026-11-24T13:06:00Z","type":"VOID","voidsEventId":"e1"}]"#,

@@ -319,6 +319,22 @@ mod tests {
                 json!({"itemId": null, "orderId": ORDER, "lines": [{"storeId": "S2", "itemId": "A", "qty": 1}]}),
                 "S2",
             ),
+            ("SALE", json!({"qty": 1, "code": "4006381333931"}), "both itemId and code"),
+            ("WASTE", json!({"qty": 1, "code": "4006381333931"}), "both itemId and code"),
+            ("COUNT", json!({"counted": 1, "itemId": null}), "itemId or code"),
+            ("COUNT", json!({"itemId": null, "code": "4006381333931"}), "counted"),
+            ("SALE", json!({"qty": 1, "itemId": null, "code": ""}), "code"),
+            ("VOID", json!({"itemId": null, "code": "4006381333931", "voidsEventId": "e0"}), "code belongs"),
+            (
+                "FULFILLMENT",
+                json!({"itemId": null, "orderId": ORDER, "lines": [{"qty": 1}]}),
+                "itemId or code",
+            ),
+            (
+                "FULFILLMENT",
+                json!({"itemId": null, "orderId": ORDER, "lines": [{"itemId": "A", "code": "1", "qty": 1}]}),
+                "both itemId and code",
+            ),
             ("THEFT", json!({"qty": 1}), "THEFT"),
         ] {
             let reason = event(kind, more.clone()).expect_err("the event is invalid");

@@ -4,8 +4,8 @@ use holdfast_api::time::Timestamp;
 use holdfast_api::{Count, Receive, Sale, openapi};
 use holdfast_http::json::decode;
 use holdfast_sdk::model::{
-    self, Command, Event, EventId, HoldId, ItemId, OrderId, Quantity, Reason, Reference, StoreEventKind,
-    StoreId, TransferId,
+    self, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId, Quantity, Reason,
+    ReceiptKind, Reference, Seq, StoreEventKind, StoreId, TransferId,
 };
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -16,12 +16,12 @@ const MAX_LINES: usize = 10_000;
 
 /// Each type of event, with the members that it may have besides those of every event.
 const TYPES: [(&str, &[&str]); 7] = [
-    ("SALE", &["itemId", "qty"]),
-    ("RECEIPT", &["itemId", "qty", "transferId"]),
-    ("RETURN", &["itemId", "qty", "orderId"]),
-    ("COUNT", &["itemId", "counted", "asOfSeq"]),
+    ("SALE", &["itemId", "code", "qty"]),
+    ("RECEIPT", &["itemId", "code", "qty", "transferId"]),
+    ("RETURN", &["itemId", "code", "qty", "orderId"]),
+    ("COUNT", &["itemId", "code", "counted", "asOfSeq"]),
     ("FULFILLMENT", &["orderId", "lines"]),
-    ("WASTE", &["itemId", "qty", "blockId"]),
+    ("WASTE", &["itemId", "code", "qty", "blockId"]),
     ("VOID", &["voidsEventId"]),
 ];
 
@@ -35,8 +35,10 @@ pub struct StoreEvent {
     #[serde(rename = "type")]
     #[schemars(extend("enum" = TYPES.map(|(name, _)| name)))]
     kind: String,
-    /// The item. Every type but `FULFILLMENT` and `VOID` needs it.
+    /// The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`.
     item_id: Option<ItemId>,
+    /// A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity.
+    code: Option<Code>,
     qty: Option<Quantity>,
     #[schemars(range(max = openapi::MAX_TOTAL))]
     counted: Option<u64>,
@@ -62,8 +64,21 @@ pub struct StoreEvent {
 struct EventLine {
     /// If given, it must be the reporting store.
     store_id: Option<StoreId>,
-    item_id: ItemId,
+    /// The item. A line needs it or `code`.
+    item_id: Option<ItemId>,
+    /// A barcode from the catalog, in place of `itemId`. `qty` is then multiplied by the code's quantity.
+    code: Option<Code>,
     qty: Quantity,
+}
+
+/// How an event or a line, which `what` describes, names its goods.
+fn item_ref(item: Option<&ItemId>, code: Option<&Code>, what: &str) -> Result<ItemRef, String> {
+    match (item, code) {
+        (Some(item), None) => Ok(ItemRef::Id(item.clone())),
+        (None, Some(code)) => Ok(ItemRef::Code(code.clone())),
+        (Some(_), Some(_)) => Err(format!("a {what} has both itemId and code; send only one of them")),
+        (None, None) => Err(format!("a {what} needs itemId or code")),
+    }
 }
 
 fn some_lines<'de, D: serde::Deserializer<'de>>(deserializer: D) -> Result<Option<Vec<EventLine>>, D::Error> {
@@ -77,7 +92,7 @@ pub fn object(event: &RawValue) -> Option<&str> {
     Some(event.get()).filter(|text| text.starts_with('{'))
 }
 
-/// Converts an event into a command. An event that names no document becomes a command that every model version has.
+/// Converts an event into a command. An event that names no document and no code becomes a command that every model version has.
 ///
 /// # Errors
 /// Returns a description of what is wrong with the event.
@@ -86,7 +101,7 @@ pub fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let event: StoreEvent =
         decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
     event.check_members()?;
-    match event.document_kind(store)? {
+    match event.store_event_kind(store)? {
         Some(kind) => {
             let occurred_at = event.occurred_at.parse::<Timestamp>()?.get();
             let mut reported =
@@ -110,6 +125,7 @@ impl StoreEvent {
         };
         let members = [
             ("itemId", self.item_id.is_some()),
+            ("code", self.code.is_some()),
             ("qty", self.qty.is_some()),
             ("counted", self.counted.is_some()),
             ("asOfSeq", self.as_of_seq.is_some()),
@@ -136,12 +152,30 @@ impl StoreEvent {
         value.cloned().ok_or_else(|| format!("a {} needs {member}", self.kind))
     }
 
-    fn units(&self) -> Result<(ItemId, Quantity), String> {
-        Ok((self.required(self.item_id.as_ref(), "itemId")?, self.required(self.qty.as_ref(), "qty")?))
+    fn item(&self) -> Result<ItemRef, String> {
+        item_ref(self.item_id.as_ref(), self.code.as_ref(), &self.kind)
     }
 
-    /// The kind of an event that needs model version 7, or `None` for one that concerns only a row.
-    fn document_kind(&self, store: &StoreId) -> Result<Option<StoreEventKind>, String> {
+    fn units(&self) -> Result<(ItemRef, Quantity), String> {
+        Ok((self.item()?, self.required(self.qty.as_ref(), "qty")?))
+    }
+
+    /// What a sale, receipt, return or count without a document reports.
+    fn fact_kind(&self) -> Result<FactKind, String> {
+        let qty = || self.required(self.qty.as_ref(), "qty");
+        Ok(match self.kind.as_str() {
+            "SALE" => FactKind::Sale(qty()?),
+            "COUNT" => FactKind::Count {
+                counted: self.required(self.counted.as_ref(), "counted")?,
+                as_of_seq: self.as_of_seq.map(Seq),
+            },
+            "RETURN" => FactKind::Receipt(qty()?, ReceiptKind::Return),
+            _ => FactKind::Receipt(qty()?, ReceiptKind::Delivery),
+        })
+    }
+
+    /// The kind of an event that needs model version 7, or `None` for one that concerns only a row and names its item by id.
+    fn store_event_kind(&self, store: &StoreId) -> Result<Option<StoreEventKind>, String> {
         Ok(Some(match (self.kind.as_str(), self.order_id, self.transfer_id) {
             ("FULFILLMENT", order, _) => StoreEventKind::Fulfillment {
                 order: self.required(order.as_ref(), "orderId")?,
@@ -162,12 +196,15 @@ impl StoreEvent {
                 }
                 event => StoreEventKind::Void { event },
             },
-            _ => return Ok(None),
+            _ => match self.item()? {
+                ItemRef::Code(code) => StoreEventKind::Scan { code, kind: self.fact_kind()? },
+                ItemRef::Id(_) => return Ok(None),
+            },
         }))
     }
 
     /// The lines of a fulfillment, sorted so that a retry may list them in another order.
-    fn items(&self, store: &StoreId) -> Result<Vec<(ItemId, Quantity)>, String> {
+    fn items(&self, store: &StoreId) -> Result<Vec<(ItemRef, Quantity)>, String> {
         let lines = self.lines.as_deref().filter(|lines| !lines.is_empty());
         let lines = lines.ok_or("a FULFILLMENT needs lines with the units that left")?;
         if let Some(other) =
@@ -175,9 +212,11 @@ impl StoreEvent {
         {
             return Err(format!("{store} cannot report a line of store {other}"));
         }
-        let mut items: Vec<_> = lines.iter().map(|line| (line.item_id.clone(), line.qty)).collect();
-        items.sort_unstable();
-        Ok(items)
+        let mut lines: Vec<&EventLine> = lines.iter().collect();
+        lines.sort_unstable_by_key(|&line| (&line.item_id, line.code.as_ref().map(Code::as_str), line.qty));
+        let units =
+            |line: &EventLine| Ok((item_ref(line.item_id.as_ref(), line.code.as_ref(), "line")?, line.qty));
+        lines.into_iter().map(units).collect()
     }
 
     fn into_row_command(self, store: StoreId) -> Result<Command, String> {

@@ -1,20 +1,24 @@
 //! The route that reads many items in many stores from the view.
 
+use std::ops::RangeInclusive;
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use holdfast_api::access::Judged;
 use holdfast_api::routes::AvailabilityRoute;
-use holdfast_api::{AvailabilityQuery, ErrorCode, Problem, WhoAmI};
+use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem, WhoAmI};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{Roles, StoreId};
+use holdfast_sdk::model::{ItemId, MAX_PAIRS, Refusal, Roles, StoreId, UtcMillis};
 use holdfast_service::of_cluster;
 
 use crate::app::App;
+use crate::clock::now_ms;
+use crate::kits::Kits;
 
 /// The maximum size of a request body, in bytes. It is the same as on a node.
 const MAX_BODY_BYTES: usize = 4 << 20;
@@ -29,6 +33,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
     Params::of(&parts.uri, &[])?;
     let (body, _permit) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     let query: AvailabilityQuery = json_object(&parts.headers, &body)?;
+    let due = query.accepted_times(UtcMillis(now_ms()))?;
     // Report a missing view before waiting for the cluster.
     app.view()?;
     let group_stores = match (&query.group_id, &query.store_ids) {
@@ -40,14 +45,43 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
     };
     let (items, stores) = query.resolve(|_| group_stores)?;
     authorize(&parts, &stores)?;
-    let (lag_ms, view) = (app.progress.lag_ms(), app.view()?);
+    let read = Arc::new(Read { items, stores, due });
+    let mut kits = app.kits.last_known();
+    if read.items.iter().any(|item| kits.components(item).is_some()) {
+        kits = app.kits.refreshed().await;
+    }
+    let mut availability = read_view(&app, read.clone(), kits.clone()).await?;
+    // A kit has no rows, so only an item that was found in no store can be a new one. Other reads never wait for the cluster.
+    if availability.items.iter().any(|item| item.stores.is_empty()) {
+        let refreshed = app.kits.refreshed().await;
+        if !Arc::ptr_eq(&refreshed, &kits) {
+            availability = read_view(&app, read, refreshed).await?;
+        }
+    }
+    Ok(json(200, &availability))
+}
+
+/// A query whose group has been resolved.
+struct Read {
+    items: Vec<ItemId>,
+    stores: Vec<StoreId>,
+    due: Option<RangeInclusive<UtcMillis>>,
+}
+
+async fn read_view(app: &App, read: Arc<Read>, kits: Arc<Kits>) -> Result<Availability, Problem> {
+    let rows = (kits.rows_per_store(&read.items) * read.stores.len()) as u64;
+    if rows > MAX_PAIRS {
+        return Err(Problem::from(&Refusal::TooManyPairs { got: rows }));
+    }
+    let (lag_ms, view, app) = (app.progress.lag_ms(), app.view()?, app.clone());
     let reading = tokio::task::spawn_blocking(move || {
-        view.availability(items, &stores).map_err(|error| app.unreadable(&view, &error))
+        view.availability(read.items.clone(), &read.stores, &kits, read.due.as_ref())
+            .map_err(|error| app.unreadable(&view, &error))
     });
     let failed = |error| Problem::new(ErrorCode::Stopped, format!("the read ended early: {error}"));
     let mut availability = reading.await.map_err(failed)??;
     availability.lag_ms = Some(lag_ms);
-    Ok(json(200, &availability))
+    Ok(availability)
 }
 
 /// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.

@@ -1,6 +1,7 @@
 //! The HTTP routes, with one module per group. `run` serves them.
 
 mod availability;
+mod catalog;
 mod dead_letters;
 mod events;
 mod feed;

@@ -8,10 +8,12 @@ use holdfast_api::openapi::{self, Document};
 use holdfast_api::routes::{
     AvailabilityRoute, DlqRoute, DocumentRoute, EventRoute, Route, SinkRoute, ViewRoute, WebhookRoute,
 };
-use holdfast_api::{Availability, AvailabilityQuery, EVENT_STREAM, ErrorCode as Code, header};
+use holdfast_api::{
+    Availability, AvailabilityQuery, CatalogItem, CatalogPage, EVENT_STREAM, ErrorCode as Code, header,
+};
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{ItemId, Signal, StoreId};
+use holdfast_sdk::model::{self, ItemId, ItemName, Signal, StoreId};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
 
@@ -110,6 +112,22 @@ fn describe_state(document: &mut Document) {
                 }))
                 .query::<String>("ticket", "A feed ticket, in place of the Authorization header.")
                 .answers_any(200, FEED_EVENTS, EVENT_STREAM),
+            ViewRoute::Catalog => document
+                .operation(route, "catalog", "Find entries of the cluster's catalog by barcode or by name")
+                .query::<model::Code>("code", "Only the item with this code.")
+                .query::<ItemName>("q", "Only items with a word in their name that starts with each of these words.")
+                .query::<bool>("kits", "Only kits.")
+                .query::<u64>("after", "The `next` value of the previous page.")
+                .pages()
+                .looks()
+                .answers::<CatalogPage>(200, "A page of entries, which is empty if none matches.")
+                .refuses(CLUSTER),
+            ViewRoute::CatalogItem => document
+                .operation(route, "catalogItem", "Get an item's entry in the cluster's catalog")
+                .looks()
+                .answers::<CatalogItem>(200, "The entry.")
+                .refuses(&[Code::UnknownItem])
+                .refuses(CLUSTER),
         };
     }
 }
@@ -196,6 +214,8 @@ fn describe_letters(document: &mut Document) {
                     Code::UnknownSubscription,
                     Code::DeliveryFailed,
                     Code::UnknownItem,
+                    Code::UnknownCode,
+                    Code::KitConflict,
                     Code::EventExists,
                     Code::EventTooOld,
                     Code::EventTableFull,

@@ -9,18 +9,21 @@ use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{ItemId, RowFilter, StoreId};
 
+use super::catalog;
 use super::feed::feed;
 use super::stores::stores;
 use crate::app::App;
 use crate::body::{RowBody, StateBody, StatePage, cursor};
 
-/// The routes that read the view, including those handled in `feed` and `stores`.
+/// The routes that read the view, including those handled in `catalog`, `feed` and `stores`.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         ViewRoute::Stores => endpoint(stores),
         ViewRoute::Rows => endpoint(page),
         ViewRoute::Row => endpoint(row),
         ViewRoute::Feed => endpoint(feed),
+        ViewRoute::Catalog => endpoint(catalog::list),
+        ViewRoute::CatalogItem => endpoint(catalog::entry),
     })
 }
 

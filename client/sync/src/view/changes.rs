@@ -51,9 +51,11 @@ impl<'a> Changes<'a> {
         Ok(())
     }
 
-    /// Records that every row has its detail.
-    pub fn mark_has_details(&mut self) -> Result<(), ViewError> {
-        *touch(self.view, &mut self.markers, vec![record::HAS_DETAILS], record::decode)? = Some(());
+    /// Records that every row has the fields of model version `version`.
+    pub fn mark_has_details(&mut self, version: u32) -> Result<(), ViewError> {
+        for (_, marker) in record::DETAIL_MARKERS.into_iter().filter(|&(since, _)| since <= version) {
+            *touch(self.view, &mut self.markers, vec![marker], record::decode)? = Some(());
+        }
         Ok(())
     }
 

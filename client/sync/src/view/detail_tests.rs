@@ -6,6 +6,7 @@ use tempfile::TempDir;
 
 use super::tests::{OUTBOX, all, entries, epoch, movement, row, snapshot_row, store, subscription, view_at};
 use super::*;
+use crate::kits::Kits;
 
 const DAY_MS: i64 = 86_400_000;
 
@@ -29,7 +30,10 @@ fn with(record: FeedRecord, incoming: Incoming) -> FeedRecord {
 }
 
 fn dated(view: &Generation) -> Value {
-    json!(view.availability(vec![item()], &[store()]).unwrap().items[0].stores[0].incoming)
+    json!(
+        view.availability(vec![item()], &[store()], &Kits::default(), None).unwrap().items[0].stores[0]
+            .incoming
+    )
 }
 
 /// Opens the view again, which verifies its checksum.
@@ -49,7 +53,7 @@ fn a_movement_replaces_committed_blocked_and_the_low_stock_level() {
     views.current().unwrap().write(&[blocked], OUTBOX, all).unwrap();
     let views = reopen(&dir, views);
     let view = views.current().unwrap();
-    let expected = RowDetail { committed: 2, blocked: 3, low_stock_at: Some(0), incoming: 0 };
+    let expected = RowDetail { committed: 2, blocked: 3, low_stock_at: Some(0), ..RowDetail::default() };
     assert_eq!(row(&view).unwrap().detail, expected);
     view.write(&[movement(3, 2, "WRITTEN_OFF", 5)], OUTBOX, all).unwrap();
     assert!(!row(&view).unwrap().has_detail());
@@ -114,7 +118,7 @@ fn a_removed_row_leaves_nothing_for_its_successor() {
     let mut retired = movement(2, 1, "RETIRED", 0);
     retired.movement.as_mut().unwrap().low_stock_at = Some(4);
     view.write(&[retired, movement(3, 2, "RETIRED", 0)], OUTBOX, all).unwrap();
-    assert_eq!(view.availability(vec![item()], &[store()]).unwrap().unknown.len(), 1);
+    assert_eq!(view.availability(vec![item()], &[store()], &Kits::default(), None).unwrap().unknown.len(), 1);
     view.write(&[movement(4, 0, "CREATED", 5)], OUTBOX, all).unwrap();
     assert!(!row(&view).unwrap().has_detail());
 }
@@ -155,21 +159,21 @@ fn a_backfill_adds_older_transfers_and_keeps_outboxes_and_positions() {
     ];
     view.write(&records, OUTBOX, all).unwrap();
     view.set_position(subscription(1), Position::At(2)).unwrap();
-    let detail = RowDetail { committed: 0, blocked: 0, low_stock_at: Some(4), incoming: 9 };
+    let detail = RowDetail { low_stock_at: Some(4), incoming: 9, ..RowDetail::default() };
     let complete = Row { detail, ..row(&view).unwrap() };
     let transfers = vec![incoming("T-new", 2, None), incoming("T-old", 7, None)];
     let rows = [SnapshotRow { transfers, ..snapshot_row("S1", "A", complete.clone()) }];
 
-    assert!(matches!(view.backfill(4, &rows), Err(ViewError::Inconsistent(_))));
+    assert!(matches!(view.backfill(4, &rows, 5), Err(ViewError::Inconsistent(_))));
     let other = snapshot_row("S1", "A", Row { last_seq: 2, ..complete.clone() });
-    assert!(matches!(view.backfill(3, &[other]), Err(ViewError::Inconsistent(_))));
-    assert!(!view.has_details().unwrap());
+    assert!(matches!(view.backfill(3, &[other], 5), Err(ViewError::Inconsistent(_))));
+    assert_eq!(view.details_version().unwrap(), 0);
 
-    view.backfill(3, &rows).unwrap();
+    view.backfill(3, &rows, 5).unwrap();
     drop(view);
     let views = reopen(&dir, views);
     let view = views.current().unwrap();
-    assert!(view.has_details().unwrap());
+    assert_eq!(view.details_version().unwrap(), 5);
     assert_eq!((row(&view), dated(&view)), (Some(complete), json!([{"qty": 9}])));
     assert_eq!(entries(&view, 1), Some(vec![2, 3]));
     assert_eq!(view.position(subscription(1)).unwrap(), Some(Position::At(2)));
@@ -195,7 +199,7 @@ fn an_availability_read_never_spans_two_writes() {
         });
         loop {
             let is_last = writer.is_finished();
-            let read = view.availability(vec![item()], &stores).unwrap();
+            let read = view.availability(vec![item()], &stores, &Kits::default(), None).unwrap();
             assert_eq!(read.items[0].total, 1010);
             assert_eq!(read.items[0].stores[0].sellable.unsigned_abs(), 9 + read.seq / 2);
             if is_last {
@@ -203,4 +207,22 @@ fn an_availability_read_never_spans_two_writes() {
             }
         }
     });
+}
+
+#[test]
+fn a_view_of_release_0_2_is_backfilled_with_preorders_and_the_signal_basis() {
+    let (dir, views) = view_at(1);
+    let view = views.current().unwrap();
+    view.write(&[movement(2, 1, "RESERVED", -4)], OUTBOX, all).unwrap();
+    view.backfill(2, &[], 5).unwrap();
+    let mut current = row(&view).unwrap();
+    assert!(current.is_oversold());
+    current.detail.promises = Promises { preordered: 4, signals_shelf: true };
+    let found = SnapshotRow { store: store(), item: item(), row: current.clone(), transfers: Vec::new() };
+    view.backfill(2, &[found], 7).unwrap();
+    drop(view);
+    let views = reopen(&dir, views);
+    let view = views.current().unwrap();
+    assert_eq!((view.details_version().unwrap(), row(&view)), (7, Some(current.clone())));
+    assert!(!current.is_oversold());
 }

@@ -6,8 +6,8 @@ use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId, UtcMillis};
 use proptest::prelude::*;
 
 use super::record::{
-    Entry, Head, InTransit, Mark, Position, ResetReason, Row, RowDetail, checksum, decode, encode, entry_key,
-    head_key, item_of, position_key, row_key, seq_of, store_of_head,
+    Entry, Head, InTransit, Mark, Position, Promises, ResetReason, Row, RowDetail, checksum, decode, encode,
+    entry_key, head_key, item_of, position_key, row_key, seq_of, store_of_head,
 };
 
 /// The number of bytes that decoding may allocate per byte of a stored record.
@@ -32,8 +32,25 @@ fn values() -> Vec<Vec<u8>> {
     vec![
         encode(&mark),
         row().encode(),
-        Row { detail: RowDetail { committed: 1, blocked: 1, low_stock_at: Some(3), incoming: 900 }, ..row() }
-            .encode(),
+        Row {
+            detail: RowDetail {
+                committed: 1,
+                blocked: 1,
+                low_stock_at: Some(3),
+                incoming: 900,
+                ..RowDetail::default()
+            },
+            ..row()
+        }
+        .encode(),
+        Row {
+            detail: RowDetail {
+                promises: Promises { preordered: 4, signals_shelf: true },
+                ..RowDetail::default()
+            },
+            ..row()
+        }
+        .encode(),
         encode(&InTransit { qty: 900, expected_at: Some(UtcMillis(1_700_000_000_000)) }),
         encode(&Position::Skipped { sent: 7, upto: 300 }),
         encode(&Head { last: 9, count: 3 }),

@@ -105,7 +105,9 @@ impl Generation {
         let mark = self.mark();
         let (mut sum, mut rows) = (0_u128, 0);
         catch_sled_panic(|| {
-            for kind in [record::ROWS, record::TRANSFERS, record::HEADS, record::HAS_DETAILS] {
+            for kind in
+                [record::ROWS, record::TRANSFERS, record::HEADS, record::HAS_DETAILS, record::HAS_PROMISES]
+            {
                 for pair in self.tree().scan_prefix([kind]) {
                     let (key, value) = pair?;
                     sum = sum.wrapping_add(record::checksum(&key, &value));
@@ -131,13 +133,18 @@ impl Generation {
         self.state.lock().mark.seq
     }
 
-    /// Whether every row has its detail. If not, the view was built below model version 5 or by an earlier release, and has only
-    /// the details that movements have reported since.
+    /// The newest model version whose fields every row has, or 0. Of newer fields, a view that was built below their version or by an
+    /// earlier release has only what movements have reported since.
     ///
     /// # Errors
     /// Fails if the database cannot be read.
-    pub fn has_details(&self) -> Result<bool, ViewError> {
-        catch_sled_panic(|| self.tree().contains_key([record::HAS_DETAILS]))
+    pub fn details_version(&self) -> Result<u32, ViewError> {
+        for (version, marker) in record::DETAIL_MARKERS.into_iter().rev() {
+            if catch_sled_panic(|| self.tree().contains_key([marker]))? {
+                return Ok(version);
+            }
+        }
+        Ok(0)
     }
 
     /// Returns the outbox summary (last sequence number and entry count) of each store that has movements, ordered by store ID.

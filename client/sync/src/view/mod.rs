@@ -26,7 +26,9 @@ use tokio::sync::watch;
 
 pub use error::ViewError;
 pub use generation::{Entries, Generation, Page};
-pub use record::{Entry, Head, InTransit, Mark, Position, ResetReason, Row, RowDetail};
+pub use record::{
+    DETAIL_MARKERS, Entry, Head, InTransit, Mark, Position, Promises, ResetReason, Row, RowDetail,
+};
 pub use write::{FeedRecord, Incoming, SnapshotRow};
 
 use error::OpenError;

@@ -6,13 +6,16 @@
 //! | `r` store NUL item | [`Row`] |
 //! | `t` store NUL item NUL transfer | [`InTransit`]: an open transfer to the row |
 //! | `d` | present once every row has its [`RowDetail`] |
+//! | `q` | present once every row has its [`Promises`] |
 //! | `o` store NUL sequence | [`Entry`]: a movement in the store's outbox |
 //! | `s` store | [`Head`]: the end and length of the store's outbox |
 //! | `p` subscription | [`Position`]: the subscription's delivery position |
 
 use holdfast_api::Epoch;
 use holdfast_sdk::model::codec::{self, CodecError};
-use holdfast_sdk::model::{ItemId, StoreId, SubscriptionId, UtcMillis};
+use holdfast_sdk::model::{
+    FULFILLMENT_VERSION, ItemId, SHOP_FLOOR_VERSION, SignalBasis, StoreId, SubscriptionId, UtcMillis,
+};
 use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -27,6 +30,11 @@ pub const TRANSFERS: u8 = b't';
 /// The key that marks a view whose rows all have their details. It is part of the checksum, so that a release that would not
 /// maintain the details rebuilds the view.
 pub const HAS_DETAILS: u8 = b'd';
+/// Like [`HAS_DETAILS`], for the rows' promises.
+pub const HAS_PROMISES: u8 = b'q';
+/// The model versions that add fields to rows, oldest first, each with the key that marks a view whose rows all have those fields.
+pub const DETAIL_MARKERS: [(u32, u8); 2] =
+    [(FULFILLMENT_VERSION, HAS_DETAILS), (SHOP_FLOOR_VERSION, HAS_PROMISES)];
 /// The database key prefix of outbox entries, which are the stock movements retained for delivery to each store.
 const ENTRIES: u8 = b'o';
 /// The database key prefix of the per-store outbox summaries (`Head`).
@@ -40,6 +48,8 @@ const NUL: u8 = 0;
 const ENTRY_FORMAT: u8 = 1;
 /// The format byte of a row that is stored with its detail. It is far above the codec's formats, with which other rows start.
 const DETAILED_ROW_FORMAT: u8 = 0x80;
+/// The format byte of a row that is stored with its detail and its promises.
+const PROMISING_ROW_FORMAT: u8 = 0x81;
 
 /// The view's checkpoint: its position in the feed and the checksum of its contents.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -92,6 +102,28 @@ pub struct RowDetail {
     pub low_stock_at: Option<u64>,
     /// The sum of the row's open transfers. Many stores can send to one row, so it can exceed any single quantity.
     pub incoming: u128,
+    /// Only [`Row::encode`] stores this, because the encoding of the other fields predates it.
+    #[serde(skip)]
+    pub promises: Promises,
+}
+
+/// The fields that a row can have from model version 7 on.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Promises {
+    /// The promised units that rest on dated deliveries.
+    pub preordered: u64,
+    /// Whether the low-stock level applies to the sellable quantity without the backorder limit.
+    pub signals_shelf: bool,
+}
+
+impl Promises {
+    /// Reads the members of a row or a movement of the cluster.
+    pub fn of(preordered: Option<u64>, signal_basis: Option<&str>) -> Self {
+        Self {
+            preordered: preordered.unwrap_or(0),
+            signals_shelf: signal_basis == Some(SignalBasis::Shelf.name()),
+        }
+    }
 }
 
 /// The part of a transfer or expected delivery that has not arrived.
@@ -119,15 +151,21 @@ impl Row {
             .saturating_sub_unsigned(self.safety_stock)
     }
 
-    /// Whether the row is not retired, and its sellable quantity is at or below its low-stock level.
+    /// Whether the row is not retired, and the quantity that its signals follow is at or below its low-stock level.
     pub fn is_low(&self) -> bool {
+        let signalled = if self.detail.promises.signals_shelf {
+            self.available.saturating_sub_unsigned(self.safety_stock)
+        } else {
+            self.sellable()
+        };
         !self.retired
-            && self.detail.low_stock_at.is_some_and(|level| i128::from(self.sellable()) <= i128::from(level))
+            && self.detail.low_stock_at.is_some_and(|level| i128::from(signalled) <= i128::from(level))
     }
 
-    /// Whether more is reserved or sold than the stock and the backorder limit cover.
+    /// Whether more is reserved or sold than the stock, the backorder limit and the pre-ordered units cover.
     pub const fn is_oversold(&self) -> bool {
-        self.available.saturating_add_unsigned(self.backorder_limit) < 0
+        let allowed = self.backorder_limit.saturating_add(self.detail.promises.preordered);
+        self.available.saturating_add_unsigned(allowed) < 0
     }
 
     /// Whether any field of the detail is set.
@@ -135,16 +173,18 @@ impl Row {
         self.detail != RowDetail::default()
     }
 
-    /// Encodes the row as a database value. A row without a detail keeps its released bytes, and so its checksum.
+    /// Encodes the row as a database value. A row without promises keeps its released bytes, and so its checksum.
     pub fn encode(&self) -> Vec<u8> {
-        if self.has_detail() {
+        if self.detail.promises != Promises::default() {
+            [&[PROMISING_ROW_FORMAT], encode(&(self, self.detail, self.detail.promises)).as_slice()].concat()
+        } else if self.has_detail() {
             [&[DETAILED_ROW_FORMAT], encode(&(self, self.detail)).as_slice()].concat()
         } else {
             encode(self)
         }
     }
 
-    /// Decodes a row in either format.
+    /// Decodes a row in any of its formats.
     ///
     /// # Errors
     /// Fails if the bytes are malformed.
@@ -153,6 +193,8 @@ impl Row {
             [DETAILED_ROW_FORMAT, rest @ ..] => {
                 decode::<(Self, RowDetail)>(rest).map(|(row, detail)| Self { detail, ..row })
             }
+            [PROMISING_ROW_FORMAT, rest @ ..] => decode::<(Self, RowDetail, Promises)>(rest)
+                .map(|(row, detail, promises)| Self { detail: RowDetail { promises, ..detail }, ..row }),
             _ => decode(value),
         }
     }
@@ -406,6 +448,9 @@ mod tests {
         assert_eq!(row.encode(), [2, 3, 3, 4, 5, 6, 0, 0]);
         assert_eq!(Row::decode(&row.encode()).unwrap(), row);
         row.detail.low_stock_at = Some(0);
+        assert_eq!(row.encode(), [0x80, 2, 3, 3, 4, 5, 6, 0, 0, 0, 0, 1, 0, 0]);
+        assert_eq!(Row::decode(&row.encode()).unwrap(), row);
+        row.detail.promises = Promises { preordered: 2, signals_shelf: true };
         assert_eq!(Row::decode(&row.encode()).unwrap(), row);
     }
 

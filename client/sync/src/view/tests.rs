@@ -46,6 +46,8 @@ fn build(views: &Views, seq: u64) {
 
 pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> FeedRecord {
     let movement = Movement {
+        preordered: None,
+        signal_basis: None,
         seq,
         at: "2026-11-24T13:05:00.250Z".to_owned(),
         kind: kind.to_owned(),

@@ -9,7 +9,7 @@ use holdfast_sdk::model::{ItemId, StoreId};
 use super::changes::Changes;
 use super::error::ViewError;
 use super::generation::{Generation, WriterState, catch_sled_panic};
-use super::record::{self, Entry, Head, InTransit, MARK, Mark, Row, RowDetail};
+use super::record::{self, Entry, Head, InTransit, MARK, Mark, Promises, Row, RowDetail};
 use crate::config::Outbox;
 
 /// A store's outbox of retained movements may exceed its retention limit by this many entries before it is trimmed, so that
@@ -111,12 +111,12 @@ impl Generation {
         self.state.lock().heads.get(store).copied().unwrap_or(Head { last: base, count: 0 })
     }
 
-    /// Gives the rows their details from a snapshot at the view's sequence number, and marks the view as having all details.
-    /// Outboxes and delivery positions stay as they are. This call blocks.
+    /// Gives the rows their details from a snapshot at the view's sequence number, and marks the view as having all those of
+    /// model version `version`. Outboxes and delivery positions stay as they are. This call blocks.
     ///
     /// # Errors
     /// Fails if the snapshot does not match the view, or the database cannot be written. The view is then unchanged.
-    pub fn backfill(&self, seq: u64, rows: &[SnapshotRow]) -> Result<(), ViewError> {
+    pub fn backfill(&self, seq: u64, rows: &[SnapshotRow], version: u32) -> Result<(), ViewError> {
         if seq != self.seq() {
             return Err(ViewError::Inconsistent(format!(
                 "the snapshot is at {seq}, the view at {}",
@@ -134,7 +134,7 @@ impl Generation {
                 changes.set_incoming(item, incoming)?;
             }
         }
-        changes.mark_has_details()?;
+        changes.mark_has_details(version)?;
         self.commit(sled::Batch::default(), self.mark(), changes, &BTreeMap::new())
     }
 
@@ -297,6 +297,7 @@ fn after(row: Option<Row>, movement: &Movement) -> Result<Option<Row>, ViewError
             blocked: movement.blocked.unwrap_or(0),
             low_stock_at: movement.low_stock_at,
             incoming: detail.incoming,
+            promises: Promises::of(movement.preordered, movement.signal_basis.as_deref()),
         },
     }))
 }

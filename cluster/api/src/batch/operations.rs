@@ -3,15 +3,16 @@
 use holdfast_model::{Command, LetterAction, OrderAction, SubscriptionAction};
 
 use crate::wire::operation::{InvalidCommand, Members, Operation};
-use crate::{holds, ledger, orders, registry, stock, transfers};
+use crate::{catalog, holds, ledger, orders, registry, stock, transfers};
 
-const TABLES: [&[Operation]; 6] = [
+const TABLES: [&[Operation]; 7] = [
     holds::routes::OPERATIONS,
     stock::routes::OPERATIONS,
     orders::routes::OPERATIONS,
     transfers::routes::OPERATIONS,
     ledger::routes::OPERATIONS,
     registry::routes::OPERATIONS,
+    catalog::routes::OPERATIONS,
 ];
 
 // The match has no wildcard, so a new command does not compile until it has an operation or is listed here.
@@ -22,6 +23,7 @@ const _: fn(&Command) = |command| match command {
     ledger::routes::ledger_commands!() => {}
     orders::routes::order_commands!() => {}
     registry::routes::registry_commands!() => {}
+    catalog::routes::catalog_commands!() => {}
     // `Fact` is another form of `count`, `sale` and `receive`, and `Qualified` of the command that it wraps. The sync service
     // sends a `StoreEvent` in the binary encoding. The others are not batchable.
     Command::Fact(_)

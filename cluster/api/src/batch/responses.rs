@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::requests::MAX_BATCH_COMMANDS;
+use crate::catalog::CatalogItem;
 use crate::cluster::settings;
 use crate::holds::Hold;
 use crate::orders::Order;
@@ -96,6 +97,8 @@ impl From<&Outcome> for AnswerBody {
             Outcome::Ticked => Self::Other(json!({})),
             Outcome::Booked(booked) => Self::Other(json!({"conflict": booked.conflict.map(Problem::from)})),
             Outcome::Group(group) => Self::Other(json!(Group::from(group))),
+            Outcome::CatalogItem(entry) => Self::Other(json!(CatalogItem::from(&**entry))),
+            Outcome::CatalogItemDeleted(item) => Self::Other(json!({"itemId": item})),
             Outcome::GroupDeleted(group) => Self::Other(json!({"groupId": group})),
             Outcome::Subscribed(id) | Outcome::Unsubscribed(id) => Self::Other(json!({"subscriptionId": id})),
             Outcome::DeadLetter(id) | Outcome::DeadLetterRemoved(id) => {

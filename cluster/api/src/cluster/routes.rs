@@ -99,7 +99,7 @@ pub(crate) mod openapi {
                     .operation(route, "configure", "Update cluster settings")
                     .query::<bool>(
                         crate::ACCEPT_DATA_LOSS,
-                        "Allows a ledger retention below its floor of one day or 100 MB.",
+                        "Allows a ledger retention below its floor of one day or 100 MB, and lower windows that delete archived records.",
                     )
                     .takes_schema(false, settings(false))
                     .changes()

@@ -4,7 +4,7 @@ use holdfast_model::{
     Command, HoldId, ItemId, Line, OrderAction, OrderId, Owner, Quantity, Reason, Reference, StoreId,
 };
 
-use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated};
+use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::{closed_requests, open_requests};
 use crate::wire::parameters::{dated, only_if, ttl_ms};
 use crate::wire::time::Timestamp;
@@ -61,6 +61,34 @@ closed_requests! {
 }
 
 open_requests! {
+    /// Creates a single-line hold. The store and item are in the path.
+    #[cfg_attr(feature = "openapi", schemars(rename = "Reserve"))]
+    LineReservation {
+        /// The number of units to reserve.
+        qty: Quantity,
+        ;
+        /// The time to live in seconds. If absent, the hold never expires.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: Option<u64>,
+        /// The hold id. Generated if absent.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
+        /// The owner that the stock is reserved for.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        owner: Option<Owner>,
+        /// If stock is insufficient, reserve what is available instead of refusing.
+        #[serde(default)]
+        allow_partial: bool,
+        /// If given, the hold may also take incoming units that are due by this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
+        /// Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        force: bool,
+    }
+
     /// Reserves stock in a new hold. Each line names a store or a group of stores.
     #[cfg_attr(feature = "openapi", schemars(rename = "NewHold"))]
     NewSourcedHold {
@@ -84,17 +112,24 @@ open_requests! {
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
+        /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
     }
 
     /// Replaces what an open hold reserves, all or nothing. Its own units count as available to it.
     NewHoldLines {
-        /// The lines that the hold reserves afterwards.
-        #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
+        /// The lines that the hold reserves afterwards. With none, it stays open and reserves nothing.
         lines: Vec<SourcedLineBody>,
         ;
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
+        /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
     }
 
     /// Confirms all or part of a hold as sold.
@@ -206,18 +241,35 @@ impl Reserve {
     }
 }
 
+impl LineReservation {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If `acceptUntil` is not a time.
+    pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
+        let Self { qty, ttl_seconds, hold_id, owner, allow_partial, accept_until, force } = self;
+        let line = [SourcedLineBody { force, ..SourcedLineBody::of_store(store.clone(), item.clone(), qty) }];
+        let options = reserving(&line, accept_until.as_deref())?;
+        Ok(Reserve { qty, ttl_seconds, hold_id, owner, allow_partial }
+            .into_command(store, item)
+            .with_options(options))
+    }
+}
+
 impl NewSourcedHold {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If a line names both or neither of a store and a group.
+    /// If a line names both or neither of a store and a group, or `acceptUntil` is not a time.
     pub fn into_command(self) -> Result<Command, String> {
         let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let options = reserving(&self.lines, self.accept_until.as_deref())?;
         let Self { allow_partial, owner, .. } = self;
-        Ok(match Lines::of(self.lines, self.allow_split)? {
+        let command = match Lines::of(self.lines, self.allow_split)? {
             Lines::Fixed(lines) => Command::Reserve { hold, lines, ttl_ms, allow_partial, owner },
             Lines::Sourced(lines) => Command::ReserveSourced { hold, lines, ttl_ms, allow_partial, owner },
-        })
+        };
+        Ok(command.with_options(options))
     }
 }
 
@@ -225,9 +277,11 @@ impl NewHoldLines {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If a line names both or neither of a store and a group.
+    /// If a line names both or neither of a store and a group, or `acceptUntil` is not a time.
     pub fn into_command(self, hold: HoldId) -> Result<Command, String> {
-        Ok(Command::ReplaceHoldLines { hold, lines: Lines::of(self.lines, self.allow_split)?.into_sourced() })
+        let options = reserving(&self.lines, self.accept_until.as_deref())?;
+        let lines = Lines::of(self.lines, self.allow_split)?.into_sourced();
+        Ok(Command::ReplaceHoldLines { hold, lines }.with_options(options))
     }
 }
 

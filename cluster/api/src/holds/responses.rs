@@ -32,6 +32,15 @@ bodies! {
         /// For an order, the part of `confirmed` that has come back. Absent if none has.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         returned: Option<u64>,
+        /// For an order, the part of `reserved` for which there are no goods yet. Absent if there are goods for all of it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        backordered: Option<u64>,
+        /// When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expected_at: Option<String>,
+        /// For an order, the part of `reserved` that is set aside. Absent if none is.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        picked: Option<u64>,
     }
 
     /// A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires.
@@ -73,6 +82,9 @@ impl From<&HoldView> for Hold {
             confirmed: if is_block { 0 } else { line.confirmed },
             written_off: is_block.then_some(line.confirmed),
             returned: None,
+            backordered: None,
+            expected_at: None,
+            picked: None,
             released: line.released,
             expired: line.expired,
         });

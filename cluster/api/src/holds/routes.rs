@@ -60,8 +60,8 @@ pub(crate) mod openapi {
 
     use super::{BlockRoute, HoldRoute, RowHoldRoute};
     use crate::holds::{
-        EndBlock, Extend, Hold, HoldConfirmation, HoldList, LineConfirmation, NewBlock, NewHoldLines,
-        NewSourcedHold, Release, ReleaseHold, Reserve,
+        EndBlock, Extend, Hold, HoldConfirmation, HoldList, LineConfirmation, LineReservation, NewBlock,
+        NewHoldLines, NewSourcedHold, Release, ReleaseHold,
     };
     use crate::openapi::Document;
     use crate::openapi::codes::{CART, CONFIRM, RELEASE, RESERVE, SOURCE};
@@ -89,7 +89,7 @@ pub(crate) mod openapi {
             match route {
                 RowHoldRoute::Reserve => document
                     .operation(route, "reserve", "Reserve stock with a single-line hold")
-                    .takes::<Reserve>()
+                    .takes::<LineReservation>()
                     .changes()
                     .creates::<Hold>("The hold")
                     .refuses(RESERVE),

@@ -2,6 +2,7 @@
 
 use holdfast_model::{self as model, Cause, MovementKind, ReceiptKind, Signals};
 
+use crate::stock::unless_default;
 use crate::wire::macros::bodies;
 use crate::wire::time::rfc3339;
 use crate::{IncomingTransfer, Record};
@@ -92,6 +93,12 @@ bodies! {
         /// For `COUNTED`: true if this is no count, but cancels a late change that the latest count already includes.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         already_counted: bool,
+        /// The row's pre-ordered quantity after the movement. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        preordered: Option<u64>,
+        /// `SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        signal_basis: Option<String>,
     }
 
     /// A page of ledger records.
@@ -136,6 +143,8 @@ impl From<&model::Movement> for Movement {
             incoming: None,
             reverses_seq: None,
             reversed_kind: None,
+            preordered: Some(movement.preordered()).filter(|&qty| qty > 0),
+            signal_basis: unless_default(movement.signal_basis()),
             already_counted: movement.is_already_counted_correction(),
         };
         if let Some(detail) = &movement.detail {

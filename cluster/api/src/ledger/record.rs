@@ -19,11 +19,11 @@ pub struct OrderEvent {
     pub at: String,
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     /// `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
-    /// `ORDER_RETURNED` or `ORDER_REVERSED`.
+    /// `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`.
     pub kind: String,
     /// The order that changed.
     pub order_id: String,
-    /// The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`.
+    /// The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`.
     pub status: String,
     /// The id of the order's hold after the event.
     pub hold_id: String,
@@ -54,9 +54,16 @@ pub struct OrderEvent {
     /// The return that the event records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub return_id: Option<String>,
-    /// The units of that fulfillment, refund or return.
+    /// The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and
+    /// `ORDER_READY` those of the store that is ready.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lines: Vec<OrderUnits>,
+    /// The edit that the event records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub edit_id: Option<String>,
+    /// The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub store_ids: Vec<String>,
 }
 
 /// A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart.
@@ -110,12 +117,14 @@ impl Record {
 
 impl From<&model::OrderEvent> for OrderEvent {
     fn from(event: &model::OrderEvent) -> Self {
-        let (mut fulfillment_id, mut refund_id, mut return_id) = (None, None, None);
+        let (mut fulfillment_id, mut refund_id, mut return_id, mut edit_id) = (None, None, None, None);
         match event.detail.as_ref().map(|detail| &detail.part) {
             Some(model::OrderPart::Fulfillment(id)) => fulfillment_id = Some(id.to_string()),
-            Some(model::OrderPart::Refund(id)) => refund_id = Some(id.to_string()),
+            // A cancellation that owes nothing names no payment, and is no refund.
+            Some(model::OrderPart::Refund(id)) => refund_id = event.payment.as_ref().map(|_| id.to_string()),
             Some(model::OrderPart::Return(id)) => return_id = Some(id.to_string()),
-            None => {}
+            Some(model::OrderPart::Edit(id)) => edit_id = Some(id.to_string()),
+            Some(model::OrderPart::Picks) | None => {}
         }
         Self {
             seq: event.seq.0,
@@ -133,6 +142,8 @@ impl From<&model::OrderEvent> for OrderEvent {
             fulfillment_id,
             refund_id,
             return_id,
+            edit_id,
+            store_ids: event.stores.iter().map(ToString::to_string).collect(),
             lines: event.detail.as_ref().map(|detail| units_of(&detail.lines)).unwrap_or_default(),
         }
     }
@@ -175,6 +186,7 @@ mod tests {
             reason: None,
             reference: None,
             detail: None,
+            stores: Vec::new(),
         })
     }
 

@@ -1,15 +1,15 @@
 //! Request bodies that take an order from checkout to fulfillment, cancellation and return, and their conversion into commands.
 
 use holdfast_model::{
-    Amount, Checkout, Command, CommandOptions, Currency, FulfillmentId, FulfillmentMode, Goods, HoldId,
-    OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId, PaymentOutcome, PaymentState,
-    Reason, Reference, RefundId, ReturnId, ReturnRequest, StoreId,
+    Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, FulfillmentId, FulfillmentMode,
+    Goods, HoldId, Metadata, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId,
+    PaymentOutcome, PaymentState, Reason, Reference, RefundId, ReturnId, ReturnRequest, StoreId,
 };
 use uuid::Uuid;
 
 use super::responses::fulfillment_name;
 use crate::problem::{order_status_name, payment_state_name};
-use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated};
+use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::open_requests;
 use crate::wire::parameters::{dated, only_if, ttl_ms};
 use crate::wire::time::Timestamp;
@@ -49,9 +49,17 @@ open_requests! {
         /// An external reference by which the order can be found, such as the shop's order number.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<Reference>,
+        /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
+        /// The caller's labels, which the order keeps.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        metadata: Option<Metadata>,
     }
 
-    /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals.
+    /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
+    /// there is an `editId`.
     #[cfg_attr(feature = "openapi", schemars(rename = "ReplaceOrderLines"))]
     NewOrderLines {
         /// The lines that the order reserves afterwards.
@@ -67,6 +75,23 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_hold_id: Option<HoldId>,
+        /// If given, the lines may also take incoming units that are due by this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
+        /// The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        edit_id: Option<EditId>,
+        /// The amount that an edit gives back, in minor units. It requires `editId` and `currency`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// Why the order was edited. It requires `editId`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
     }
 
     /// Reports the result of a payment attempt.
@@ -91,6 +116,10 @@ open_requests! {
         /// The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
+        /// Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+        /// order ends unpaid.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        partial: bool,
     }
 
     /// Cancels an unpaid order, or open units of a paid order with deferred fulfillment.
@@ -119,6 +148,9 @@ open_requests! {
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
+        /// With `false`, the stock is freed and nothing is owed, as after a chargeback.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        refund: Option<bool>,
     }
 
     /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
@@ -210,14 +242,14 @@ impl NewOrder {
         };
         let order = self.order_id.unwrap_or(OrderId::from_uuid(Uuid::nil()));
         let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
+        let mut options = reserving(self.lines.as_deref().unwrap_or_default(), self.accept_until.as_deref())?;
+        options.metadata = self.metadata.unwrap_or_default();
         let Self { owner, reference, .. } = self;
         let goods = match (self.lines, self.from_hold_id) {
             (Some(lines), None) => match Lines::of(lines, self.allow_split)? {
                 Lines::Fixed(lines) if fulfillment == FulfillmentMode::Immediate => {
-                    return Ok(Command::Order {
-                        order,
-                        action: OrderAction::Place { hold, lines, ttl_ms, owner, reference },
-                    });
+                    let action = OrderAction::Place { hold, lines, ttl_ms, owner, reference };
+                    return Ok(Command::Order { order, action }.with_options(options));
                 }
                 lines => Goods::Lines { hold, lines: lines.into_sourced() },
             },
@@ -231,7 +263,7 @@ impl NewOrder {
         };
         let mut checkout = Checkout::new(goods, fulfillment);
         (checkout.ttl_ms, checkout.owner, checkout.reference) = (ttl_ms, owner, reference);
-        Ok(Command::Order { order, action: OrderAction::Checkout(Box::new(checkout)) })
+        Ok(Command::Order { order, action: OrderAction::Checkout(Box::new(checkout)) }.with_options(options))
     }
 }
 
@@ -239,18 +271,23 @@ impl NewOrderLines {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If a line names both or neither of a store and a group.
+    /// If a line names both or neither of a store and a group, or the fields contradict each other.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
-        let hold = or_generated(self.hold_id);
-        let action = match Lines::of(self.lines, self.allow_split)? {
-            Lines::Fixed(lines) => OrderAction::ReplaceLines { hold, lines },
-            Lines::Sourced(lines) => OrderAction::ReplaceSourced { hold, lines },
+        let options = only_if(reserving(&self.lines, self.accept_until.as_deref())?, self.if_hold_id, None);
+        let (hold, refund) = (or_generated(self.hold_id), amount_of(self.amount_minor, self.currency)?);
+        let action = match (self.edit_id, Lines::of(self.lines, self.allow_split)?) {
+            (Some(id), lines) => {
+                let mut edit = EditRequest::new(id, hold, lines.into_sourced());
+                (edit.refund, edit.reason) = (refund, self.reason);
+                OrderAction::Edit(Box::new(edit))
+            }
+            (None, _) if refund.is_some() || self.reason.is_some() => {
+                return Err("amountMinor and reason need an editId".to_owned());
+            }
+            (None, Lines::Fixed(lines)) => OrderAction::ReplaceLines { hold, lines },
+            (None, Lines::Sourced(lines)) => OrderAction::ReplaceSourced { hold, lines },
         };
-        Ok(Command::Order { order, action }.with_options(only_if(
-            CommandOptions::default(),
-            self.if_hold_id,
-            None,
-        )))
+        Ok(Command::Order { order, action }.with_options(options))
     }
 }
 
@@ -283,7 +320,9 @@ impl ReportPayment {
             Some(hold) => OrderAction::PayForHold { hold, payment, outcome, amount, reacquire },
             None => OrderAction::Pay { payment, outcome, amount, reacquire },
         };
-        Ok(Command::Order { order, action })
+        let mut options = CommandOptions::default();
+        options.partial = self.partial;
+        Ok(Command::Order { order, action }.with_options(options))
     }
 }
 
@@ -291,8 +330,13 @@ impl CancelOrder {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If the amount is incomplete or too large.
+    /// If the amount is incomplete or too large, or contradicts `refund`.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let mut options = only_if(CommandOptions::default(), self.if_hold_id, self.if_open_qty);
+        options.no_refund = self.refund == Some(false);
+        if options.no_refund && self.amount_minor.is_some() {
+            return Err("amountMinor cannot be combined with refund: false".to_owned());
+        }
         let action =
             match (self.refund_id, self.lines.map(lines_of), amount_of(self.amount_minor, self.currency)?) {
                 (None, None, None) => OrderAction::Cancel { reason: self.reason },
@@ -300,7 +344,6 @@ impl CancelOrder {
                     OrderAction::CancelLines { refund, lines, amount, reason: self.reason }
                 }
             };
-        let options = only_if(CommandOptions::default(), self.if_hold_id, self.if_open_qty);
         Ok(Command::Order { order, action }.with_options(options))
     }
 }
@@ -380,7 +423,7 @@ impl OrderFilter {
         }
         let known = OrderStatus::all().find(|&status| order_status_name(status) == name);
         known.map(Self::Status).ok_or_else(|| {
-            format!("status must be PLACED, PAID, FULFILLED, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
+            format!("status must be PLACED, COMMITTED, PAID, FULFILLED, CANCELLED, EXPIRED or REFUND_DUE, got {name:?}")
         })
     }
 }
@@ -391,6 +434,8 @@ pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)
         ("REFUND_DUE", OrderSelection::RefundDue),
         ("AWAITING_FULFILLMENT", OrderSelection::AwaitingFulfillment),
         ("OPEN", OrderSelection::Open),
+        ("READY_TO_PICK", OrderSelection::ReadyToPick),
+        ("READY", OrderSelection::Ready),
     ])
 }
 

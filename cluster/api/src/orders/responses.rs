@@ -4,13 +4,16 @@ use std::collections::BTreeMap;
 
 use holdfast_model as model;
 use holdfast_model::{
-    Amount, FulfillmentMode, Line, OrderEventKind, OrderView, Owed, Payment as PaymentView,
+    Amount, FulfillmentMode, Line, OrderEventKind, OrderProgress, OrderView, Owed, Payment as PaymentView,
+    StoreId, UtcMillis,
 };
 use serde::{Deserialize, Serialize};
 
+use super::progress::{OrderCancellation, OrderEdit, ReadyStore};
 use crate::holds::{Hold, HoldLine};
 use crate::problem::{order_status_name, payment_state_name};
 use crate::wire::macros::open_responses;
+use crate::wire::time::rfc3339;
 
 open_responses! {
     /// A quantity of an item in a store, in a fulfillment, refund or return.
@@ -90,7 +93,8 @@ open_responses! {
 pub struct Order {
     /// The id that identifies this order in request paths.
     pub order_id: String,
-    /// `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`.
+    /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
+    /// `COMMITTED` or `FULFILLED`.
     pub status: String,
     /// The id of the hold that reserves the order's goods.
     pub hold_id: String,
@@ -121,6 +125,27 @@ pub struct Order {
     /// The returns, oldest first. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub returns: Vec<Return>,
+    /// When the order was placed, in RFC 3339. Absent on orders from before model version 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created_at: Option<String>,
+    /// When the order was committed without a payment, in RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub committed_at: Option<String>,
+    /// When the payment that is not `partial` was accepted, in RFC 3339.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub paid_at: Option<String>,
+    /// The caller's labels. Absent if there are none.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub metadata: BTreeMap<String, String>,
+    /// The edits, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub edits: Vec<OrderEdit>,
+    /// The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub cancellations: Vec<OrderCancellation>,
+    /// The stores that have picked all of their open units. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ready: Vec<ReadyStore>,
 }
 
 impl From<&OrderView> for Order {
@@ -131,11 +156,30 @@ impl From<&OrderView> for Order {
         for line in detail.clone().flat_map(|detail| &detail.returns).flat_map(|part| &part.lines) {
             *returned.entry((line.store.as_str(), line.item.as_str())).or_default() += line.qty.get();
         }
+        let no_progress = OrderProgress::default();
+        let progress = detail.clone().find_map(|detail| detail.progress.as_deref()).unwrap_or(&no_progress);
+        let picked: BTreeMap<_, _> = progress
+            .picks
+            .iter()
+            .map(|line| ((line.store.as_str(), line.item.as_str()), line.qty.get()))
+            .collect();
+        let backorders = detail.clone().flat_map(|detail| &detail.backorders);
+        let waiting: BTreeMap<_, _> =
+            backorders.map(|units| ((units.row.store.as_str(), units.row.item.as_str()), units)).collect();
         for line in &mut hold.lines {
-            line.returned = returned.get(&(line.store_id.as_str(), line.item_id.as_str())).copied();
+            let row = (line.store_id.as_str(), line.item_id.as_str());
+            (line.returned, line.picked) = (returned.get(&row).copied(), picked.get(&row).copied());
+            if let Some(units) = waiting.get(&row) {
+                (line.backordered, line.expected_at) = (Some(units.qty), units.expected_at.map(rfc3339));
+            }
         }
+        let ready = |(store, at): &(StoreId, UtcMillis)| ReadyStore {
+            store_id: store.to_string(),
+            ready_at: rfc3339(*at),
+        };
         let payment = |payment: &PaymentView| Payment {
             idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
+            partial: progress.deposits.contains(&payment.id),
             ..payment.into()
         };
         let refund = |refund: &holdfast_model::Refund| Refund {
@@ -160,6 +204,13 @@ impl From<&OrderView> for Order {
                 .map(Fulfillment::from)
                 .collect(),
             refunds: detail.clone().flat_map(|detail| &detail.refunds).map(refund).collect(),
+            created_at: detail.clone().find_map(|detail| detail.created_at).map(rfc3339),
+            committed_at: progress.committed_at.map(rfc3339),
+            paid_at: detail.clone().find_map(|detail| detail.paid_at).map(rfc3339),
+            metadata: progress.metadata.as_map().clone(),
+            edits: progress.edits.iter().map(OrderEdit::from).collect(),
+            cancellations: progress.cancellations.iter().map(OrderCancellation::from).collect(),
+            ready: progress.ready.iter().map(ready).collect(),
             returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
         }
     }
@@ -183,6 +234,9 @@ pub struct Payment {
     /// The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub idempotency_key: Option<String>,
+    /// Whether it is a deposit or a gift card that covers only part of the price. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub partial: bool,
 }
 
 impl From<&PaymentView> for Payment {
@@ -193,6 +247,7 @@ impl From<&PaymentView> for Payment {
             amount_minor: payment.amount.map(Amount::minor_units),
             currency: payment.amount.map(|amount| amount.currency().to_string()),
             idempotency_key: None,
+            partial: false,
         }
     }
 }
@@ -285,5 +340,10 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
         OrderEventKind::Returned => "ORDER_RETURNED",
         OrderEventKind::Reversed => "ORDER_REVERSED",
+        OrderEventKind::Committed => "ORDER_COMMITTED",
+        OrderEventKind::PartlyPaid => "ORDER_PARTLY_PAID",
+        OrderEventKind::Edited => "ORDER_EDITED",
+        OrderEventKind::Picked => "ORDER_PICKED",
+        OrderEventKind::Ready => "ORDER_READY",
     }
 }

@@ -2,6 +2,7 @@
 
 use holdfast_model::OrderId;
 
+use super::progress::{CommitOrder, OrderPicks};
 use super::requests::{
     CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
 };
@@ -16,14 +17,17 @@ families! {
         Place: ("POST", "/orders", SELL, Named),
         List: ("GET", "/orders", READ, LookedUp),
         Get: ("GET", "/orders/{orderId}", READ, LookedUp),
-        ReplaceLines: ("PUT", "/orders/{orderId}/lines", SELL, Named),
+        // The stock role may send an edit without a refund, which the write path checks.
+        ReplaceLines: ("PUT", "/orders/{orderId}/lines", ANY_ROLE, Named),
         Pay: ("POST", "/orders/{orderId}/payment", SELL, Named),
         Cancel: ("POST", "/orders/{orderId}/cancel", SELL, Named),
         Refund: ("POST", "/orders/{orderId}/refund", SELL, Named),
         Extend: ("POST", "/orders/{orderId}/extend", SELL, Named),
-        // These two commands accept the sell role or the stock role, which the write path checks.
+        // These three commands accept the sell role or the stock role, which the write path checks.
         Fulfil: ("POST", "/orders/{orderId}/fulfillments", ANY_ROLE, Named),
         Return: ("POST", "/orders/{orderId}/returns", ANY_ROLE, Named),
+        Pick: ("POST", "/orders/{orderId}/picks", ANY_ROLE, Named),
+        Commit: ("POST", "/orders/{orderId}/commit", SELL, Named),
     }
 }
 
@@ -32,7 +36,7 @@ operations! {
 
     Command::Order { action: OrderAction::Place { .. } | OrderAction::Checkout(_), .. } =>
         "placeOrder" [] (body: NewOrder) => body.into_command()?;
-    Command::Order { action: OrderAction::ReplaceLines { .. } | OrderAction::ReplaceSourced { .. }, .. } =>
+    Command::Order { action: OrderAction::ReplaceLines { .. } | OrderAction::ReplaceSourced { .. } | OrderAction::Edit(_), .. } =>
         "replaceOrderLines" ["orderId" order: OrderId] (body: NewOrderLines) => body.into_command(order)?;
     Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. } =>
         "payOrder" ["orderId" order: OrderId] (body: ReportPayment) => body.into_command(order)?;
@@ -46,22 +50,27 @@ operations! {
         "fulfilOrder" ["orderId" order: OrderId] (body: NewFulfillment) => body.into_command(order);
     Command::Order { action: OrderAction::Return(_), .. } =>
         "returnOrder" ["orderId" order: OrderId] (body: NewReturn) => body.into_command(order);
+    Command::Order { action: OrderAction::Commit, .. } =>
+        "commitOrder" ["orderId" order: OrderId] (body: CommitOrder) => body.into_command(order);
+    Command::Order { action: OrderAction::Pick { .. }, .. } =>
+        "pickOrder" ["orderId" order: OrderId] (body: OrderPicks) => body.into_command(order)?;
 }
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
-    use holdfast_model::{ItemId, Reference, StoreId};
+    use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
     use super::OrderRoute;
     use crate::holds::Extend;
     use crate::openapi::Document;
     use crate::openapi::codes::{CART, RESERVE, SOURCE};
     use crate::orders::{
-        CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage, ReportPayment,
-        ReportRefund, order_selections,
+        CancelOrder, CommitOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage,
+        OrderPicks, ReportPayment, ReportRefund, order_selections,
     };
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
+    use crate::wire::time::Timestamp;
 
     /// Error codes of a request that adds a fulfillment, refund or return to an order.
     const RECORD_UNITS: &[Code] =
@@ -88,7 +97,9 @@ pub(crate) mod openapi {
                         "status",
                         &selections,
                         "Filter by status. `REFUND_DUE` selects orders with an outstanding refund, \
-                         `AWAITING_FULFILLMENT` paid orders with open units, and `OPEN` all that reserve stock.",
+                         `AWAITING_FULFILLMENT` paid or committed orders with open units, and `OPEN` all that reserve stock. \
+                         `READY_TO_PICK` selects those that a store has yet to pick and has the goods for, and `READY` those that \
+                         a store has picked.",
                     )
                     .query::<StoreId>("storeId", "Only orders with a line in this store.")
                     .query::<ItemId>("itemId", "Only orders with a line of this item.")
@@ -96,6 +107,9 @@ pub(crate) mod openapi {
                         "reference",
                         "Only orders with this external reference, including archived ones.",
                     )
+                    .query::<Owner>("owner", "Only orders with this owner.")
+                    .query::<Timestamp>("createdBefore", "Only orders that were placed before this time.")
+                    .query::<Timestamp>("readyBefore", "Only orders that a store has had ready since before this time.")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()
@@ -110,7 +124,7 @@ pub(crate) mod openapi {
                     .answers::<Order>(200, "The order.")
                     .refuses(&[Code::UnknownOrder, Code::LedgerRebuilding]),
                 OrderRoute::ReplaceLines => document
-                    .operation(route, "replaceOrderLines", "Replace an order's lines")
+                    .operation(route, "replaceOrderLines", "Replace an order's lines, or edit a paid order")
                     .takes::<NewOrderLines>()
                     .changes()
                     .answers::<Order>(200, "The order.")
@@ -120,6 +134,8 @@ pub(crate) mod openapi {
                         Code::UnknownOrder,
                         Code::OrderConflict,
                         Code::TotalsChanged,
+ Code::EditExists,
+ Code::RefundExceedsPayment,
                         Code::RecordChanged,
                         Code::OrderHistoryFull,
                     ]),
@@ -183,6 +199,19 @@ pub(crate) mod openapi {
                     .answers::<Order>(200, "The order.")
                     .refuses(RECORD_UNITS)
                     .refuses(&[Code::OverReturn, Code::ReturnExists, Code::UnknownItem, Code::HoldExists]),
+                OrderRoute::Pick => document
+                    .operation(route, "pickOrder", "Record which open units of an order are set aside")
+                    .may_take::<OrderPicks>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RECORD_UNITS)
+                    .refuses(&[Code::ExceedsOrder, Code::RecordChanged]),
+                OrderRoute::Commit => document
+                    .operation(route, "commitOrder", "Commit a deferred order without a payment")
+                    .may_take::<CommitOrder>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged]),
             };
         }
     }

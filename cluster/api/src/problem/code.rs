@@ -244,6 +244,18 @@ codes! {
     NotReversible = "not_reversible", 409, "The movement cannot be reversed";
     /// The movement was already reversed, for another reason.
     AlreadyReversed = "already_reversed", 409, "The movement is already reversed";
+    /// The order has an edit with this `editId` and other content.
+    EditExists = "edit_exists", 409, "The edit already exists";
+    /// No item in the catalog has the code.
+    UnknownCode = "unknown_code", 404, "Unknown code";
+    /// The code belongs to another item, which `itemId` names.
+    CodeInUse = "code_in_use", 409, "The code belongs to another item";
+    /// A kit would have a row, or would be a component.
+    KitConflict = "kit_conflict", 409, "The request contradicts a kit";
+    /// A catalog entry repeats a code or a component, or exceeds a limit.
+    InvalidCatalogItem = "invalid_catalog_item", 422, "Invalid catalog entry";
+    /// The catalog has reached its limit of 10 million items.
+    CatalogFull = "catalog_full", 409, "The catalog is full";
 }
 
 impl ErrorCode {
@@ -349,6 +361,12 @@ impl ErrorCode {
             | Self::RecordChanged
             | Self::NotReversible
             | Self::AlreadyReversed
+            | Self::EditExists
+            | Self::UnknownCode
+            | Self::CodeInUse
+            | Self::KitConflict
+            | Self::InvalidCatalogItem
+            | Self::CatalogFull
             | Self::GroupSize
             | Self::TooManyPairs
             | Self::NoArchiveLoss

@@ -1,5 +1,6 @@
 //! Error responses in `application/problem+json` format (RFC 9457), and the conversion of the model's refusals into them.
 
+mod catalog;
 mod code;
 mod explanations;
 mod json_error;
@@ -176,7 +177,7 @@ impl From<&Refusal> for Problem {
                 let state = payment_state_name(*state);
                 Self::new(
                     Code::PaymentExists,
-                    format!("{payment} is {state}, or was reported with a different amount"),
+                    format!("{payment} is {state}, or was reported with a different amount or `partial`"),
                 )
                 .with("state", state)
             }
@@ -230,7 +231,7 @@ impl From<&Refusal> for Problem {
             )
             .with("state", transfer_status_name(*state)),
             Refusal::OverReceipt { transfer, remaining } => {
-                Self::new(Code::OverReceipt, format!("{transfer} has only {remaining} in transit"))
+                Self::new(Code::OverReceipt, format!("{transfer} has only {remaining} in transit; pass allowExcess if more has arrived"))
                     .with("remaining", *remaining)
             }
             Refusal::TransferConflict { transfer, state, received } => {
@@ -370,7 +371,7 @@ impl From<&Refusal> for Problem {
                     |total| json!({"itemId": total.item, "requested": total.requested, "open": total.open}),
                 );
                 let detail =
-                    format!("{order} is paid, so its lines must add up to its open units of each item");
+                    format!("{order} is paid, so its lines must add up to its open units of each item; to change those, send an editId");
                 let problem = Self::new(Code::TotalsChanged, detail);
                 with_omitted(problem.with("items", listed.collect::<Vec<_>>()), *omitted)
             }
@@ -379,8 +380,10 @@ impl From<&Refusal> for Problem {
                     OrderPart::Fulfillment(id) => (Code::FulfillmentExists, "fulfillment", id.as_str()),
                     OrderPart::Refund(id) => (Code::RefundExists, "refund", id.as_str()),
                     OrderPart::Return(id) => (Code::ReturnExists, "return", id.as_str()),
+                    OrderPart::Edit(id) => (Code::EditExists, "change", id.as_str()),
+                    OrderPart::Picks => return Self::new(Code::OrderConflict, "the order's picks have changed"),
                 };
-                let cause = if matches!(part, OrderPart::Refund(_)) { "differs" } else { "differs or was reversed" };
+                let cause = if matches!(part, OrderPart::Refund(_) | OrderPart::Edit(_)) { "differs" } else { "differs or was reversed" };
                 Self::new(code, format!("the order already has a {what} {id} that {cause}; use a new id only for another {what}"))
             }
             Refusal::UnknownRefund { refund } => {
@@ -395,7 +398,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::OrderHistoryFull => {
                 let detail = format!(
-                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds and returns, and as many replacements"
+                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds, returns and edits, and as many replacements"
                 );
                 Self::new(Code::OrderHistoryFull, detail).with("limit", MAX_RECORDED_LINES)
             }
@@ -432,8 +435,8 @@ impl From<&Refusal> for Problem {
             }
             Refusal::RefundsMixed { remaining, needs_amount } => {
                 let detail = if *needs_amount {
-                    "the order's earlier refunds have amounts, so this one needs amountMinor too, or they could exceed the payment; \
-                     an amount needs an API key for all of the order's stores"
+                    "the order has a deposit or a refund with an amount, so this refund needs amountMinor, or it could exceed a \
+                     payment; a key that is scoped to stores needs all of the order's stores for that"
                 } else {
                     "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment"
                 };
@@ -441,6 +444,7 @@ impl From<&Refusal> for Problem {
                     .with("remainingMinor", remaining.minor_units())
                     .with("currency", remaining.currency().as_str())
             }
+            Refusal::Catalog(cause) => catalog::problem(cause),
             Refusal::NotReversible { cause } => explanations::not_reversible(*cause),
             Refusal::AlreadyReversed => {
                 Self::new(Code::AlreadyReversed, "the movement has been reversed before, with another reason")

@@ -42,6 +42,7 @@ pub const fn order_status_name(status: OrderStatus) -> &'static str {
         OrderStatus::Cancelled => "CANCELLED",
         OrderStatus::Expired => "EXPIRED",
         OrderStatus::Fulfilled => "FULFILLED",
+        OrderStatus::Committed => "COMMITTED",
     }
 }
 

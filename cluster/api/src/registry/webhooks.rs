@@ -83,14 +83,21 @@ pub fn describe_refund_webhook(document: &mut Document) {
     let units = json!(document.written.subschema_for::<OrderUnits>());
     let part = [
         ("refundId", string("The refund's id.")),
-        ("lines", array(&units, "The cancelled units.")),
+        (
+            "lines",
+            array(
+                &units,
+                "The cancelled units. Empty for an edit, and for all but the first payment of a refund.",
+            ),
+        ),
         ("partOf", described(part_of, "The payment that the refund is part of.")),
     ];
-    let partial = object("A refund for cancelled units.", &[&part[..], &amount[..]].concat());
+    let partial = object("A refund for cancelled units or for an edit.", &[&part[..], &amount[..]].concat());
     let kinds = [document.define("PaymentRefund", whole), document.define("PartialRefund", partial)];
     let message =
         document.define("RefundMessage", json!({"description": "A refund that is due.", "oneOf": kinds}));
-    let key = "The `paymentId`, or a partial refund's `refundId`, escaped as ASCII. Deduplicate by it.";
+    let key = "The refund's `idempotencyKey` if it has one, and otherwise the `paymentId` or `refundId`, escaped as ASCII. \
+               Deduplicate by it.";
     let operation = json!({
         "operationId": "refundDue", "summary": "Refund a payment or a part of it", "tags": ["Orders"], "security": [],
         "description": "Posted to `--refund-url` at least once for each refund that is due. The request is not signed.",

@@ -1,9 +1,10 @@
 //! Bodies for bulk availability, which nodes and the sync service both serve, and for store groups.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use holdfast_model::{
-    Command, GroupId, GroupView, ItemId, MAX_PAIRS, MAX_TOTAL, PairAvailability, Refusal, StoreId,
+    Command, GroupId, GroupView, ItemId, MAX_PAIRS, MAX_TOTAL, PairAvailability, Refusal, StoreId, UtcMillis,
 };
 
 use crate::wire::macros::{open_requests, open_responses};
@@ -12,7 +13,7 @@ use crate::{ErrorCode, Problem};
 
 open_requests! {
     /// Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
-    /// `groupId` is required. A repeated id counts once.
+    /// `groupId` is required. A repeated id counts once, and a kit once for each component.
     AvailabilityQuery {
         /// The items.
         #[cfg_attr(feature = "openapi", schemars(length(min = 1)))]
@@ -25,6 +26,10 @@ open_requests! {
         /// A group whose stores are read.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         group_id: Option<GroupId>,
+        /// If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        accept_until: Option<String>,
     }
 
     /// Creates or replaces a group.
@@ -118,6 +123,15 @@ impl AvailabilityQuery {
     #[must_use]
     pub fn in_group(items: Vec<ItemId>, group: GroupId) -> Self {
         Self { group_id: Some(group), ..Self::new(items) }
+    }
+
+    /// The times at which incoming units must be due to count as sellable, if the query accepts any.
+    ///
+    /// # Errors
+    /// If `acceptUntil` is not a time.
+    pub fn accepted_times(&self, now: UtcMillis) -> Result<Option<RangeInclusive<UtcMillis>>, Problem> {
+        let until = time::parse_member("acceptUntil", self.accept_until.as_deref());
+        Ok(until.map_err(|detail| Problem::new(ErrorCode::Malformed, detail))?.map(|until| now..=until))
     }
 
     /// The distinct items and stores to read. `stores_of` looks a group up.

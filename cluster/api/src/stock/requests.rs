@@ -1,13 +1,12 @@
 //! Request bodies that create and change stock rows, and their conversion into commands.
 
 use holdfast_model::{
-    Command, Event, EventId, Fact, FactKind, ItemId, Occurred, Quantity, Reason, ReceiptKind, Reference, Seq,
-    StoreId, UtcMillis,
+    Command, CommandOptions, Event, EventId, Fact, FactKind, ItemId, Occurred, Quantity, Reason, ReceiptKind,
+    Reference, Seq, SignalBasis, StoreId, UtcMillis,
 };
-use serde::{Deserialize, Deserializer};
 
 use crate::wire::macros::{closed_requests, open_requests};
-use crate::wire::parameters::dated;
+use crate::wire::parameters::{dated, present};
 use crate::wire::time::Timestamp;
 
 closed_requests! {
@@ -129,6 +128,9 @@ open_requests! {
         /// If set, the request is refused unless the row has this version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         expected_version: Option<u64>,
+        /// What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        signal_basis: Option<SignalBasis>,
     }
 }
 
@@ -223,8 +225,10 @@ impl RowPolicy {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { safety_stock, backorder_limit, low_stock_at, expected_version } = self;
-        match low_stock_at {
+        let Self { safety_stock, backorder_limit, low_stock_at, expected_version, signal_basis } = self;
+        let mut options = CommandOptions::default();
+        options.signal_basis = signal_basis;
+        let command = match low_stock_at {
             None => Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version },
             Some(low_stock_at) => Command::SetLowStock {
                 store,
@@ -234,17 +238,13 @@ impl RowPolicy {
                 backorder_limit,
                 expected_version,
             },
-        }
+        };
+        command.with_options(options)
     }
 }
 
 fn delivery() -> String {
     "DELIVERY".to_owned()
-}
-
-/// Tells a null member from an absent one.
-fn present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Option<u64>>, D::Error> {
-    Option::deserialize(deserializer).map(Some)
 }
 
 /// Builds an event from a body's `eventId` and `occurredAt`, or returns `None` if both are absent.

@@ -1,6 +1,6 @@
 //! Response bodies for stock rows.
 
-use holdfast_model::RowView;
+use holdfast_model::{RowView, SignalBasis};
 
 use crate::transfers::IncomingTransfer;
 use crate::wire::macros::bodies;
@@ -28,7 +28,7 @@ bodies! {
         safety_stock: u64,
         /// The units that may be sold beyond the stock on hand.
         backorder_limit: u64,
-        /// Whether more is reserved or sold than the stock and the backorder limit cover.
+        /// Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover.
         oversold: bool,
         /// Whether the row is retired. A retired row accepts no new holds.
         retired: bool,
@@ -61,6 +61,12 @@ bodies! {
         /// In `GET /snapshot` only, from model version 5 on: the transfers that make up `incoming`.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         incoming_transfers: Vec<IncomingTransfer>,
+        /// The promised units that rest on dated deliveries. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        preordered: Option<u64>,
+        /// `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        signal_basis: Option<String>,
     }
 
     /// A page of stock rows.
@@ -99,6 +105,13 @@ impl From<&RowView> for Row {
             incoming: row.detail.incoming,
             low_stock_at: row.detail.low_stock_at,
             incoming_transfers: Vec::new(),
+            preordered: Some(row.detail.preordered).filter(|&qty| qty > 0),
+            signal_basis: unless_default(row.detail.signal_basis),
         }
     }
+}
+
+/// The `signalBasis` of a response, which is absent for the default.
+pub(crate) fn unless_default(basis: SignalBasis) -> Option<String> {
+    (basis != SignalBasis::default()).then(|| basis.name().to_owned())
 }

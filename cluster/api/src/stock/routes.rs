@@ -127,7 +127,7 @@ pub(crate) mod openapi {
                     .takes::<NewSku>()
                     .changes()
                     .creates::<Row>("The row")
-                    .refuses(&[Code::SkuExists]),
+                    .refuses(&[Code::SkuExists, Code::KitConflict]),
                 StockRoute::Remove => document
                     .operation(route, "removeRow", "Delete an empty row")
                     .changes()

@@ -6,7 +6,7 @@ use holdfast_model::{
 use uuid::Uuid;
 
 use crate::wire::macros::open_requests;
-use crate::wire::parameters::{dated, only_if};
+use crate::wire::parameters::{dated, only_if, present};
 use crate::wire::time;
 use crate::wire::time::Timestamp;
 
@@ -65,6 +65,19 @@ open_requests! {
         /// If given, the request is refused unless this many units are in transit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
+        /// Whether `qty` may exceed what is in transit. All of it is booked.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        allow_excess: bool,
+    }
+
+    /// Changes an open transfer or delivery.
+    #[cfg_attr(feature = "openapi", schemars(extend("required" = ["expectedAt"])))]
+    TransferChange {
+        ;
+        /// When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        expected_at: Option<Option<String>>,
     }
 
     /// Closes a transfer whose remaining units will not arrive.
@@ -99,12 +112,7 @@ impl NewShipment {
     pub fn into_command(self) -> Result<Command, String> {
         let Self { item_id: item, to_store_id: to, qty, at_once, reason, reference, .. } = self;
         let transfer = self.transfer_id.unwrap_or(TransferId::from_uuid(Uuid::nil()));
-        let parse = |text: String| {
-            time::parse(&text).ok_or_else(|| {
-                format!("expectedAt must be RFC 3339, such as 2026-11-24T13:05:00Z, got {text:?}")
-            })
-        };
-        let expected_at = self.expected_at.map(parse).transpose()?;
+        let expected_at = time::parse_member("expectedAt", self.expected_at.as_deref())?;
         let mut options = dated(self.occurred_at);
         options.from_block = self.from_block_id;
         if self.from_store_id.is_none() && (self.occurred_at.is_some() || self.from_block_id.is_some()) {
@@ -137,8 +145,27 @@ impl TransferReceipt {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, transfer: TransferId) -> Command {
-        let options = only_if(dated(self.occurred_at), None, self.if_open_qty);
+        let mut options = only_if(dated(self.occurred_at), None, self.if_open_qty);
+        options.allow_excess = self.allow_excess;
         Command::ReceiveTransfer { transfer, qty: self.qty }.with_options(options)
+    }
+}
+
+impl TransferChange {
+    /// A change of the time at which the goods are expected.
+    #[must_use]
+    pub const fn expected_at(time: Option<String>) -> Self {
+        Self { expected_at: Some(time) }
+    }
+
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If `expectedAt` is absent, or is neither a time nor null.
+    pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
+        let text =
+            self.expected_at.ok_or("there is nothing to change: give expectedAt, as a time or as null")?;
+        Ok(Command::Reschedule { transfer, expected_at: time::parse_member("expectedAt", text.as_deref())? })
     }
 }
 

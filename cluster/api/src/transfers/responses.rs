@@ -7,7 +7,7 @@ use crate::wire::macros::{bodies, open_responses};
 use crate::wire::time::rfc3339;
 
 bodies! {
-    /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty.
+    /// A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess.
     Transfer {
         /// The id that identifies this transfer when it is received, closed or cancelled.
         transfer_id: String,
@@ -44,6 +44,9 @@ bodies! {
         /// For goods from a block, the `holdId` of the block that their latest arrival created.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         block_id: Option<String>,
+        /// The part of `received` that arrived beyond `qty`. Absent if there is none.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        excess: Option<u64>,
     }
 }
 
@@ -82,7 +85,8 @@ impl From<&TransferView> for Transfer {
                 transfer.from.to_string()
             },
             to_store_id: transfer.to.to_string(),
-            qty: transfer.qty,
+            qty: transfer.qty - transfer.detail.excess,
+            excess: Some(transfer.detail.excess).filter(|&qty| qty > 0),
             received: transfer.received,
             in_transit: transfer.in_transit(),
             shortfall: transfer.shortfall,

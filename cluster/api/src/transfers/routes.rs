@@ -2,7 +2,7 @@
 
 use holdfast_model::TransferId;
 
-use super::requests::{NewShipment, TransferCancellation, TransferClosure, TransferReceipt};
+use super::requests::{NewShipment, TransferCancellation, TransferChange, TransferClosure, TransferReceipt};
 use crate::wire::operation::operations;
 use crate::wire::route::{READ, STOCK, families};
 
@@ -16,6 +16,7 @@ families! {
         Receive: ("POST", "/transfers/{transferId}/receive", STOCK, Named),
         Close: ("POST", "/transfers/{transferId}/close", STOCK, Named),
         Cancel: ("POST", "/transfers/{transferId}/cancel", STOCK, Named),
+        Change: ("PATCH", "/transfers/{transferId}", STOCK, Named),
     }
 }
 
@@ -27,6 +28,9 @@ operations! {
     Command::ReceiveTransfer { .. } =>
         "receiveTransfer" ["transferId" transfer: TransferId] (body: TransferReceipt) =>
         body.into_command(transfer);
+    Command::Reschedule { .. } =>
+        "changeTransfer" ["transferId" transfer: TransferId] (body: TransferChange) =>
+        body.into_command(transfer)?;
     Command::CloseTransfer { .. } =>
         "closeTransfer" ["transferId" transfer: TransferId] (body: TransferClosure) =>
         body.into_command(transfer);
@@ -43,7 +47,8 @@ pub(crate) mod openapi {
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::transfers::{
-        NewShipment, Transfer, TransferCancellation, TransferClosure, TransferPage, TransferReceipt,
+        NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferPage,
+        TransferReceipt,
     };
     use crate::wire::route::Route;
 
@@ -64,6 +69,7 @@ pub(crate) mod openapi {
                         Code::TransferExists,
                         Code::UnknownHold, Code::NotABlock, Code::HoldReleased, Code::HoldConfirmed, Code::ExceedsHold,
                         Code::SameStore,
+                        Code::KitConflict,
                         Code::QuantityOutOfRange,
                     ]),
                 TransferRoute::List => document
@@ -104,6 +110,12 @@ pub(crate) mod openapi {
                         Code::RecordChanged,
                         Code::IdempotencyKeyRequired,
                     ]),
+                TransferRoute::Change => document
+                    .operation(route, "changeTransfer", "Change when a transfer or delivery is expected")
+                    .takes::<TransferChange>()
+                    .changes()
+                    .answers::<Transfer>(200, "The transfer.")
+                    .refuses(&[Code::UnknownTransfer, Code::TransferConflict]),
                 TransferRoute::Close => document
                     .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
                     .takes::<TransferClosure>()

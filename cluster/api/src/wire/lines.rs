@@ -1,8 +1,12 @@
 //! The lines of holds, blocks and orders, each of which names a store or a group of stores.
 
-use holdfast_model::{GroupId, HoldId, ItemId, Line, Quantity, Source, SourcedLine, StoreId};
+use holdfast_model::{
+    CommandOptions, GroupId, HoldId, ItemId, Line, Quantity, RowKey, Source, SourcedLine, StoreId,
+};
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
+
+use super::time;
 
 /// A quantity of one item in one store.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,13 +55,17 @@ pub struct SourcedLineBody {
     /// Whether several stores of the group may share the line. It overrides the request's `allowSplit`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub allow_split: Option<bool>,
+    /// Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and
+    /// the `stock` role, and can leave the row oversold.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub force: bool,
 }
 
 impl SourcedLineBody {
     /// Creates a line that has no source yet.
     #[must_use]
     pub const fn new(item_id: ItemId, qty: Quantity) -> Self {
-        Self { store_id: None, item_id, qty, group_id: None, allow_split: None }
+        Self { store_id: None, item_id, qty, group_id: None, allow_split: None, force: false }
     }
 
     /// A line from one store.
@@ -115,6 +123,25 @@ impl Lines {
             Self::Sourced(lines) => lines,
         }
     }
+}
+
+/// The options of a request that reserves `lines`.
+pub(crate) fn reserving(
+    lines: &[SourcedLineBody],
+    accept_until: Option<&str>,
+) -> Result<CommandOptions, String> {
+    let mut options = CommandOptions::default();
+    options.accept_until = time::parse_member("acceptUntil", accept_until)?;
+    for (position, line) in lines.iter().enumerate().filter(|(_, line)| line.force) {
+        let store = line
+            .store_id
+            .clone()
+            .ok_or_else(|| format!("lines[{position}] has force, so it needs a storeId"))?;
+        options.forced.push(RowKey { store, item: line.item_id.clone() });
+    }
+    options.forced.sort_unstable();
+    options.forced.dedup();
+    Ok(options)
 }
 
 /// The caller's hold id, or the nil id that the leader replaces.

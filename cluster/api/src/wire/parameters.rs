@@ -1,6 +1,7 @@
 //! Converts the fields that many request bodies share: times to live, times of occurrence and conditions.
 
 use holdfast_model::{CommandOptions, HoldId};
+use serde::{Deserialize, Deserializer};
 
 use super::macros::closed_requests;
 use super::time::Timestamp;
@@ -32,4 +33,11 @@ pub(crate) const fn only_if(
 ) -> CommandOptions {
     (options.if_hold, options.if_open_qty) = (hold, open_qty);
     options
+}
+
+/// Tells a null member from an absent one.
+pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
+    deserializer: D,
+) -> Result<Option<Option<T>>, D::Error> {
+    Option::deserialize(deserializer).map(Some)
 }

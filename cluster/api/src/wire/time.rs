@@ -73,6 +73,15 @@ impl schemars::JsonSchema for Timestamp {
     }
 }
 
+/// Parses the time in the request member or query parameter `name`, if it is present.
+///
+/// # Errors
+/// If the text is not RFC 3339.
+pub fn parse_member(name: &str, text: Option<&str>) -> Result<Option<UtcMillis>, String> {
+    let invalid = |text| format!("{name} must be RFC 3339, such as 2026-11-24T13:05:00Z, got {text:?}");
+    text.map(|text| parse(text).ok_or_else(|| invalid(text))).transpose()
+}
+
 /// Formats a time in UTC, such as `2026-11-24T13:05:00.250Z`. Years with more than four digits are written in full.
 #[must_use]
 pub fn rfc3339(at: UtcMillis) -> String {

@@ -26,9 +26,9 @@ mod transaction;
 pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
 pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
-    CountQuery, Fetched, History, HoldCursor, HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, OrderQuery,
-    OrderSelection, OutOfScope, Page, PairAvailability, ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck,
-    Stats, TransferFilter,
+    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory,
+    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, ReversalQuery,
+    RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter,
 };
 
 use self::commands::{Step, Success};
@@ -171,7 +171,7 @@ impl Inventory {
         if current < UNICODE_IDS_VERSION && command.has_unicode_id() {
             return Some(Refusal::ModelVersion { current, supported: UNICODE_IDS_VERSION });
         }
-        let supported = command.model_version();
+        let supported = command.needed_model_version();
         let is_newer = supported >= FULFILLMENT_VERSION
             && supported > current
             && !matches!(command, Command::RaiseModelVersion { .. });
@@ -232,12 +232,16 @@ impl Inventory {
         if let Some(refusal) = self.event_refusal(event) {
             return refused(refusal);
         }
-        let first_record = step.records.len();
+        let (first_record, first_seq) = (step.records.len(), self.clock.last_seq.next());
         let reply = self.perform_and_reply(step, request);
         // A refusal is not stored, so that the store can correct the event and send it again under the same id.
         if reply.result.is_ok()
             && let Some(outcome) = StoredOutcome::of(&reply, command, self)
         {
+            // A void must find every movement of a kit.
+            let is_resolved = self.catalog.count() > 0
+                && command.fact().is_some_and(|fact| self.find_row(fact.store, fact.item).is_none());
+            let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
             self.remember_event(key.id, key.fingerprint, outcome);
             self.note_if_voided(step, key.id, first_record);
         }

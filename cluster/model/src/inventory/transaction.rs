@@ -1,5 +1,7 @@
 //! Atomic batches. The commands run as usual while the undo log records their mutations, which are reverted if one is refused.
 
+use std::collections::BTreeSet;
+
 use super::commands::Step;
 
 use super::refused;
@@ -124,8 +126,18 @@ impl Inventory {
     }
 
     fn roll_back(&mut self, step: &mut Step, checkpoint: Checkpoint, mutations: Vec<Undo>) {
+        let mut orders = BTreeSet::new();
         for mutation in mutations.into_iter().rev() {
+            if let Undo::Order(ix, _) = mutation {
+                orders.insert(ix);
+            } else if let Undo::OrderAdded(ix) = mutation {
+                orders.remove(&ix);
+                self.claims.remove(ix);
+            }
             self.revert(mutation);
+        }
+        for ix in orders {
+            self.index_claims(ix);
         }
         (self.clock, self.sums) = (checkpoint.clock, checkpoint.sums);
         self.rows.reset_next_number(checkpoint.next_row_number);

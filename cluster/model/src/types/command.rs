@@ -5,10 +5,10 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Amount, ApiKeyAction, ArchiveLookup, Checkout, ConfigChange, DeadLetterId, EventId, Fact,
-    FulfillmentId, GroupId, HoldId, ItemId, LetterAction, OrderId, Origin, Owner, PaymentId, PaymentOutcome,
-    Qualified, Quantity, Reason, Reference, RefundId, ReturnRequest, Reverse, Seq, SourcedLine, StoreEvent,
-    StoreId, SubscriptionAction, SubscriptionId, TransferId, UtcMillis,
+    Actor, Amount, ApiKeyAction, ArchiveLookup, CatalogItem, Checkout, ConfigChange, DeadLetterId,
+    EditRequest, EventId, Fact, FulfillmentId, GroupId, HoldId, ItemId, LetterAction, OrderId, Origin, Owner,
+    PaymentId, PaymentOutcome, Qualified, Quantity, Reason, Reference, RefundId, ReturnRequest, Reverse,
+    RowKey, Seq, SourcedLine, StoreEvent, StoreId, SubscriptionAction, SubscriptionId, TransferId, UtcMillis,
 };
 
 /// One line of a hold: a quantity of an item in a store.
@@ -372,6 +372,20 @@ pub enum Command {
     Reverse(Box<Reverse>),
     /// Records a store event that refers to an order, a transfer, a block or another event.
     StoreEvent(Box<StoreEvent>),
+    /// Creates or replaces an item's catalog entry.
+    PutCatalogItem(Box<CatalogItem>),
+    /// Deletes an item's catalog entry. Its rows stay.
+    DeleteCatalogItem {
+        /// The item whose entry is deleted.
+        item: ItemId,
+    },
+    /// Changes when the goods of an open transfer or delivery are expected.
+    Reschedule {
+        /// The transfer or expected delivery.
+        transfer: TransferId,
+        /// The new time. With `None`, the goods are undated, and cannot be pre-ordered.
+        expected_at: Option<UtcMillis>,
+    },
 }
 
 /// An operation on an order.
@@ -471,6 +485,17 @@ pub enum OrderAction {
     },
     /// Takes back units that have left with the order.
     Return(Box<ReturnRequest>),
+    /// Commits the units of a deferred order without a payment. A later payment is accepted.
+    Commit,
+    /// Substitutes, adds or removes open units.
+    Edit(Box<EditRequest>),
+    /// Says how many open units are set aside. Rows that it does not name keep their picks.
+    Pick {
+        /// The picked units of each row, in total. `None` means all open units.
+        lines: Option<Vec<Line>>,
+        /// The rows on which nothing is picked any more.
+        cleared: Vec<RowKey>,
+    },
 }
 
 /// The ledger position at which a stock count was taken. Before model version 3, the leader fills in `on_hand` from the ledger.

@@ -3,8 +3,8 @@
 
 use crate::types::values::id_rules::{Rule, is_ascii_id};
 use crate::{
-    ApiKeyAction, Command, Event, LetterAction, Line, Occurred, OrderAction, Origin, Source, StoreEventKind,
-    SubscriptionAction,
+    ApiKeyAction, Command, Event, ItemRef, LetterAction, Line, Occurred, OrderAction, Origin, Source,
+    StoreEventKind, SubscriptionAction,
 };
 
 impl Command {
@@ -39,7 +39,11 @@ impl Command {
             Self::StoreEvent(event) => {
                 visit(event.store.as_str());
                 visit(event.event.id.as_str());
-                event.items().for_each(|(item, _)| visit(item.as_str()));
+                for (named, _) in event.items() {
+                    if let ItemRef::Id(item) = named {
+                        visit(item.as_str());
+                    }
+                }
                 if let StoreEventKind::Void { event } = &event.kind {
                     visit(event.as_str());
                 }
@@ -83,7 +87,10 @@ impl Command {
             }
             Self::ReserveSourced { .. }
             | Self::ReplaceHoldLines { .. }
-            | Self::Order { action: OrderAction::Checkout(_) | OrderAction::ReplaceSourced { .. }, .. } => {
+            | Self::Order {
+                action: OrderAction::Checkout(_) | OrderAction::ReplaceSourced { .. } | OrderAction::Edit(_),
+                ..
+            } => {
                 for line in self.sourced_lines() {
                     visit(match &line.source {
                         Source::Store(store) => store.as_str(),
@@ -124,6 +131,15 @@ impl Command {
                 }
             }
             Self::DeleteGroup { group } => visit(group.as_str()),
+            Self::PutCatalogItem(entry) => {
+                visit(entry.item.as_str());
+                entry.components.iter().for_each(|(item, _)| visit(item.as_str()));
+            }
+            Self::DeleteCatalogItem { item } => visit(item.as_str()),
+            Self::Order { action: OrderAction::Pick { lines, cleared }, .. } => {
+                visit_lines(lines.as_deref().unwrap_or_default(), &mut visit);
+                cleared.iter().flat_map(|row| [row.store.as_str(), row.item.as_str()]).for_each(visit);
+            }
             Self::Transfer { item, from, to, .. } => {
                 visit(item.as_str());
                 visit(from.as_str());
@@ -153,13 +169,17 @@ impl Command {
             Self::Tick
             | Self::Qualified(_)
             | Self::Reverse(_)
+            | Self::Reschedule { .. }
             | Self::Confirm { lines: None, .. }
             | Self::Release { lines: None, .. }
             | Self::Extend { .. }
             | Self::ReceiveTransfer { .. }
             | Self::CloseTransfer { .. }
             | Self::CancelTransfer { .. }
-            | Self::Order { action: OrderAction::Cancel { .. } | OrderAction::Extend { .. }, .. }
+            | Self::Order {
+                action: OrderAction::Cancel { .. } | OrderAction::Extend { .. } | OrderAction::Commit,
+                ..
+            }
             | Self::Unblock { lines: None, .. }
             | Self::Atomic { .. }
             | Self::ArchiveLookup(_)

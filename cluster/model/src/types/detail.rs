@@ -7,7 +7,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    FactCause, HoldId, OrderId, Reason, Reference, Reversal, Signals, StoreId, TransferId, UtcMillis,
+    FactCause, HoldId, OrderId, Reason, Reference, Reversal, SignalBasis, Signals, StoreId, TransferId,
+    UtcMillis,
 };
 
 /// The parts of a row's reserved quantity, its incoming stock and its low-stock level.
@@ -22,6 +23,12 @@ pub struct RowDetail {
     pub incoming: u64,
     /// The sellable quantity at or below which the row is low on stock.
     pub low_stock_at: Option<u64>,
+    /// The promised units that rest on dated incoming stock.
+    #[serde(skip)]
+    pub preordered: u64,
+    /// The quantity that the row's signals follow.
+    #[serde(skip)]
+    pub signal_basis: SignalBasis,
 }
 
 /// Why a hold reserves its units.
@@ -69,6 +76,22 @@ pub struct TransferDetail {
     /// Set if the goods were shipped from a block.
     #[serde(skip)]
     pub blocked: Option<Box<BlockedGoods>>,
+    /// The units that arrived beyond those shipped. The transfer's quantity and its received units both include them.
+    #[serde(skip)]
+    pub excess: u64,
+}
+
+/// The fields that a transfer gains in model version 7: its blocked goods and its excess.
+pub(crate) type TransferExtension = (Option<Box<BlockedGoods>>, u64);
+
+impl TransferDetail {
+    pub(crate) fn extension(&self) -> Option<TransferExtension> {
+        (self.blocked.is_some() || self.excess > 0).then(|| (self.blocked.clone(), self.excess))
+    }
+
+    pub(crate) fn with_extension(self, (blocked, excess): TransferExtension) -> Self {
+        Self { blocked, excess, ..self }
+    }
 }
 
 /// The goods of a transfer that travel blocked. They are not incoming, and arrive in a new block.
@@ -123,4 +146,8 @@ pub(crate) struct MovementExtension {
     /// The event and time of a movement whose cause is a hold or a transfer.
     pub fact: Option<FactCause>,
     pub reversal: Option<Reversal>,
+    /// The row's pre-ordered units and signal basis after the movement.
+    pub promises: (u64, SignalBasis),
+    /// The units that ceased to be pre-ordered through this movement. Undoing its goods makes them pre-ordered again.
+    pub supplied: u64,
 }

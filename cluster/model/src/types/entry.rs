@@ -9,7 +9,7 @@ use crate::codec::{AtMost, BorrowDecode, Encode};
 use crate::types::qualified::Scope;
 use crate::types::values::id_rules::MAX_ASCII_ID_BYTES;
 use crate::{
-    Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, Record, Reply, Seq,
+    Actor, ApiKeyAction, ClusterTime, Command, Key, LetterAction, Movement, OrderAction, Record, Reply, Seq,
     SubscriptionAction,
 };
 
@@ -78,10 +78,18 @@ impl Request {
                 ..
             } => SUBSCRIPTION_BYTES,
             Command::StoreEvent(event) => event.items().count() * LINE_BYTES,
-            Command::Qualified(qualified) => match &qualified.scope {
-                Some(Scope::Stores(stores)) => (lines + stores.len()) * LINE_BYTES,
-                Some(Scope::AsBefore) | None => lines * LINE_BYTES,
-            },
+            Command::PutCatalogItem(entry) => (1 + entry.codes.len() + entry.components.len()) * LINE_BYTES,
+            Command::Order { action: OrderAction::Pick { cleared, .. }, .. } => {
+                (lines + cleared.len()) * LINE_BYTES
+            }
+            Command::Qualified(qualified) => {
+                let stores = match &qualified.scope {
+                    Some(Scope::Stores(stores)) => stores.len(),
+                    Some(Scope::AsBefore) | None => 0,
+                };
+                (lines + stores + qualified.options.forced.len()) * LINE_BYTES
+                    + qualified.options.metadata.bytes()
+            }
             _ => lines * LINE_BYTES,
         };
         // The bounds above allow for 64 bytes per id.

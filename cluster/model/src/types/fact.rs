@@ -264,7 +264,9 @@ impl Command {
     /// Attaches the result of the leader's ledger look-up to a stock count, which turns it into a [`Command::Fact`]. Leaves other
     /// commands unchanged.
     pub fn attach_lookup(&mut self, lookup: CountLookup) {
-        if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {
+        if let Self::StoreEvent(event) = self {
+            event.count_lookup = Some(lookup);
+        } else if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {
             *self = Self::Fact(Box::new(Fact { lookup: Some(lookup), ..fact.reported() }));
         }
     }

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Amount, FulfillmentId, HoldId, ItemId, Line, Owner, PaymentId, Reason, Reference, RefundId, ReturnId,
-    Seq, SourcedLine, StoreId,
+    Amount, Backorder, EditId, FulfillmentId, HoldId, ItemId, Line, OrderProgress, Owner, PaymentId, Reason,
+    Reference, RefundId, ReturnId, Seq, SourcedLine, StoreId, UtcMillis,
 };
 
 /// The maximum number of lines that an order records in its fulfillments. Its refunds and its returns each have the same limit.
@@ -102,6 +102,18 @@ pub struct OrderDetail {
     /// In a view, the refunds whose idempotency key is not their id. See [`crate::OrderView::refund_key`].
     #[serde(skip)]
     pub(crate) refund_keys: Vec<RefundKey>,
+    /// When the order was placed. An order from before model version 7 has no times.
+    #[serde(skip)]
+    pub created_at: Option<UtcMillis>,
+    /// When the payment that is not a deposit was accepted.
+    #[serde(skip)]
+    pub paid_at: Option<UtcMillis>,
+    /// The order's metadata, deposits, edits and picks, if it has any.
+    #[serde(skip)]
+    pub progress: Option<Box<OrderProgress>>,
+    /// The open units that wait for goods.
+    #[serde(skip)]
+    pub backorders: Vec<Backorder>,
 }
 
 /// Money that an order owes or has refunded.
@@ -199,6 +211,10 @@ pub enum OrderPart {
     Refund(RefundId),
     /// A return.
     Return(ReturnId),
+    /// An edit.
+    Edit(EditId),
+    /// The units that are set aside.
+    Picks,
 }
 
 /// An item whose total would change if a paid order's open units were moved as requested.

@@ -2,6 +2,7 @@
 //! and they do not use it.
 
 pub mod archive;
+pub mod catalog;
 pub mod command;
 pub mod command_ids;
 pub mod detail;
@@ -11,6 +12,7 @@ pub mod fact;
 pub mod fulfillment;
 pub mod key;
 pub mod movement;
+pub mod order_progress;
 pub mod outcome;
 pub mod properties;
 pub mod qualified;

@@ -7,7 +7,7 @@ use crate::codec::{BorrowDecode, Encode, without_detail};
 use crate::types::detail::MovementExtension;
 use crate::{
     Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReceiptKind,
-    Reference, Reversal, Signals, StoreId, TransferId, UtcMillis,
+    Reference, Reversal, SignalBasis, Signals, StoreId, TransferId, UtcMillis,
 };
 
 /// The reason of the correction that cancels a change which the row's latest count already includes.
@@ -333,6 +333,30 @@ impl Movement {
                 self.extension_mut().fact = Some(fact);
             }
         }
+    }
+
+    /// The row's pre-ordered units after the movement.
+    #[must_use]
+    pub fn preordered(&self) -> u64 {
+        self.extension().map_or(0, |extension| extension.promises.0)
+    }
+
+    /// The quantity that the row's signals follow after the movement.
+    #[must_use]
+    pub fn signal_basis(&self) -> SignalBasis {
+        self.extension().map(|extension| extension.promises.1).unwrap_or_default()
+    }
+
+    pub(crate) fn supplied_preorders(&self) -> u64 {
+        self.extension().map_or(0, |extension| extension.supplied)
+    }
+
+    pub(crate) fn add_supplied_preorders(&mut self, units: u64) {
+        self.extension_mut().supplied += units;
+    }
+
+    pub(crate) fn set_promises(&mut self, preordered: u64, basis: SignalBasis) {
+        self.extension_mut().promises = (preordered, basis);
     }
 
     pub(crate) fn set_reversal(&mut self, reversal: Reversal) {

@@ -4,8 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
-    Actor, Booked, Config, DeadLetterId, GroupId, GroupView, HoldView, OrderView, Refusal, RowView, Seq,
-    SubscriptionId, TransferView,
+    Actor, Booked, CatalogItem, Config, DeadLetterId, GroupId, GroupView, HoldView, ItemId, OrderView,
+    Refusal, RowView, Seq, SubscriptionId, TransferView,
 };
 
 /// The result of a successful command. Views show the state immediately after the command.
@@ -47,6 +47,10 @@ pub enum Outcome {
     GroupDeleted(GroupId),
     /// A [`crate::StoreEvent`] was booked.
     Booked(Booked),
+    /// A catalog entry was put.
+    CatalogItem(Box<CatalogItem>),
+    /// The catalog entry of this item was deleted.
+    CatalogItemDeleted(ItemId),
 }
 
 /// The reply to one command.

@@ -5,10 +5,11 @@
 use uuid::Uuid;
 
 use crate::types::values::config::model_version_of;
+use crate::types::values::id_rules::is_ascii_id;
 use crate::{
     Actor, ArchiveId, Command, DeadLetterId, FactKind, Goods, HoldId, ItemId, LetterAction, Line, Occurred,
-    OrderAction, OrderId, Origin, Role, Seq, SourcedLine, StoreEventKind, StoreId, SubscriptionAction,
-    SubscriptionId, TransferId,
+    OrderAction, OrderId, Origin, Role, Roles, SHOP_FLOOR_VERSION, Seq, SourcedLine, StoreEventKind, StoreId,
+    SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -204,6 +205,16 @@ impl Command {
                         Properties::new(Sell, target, Updates, true, 5)
                     }
                     OrderAction::Extend { .. } => Properties::new(Sell, target, Updates, false, 5),
+                    OrderAction::Commit => Properties::new(Sell, target, Updates, true, 7),
+                    // Pickers substitute goods, but only those who sell may give money back.
+                    OrderAction::Edit(request) => Properties {
+                        other_role: if request.refund.is_none() { Some(Stock) } else { None },
+                        ..Properties::new(Sell, target, Grows, true, 7)
+                    },
+                    OrderAction::Pick { lines, .. } => Properties {
+                        other_role: Some(Stock),
+                        ..Properties::new(Sell, target, Updates, false, 7).with_lines(as_slice(lines))
+                    },
                     OrderAction::Fulfil { lines, .. } => Properties {
                         other_role: Some(Stock),
                         ..Properties::new(Sell, target, Updates, true, 5).with_lines(as_slice(lines))
@@ -266,6 +277,11 @@ impl Command {
             }
             Self::SetGroup { .. } => Properties::new(Stock, Target::Cluster, Grows, false, 5),
             Self::DeleteGroup { .. } => Properties::new(Stock, Target::Cluster, Updates, false, 5),
+            Self::PutCatalogItem(_) => Properties::new(Stock, Target::Cluster, Grows, false, 7),
+            Self::DeleteCatalogItem { .. } => Properties::new(Stock, Target::Cluster, Updates, false, 7),
+            Self::Reschedule { transfer, .. } => {
+                Properties::new(Stock, Target::Transfer(*transfer), Updates, false, 7)
+            }
             Self::Atomic { .. } => Properties {
                 batchable: false,
                 ..Properties::new(Role::Read, Target::Batch, Updates, true, 5)
@@ -286,7 +302,10 @@ impl Command {
                 ..Properties::new(Stock, Target::Movement(reverse.seq), Updates, true, 7)
             },
             Self::StoreEvent(event) => Properties {
-                needs_lookup: matches!(event.kind, StoreEventKind::Void { .. }),
+                needs_lookup: matches!(
+                    event.kind,
+                    StoreEventKind::Void { .. } | StoreEventKind::Scan { kind: FactKind::Count { .. }, .. }
+                ),
                 ..Properties::new(Stock, Target::Store(&event.store), Updates, true, 7)
             },
         }
@@ -297,6 +316,37 @@ impl Command {
     #[must_use]
     pub const fn model_version(&self) -> u32 {
         self.properties().model_version
+    }
+
+    /// Like [`Self::model_version`], and also considers the command's owner, which older releases accept only as a short ASCII id.
+    #[must_use]
+    #[inline]
+    pub fn needed_model_version(&self) -> u32 {
+        let owner = match self {
+            Self::Reserve { owner, .. }
+            | Self::ReserveSourced { owner, .. }
+            | Self::Order { action: OrderAction::Place { owner, .. }, .. } => owner.as_ref(),
+            Self::Order { action: OrderAction::Checkout(checkout), .. } => checkout.owner.as_ref(),
+            _ => None,
+        };
+        if owner.is_some_and(|owner| !is_ascii_id(owner.as_str())) {
+            SHOP_FLOOR_VERSION
+        } else {
+            self.model_version()
+        }
+    }
+
+    /// Checks that `roles` allow the command.
+    ///
+    /// # Errors
+    /// Returns a role that is missing.
+    pub fn check_roles(&self, roles: Roles) -> Result<(), Role> {
+        let Properties { role, other_role, .. } = self.properties();
+        let is_forced = matches!(self, Self::Qualified(qualified) if !qualified.options.forced.is_empty());
+        if is_forced && !roles.allow(Role::Stock) {
+            return Err(Role::Stock);
+        }
+        if roles.allow(role) || other_role.is_some_and(|role| roles.allow(role)) { Ok(()) } else { Err(role) }
     }
 
     /// Whether the leader must read the ledger before proposing the command: for a count that states when it was taken, as a time or
@@ -317,6 +367,7 @@ impl Command {
                 Goods::Lines { lines, .. } => lines,
                 Goods::Cart(_) => &[],
             },
+            Self::Order { action: OrderAction::Edit(request), .. } => &request.lines,
             _ => &[],
         }
     }
@@ -357,6 +408,9 @@ impl Command {
             Self::Order { action: OrderAction::Return(request), .. } => {
                 request.block = request.block.map(|hold| HoldId::from_uuid(or_new(hold.uuid())));
             }
+            Self::Order { action: OrderAction::Edit(request), .. } => {
+                request.hold = HoldId::from_uuid(or_new(request.hold.uuid()));
+            }
             Self::Transfer { transfer, .. } | Self::Ship { transfer, .. } => {
                 *transfer = TransferId::from_uuid(or_new(transfer.uuid()));
             }
@@ -378,7 +432,9 @@ impl Command {
                     | OrderAction::Extend { .. }
                     | OrderAction::Fulfil { .. }
                     | OrderAction::CancelLines { .. }
-                    | OrderAction::RefundLines { .. },
+                    | OrderAction::RefundLines { .. }
+                    | OrderAction::Commit
+                    | OrderAction::Pick { .. },
                 ..
             }
             | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
@@ -413,6 +469,9 @@ impl Command {
             | Self::TrimArchive { .. }
             | Self::Qualified(_)
             | Self::Reverse(_)
+            | Self::PutCatalogItem(_)
+            | Self::DeleteCatalogItem { .. }
+            | Self::Reschedule { .. }
             | Self::StoreEvent(_) => {}
         }
     }
@@ -437,7 +496,8 @@ impl Command {
         let other = match self.plain() {
             Self::Order { action, .. } => action.named_hold().map(ArchiveId::Hold),
             Self::StoreEvent(event) => event.document(),
-            _ => self.options().from_block.map(ArchiveId::Hold),
+            Self::Transfer { .. } | Self::Ship { .. } => self.options().from_block.map(ArchiveId::Hold),
+            _ => None,
         };
         target.into_iter().chain(other).chain(self.originals().iter().filter_map(crate::Original::archive_id))
     }
@@ -483,7 +543,10 @@ impl OrderAction {
                 Some(hold)
             }
             Self::Return(request) => request.block,
-            Self::Pay { .. }
+            Self::Edit(request) => Some(request.hold),
+            Self::Commit
+            | Self::Pick { .. }
+            | Self::Pay { .. }
             | Self::PayForHold { .. }
             | Self::Cancel { .. }
             | Self::Refund { .. }

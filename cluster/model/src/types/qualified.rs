@@ -3,18 +3,20 @@
 //! A caller sends *options*, so they are part of the request's fingerprint. The leader adds *guards* after it has taken the
 //! fingerprint. They repeat in `apply` the checks that the node made against a state that may have changed since.
 
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::{Command, HoldId, LetterBody, Request, RowKey, StoreId, Target, UtcMillis, codec};
+use crate::{
+    Command, HoldId, LetterBody, Metadata, Request, RowKey, SignalBasis, StoreId, Target, UtcMillis, codec,
+};
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
 const QUALIFIED_TAG: u8 = 36;
 
 /// The optional parts of a request. A command ignores those that do not concern it.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct CommandOptions {
     /// When the goods moved. It turns a decision into a fact, which is never refused for lack of stock.
@@ -28,6 +30,21 @@ pub struct CommandOptions {
     /// If set, the command is refused unless its order, block or transfer has this many open units. If the command has lines, only
     /// the units on their rows count.
     pub if_open_qty: Option<u64>,
+    /// If set, a hold or an order may also take incoming units that are due by this time.
+    pub accept_until: Option<UtcMillis>,
+    /// The rows whose lines are reserved even beyond what is sellable, because the goods are in the caller's hand. Sort them, so that
+    /// the order of the lines does not matter for a retry. They need the stock role.
+    pub forced: Vec<RowKey>,
+    /// The labels of a new order.
+    pub metadata: Metadata,
+    /// Whether a payment is a deposit, which sells nothing.
+    pub partial: bool,
+    /// Whether a cancellation owes nothing, as after a chargeback.
+    pub no_refund: bool,
+    /// Whether a receipt may exceed what is in transit.
+    pub allow_excess: bool,
+    /// The quantity that a row's signals follow from now on.
+    pub signal_basis: Option<SignalBasis>,
 }
 
 /// The stores that a caller is restricted to.
@@ -54,7 +71,7 @@ type Encoded = (LetterBody, CommandOptions, Option<Scope>, Option<RowKey>);
 impl Serialize for Qualified {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let command = LetterBody::new(codec::encode_fast(&self.command));
-        (command, self.options, &self.scope, &self.only_row).serialize(serializer)
+        (command, &self.options, &self.scope, &self.only_row).serialize(serializer)
     }
 }
 
@@ -76,11 +93,11 @@ impl<'de> Deserialize<'de> for Qualified {
 }
 
 impl Command {
-    /// Adds options to a command on a hold, an order or a transfer, or to an adjustment. Other commands stay as they are. So does
+    /// Adds options to a command on a hold, an order or a transfer, or to an adjustment or a policy. Other commands stay as they are. So does
     /// any command if no option is set, so that it keeps its fingerprint and needs no newer model version.
     #[must_use]
     pub fn with_options(mut self, options: CommandOptions) -> Self {
-        if options != self.options()
+        if options != *self.options()
             && let Some(qualified) = self.qualify()
         {
             qualified.options = options;
@@ -90,8 +107,9 @@ impl Command {
 
     /// The command's options.
     #[must_use]
-    pub fn options(&self) -> CommandOptions {
-        if let Self::Qualified(qualified) = self { qualified.options } else { CommandOptions::default() }
+    pub fn options(&self) -> &CommandOptions {
+        static NONE: LazyLock<CommandOptions> = LazyLock::new(CommandOptions::default);
+        if let Self::Qualified(qualified) = self { &qualified.options } else { &NONE }
     }
 
     /// The command without its options and guards.
@@ -141,7 +159,9 @@ impl Command {
             | Target::Order(_)
             | Target::Movement(_)
             | Target::Subscription(_) => true,
-            Target::Row(..) => matches!(self, Self::Adjust { .. }),
+            Target::Row(..) => {
+                matches!(self, Self::Adjust { .. } | Self::SetPolicy { .. } | Self::SetLowStock { .. })
+            }
             Target::Store(_) | Target::ApiKey(_) | Target::Cluster | Target::Batch => false,
         }
     }
@@ -207,6 +227,6 @@ mod tests {
         let mut requests = vec![Request { command, key: None, actor: None }; 3];
         share_scopes(&mut requests);
         let sizes: Vec<usize> = requests.iter().map(|request| codec::encode(request).len()).collect();
-        assert!(sizes[0] > 300 && sizes[1] < 40 && sizes[2] < 40, "{sizes:?}");
+        assert!(sizes[0] > 300 && sizes[1] <= 40 && sizes[2] <= 40, "{sizes:?}");
     }
 }

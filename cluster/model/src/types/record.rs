@@ -40,6 +40,16 @@ pub enum OrderEventKind {
     /// An expired order was cancelled. The API shows it as [`Self::Cancelled`]. The audit needs the difference, because it does not
     /// track expired orders.
     CancelledAfterExpiry,
+    /// The order was committed without a payment.
+    Committed,
+    /// A deposit was accepted.
+    PartlyPaid,
+    /// The order was edited. The event has its open units afterwards.
+    Edited,
+    /// The picked units changed. The event has all of them.
+    Picked,
+    /// A store has picked all of its open units, which the event has.
+    Ready,
 }
 
 impl OrderEventKind {
@@ -62,6 +72,11 @@ impl OrderEventKind {
             Self::LinesRefunded,
             Self::Returned,
             Self::Reversed,
+            Self::Committed,
+            Self::PartlyPaid,
+            Self::Edited,
+            Self::Picked,
+            Self::Ready,
         ])
     }
 }
@@ -96,6 +111,9 @@ pub struct OrderEvent {
     /// The fulfillment, refund or return, if the event concerns one.
     #[serde(skip)]
     pub detail: Option<Box<OrderEventDetail>>,
+    /// From model version 7 on, the stores in which the order has a line, or had one before this event replaced its lines.
+    #[serde(skip)]
+    pub stores: Vec<StoreId>,
 }
 
 /// One record of the ledger. Each takes one sequence number.

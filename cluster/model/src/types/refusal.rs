@@ -4,9 +4,9 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, Amount, ChangedTotal, DeadLetterId, GroupId, HoldId, HoldStatus, Irreversible, OrderId, OrderPart,
-    OrderStatus, PaymentId, PaymentState, RefundId, RowKey, Seq, Setting, StoreId, SubscriptionId,
-    TransferId, TransferStatus, UnsourcedLine,
+    Actor, Amount, CatalogRefusal, ChangedTotal, DeadLetterId, GroupId, HoldId, HoldStatus, Irreversible,
+    OrderId, OrderPart, OrderStatus, PaymentId, PaymentState, RefundId, RowKey, Seq, Setting, StoreId,
+    SubscriptionId, TransferId, TransferStatus, UnsourcedLine,
 };
 
 /// A requested line (store, item and quantity) that asks for more units than are available.
@@ -446,4 +446,12 @@ pub enum Refusal {
     },
     /// The movement has already been reversed, for another reason.
     AlreadyReversed,
+    /// The command contradicts the catalog, or names what it lacks. It is never stored under an idempotency key.
+    Catalog(CatalogRefusal),
+}
+
+impl From<CatalogRefusal> for Refusal {
+    fn from(cause: CatalogRefusal) -> Self {
+        Self::Catalog(cause)
+    }
 }

@@ -49,6 +49,8 @@ pub struct Original {
     pub(crate) row: RowKey,
     /// The movement's change to the goods on hand.
     pub(crate) delta: i64,
+    /// The pre-ordered units for which it brought the goods.
+    pub(crate) supplied: u64,
     pub(crate) committed_at: UtcMillis,
     pub(crate) occurred_at: Option<UtcMillis>,
     pub(crate) document: Option<Document>,
@@ -81,6 +83,7 @@ impl Original {
             kind: movement.kind,
             row: RowKey { store: movement.store.clone(), item: movement.item.clone() },
             delta: movement.goods_moved(),
+            supplied: movement.supplied_preorders(),
             committed_at: movement.at_utc,
             occurred_at: movement.fact().and_then(|fact| fact.occurred_at),
             document,

@@ -6,8 +6,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ArchiveId, Command, Event, EventId, HoldId, ItemId, OrderId, OrderStatus, Quantity, Reason, Reference,
-    ReversalLookup, Seq, StoreId, TransferId,
+    ArchiveId, Code, Command, CountLookup, Event, EventId, FactKind, HoldId, ItemRef, OrderId, OrderStatus,
+    Quantity, Reason, Reference, ReversalLookup, Seq, StoreId, TransferId,
 };
 
 /// Something that has happened in a store. [`crate::Fact`] has the events that concern only a row.
@@ -26,6 +26,8 @@ pub struct StoreEvent {
     pub reference: Option<Reference>,
     /// For a void, what the leader found in the ledger. The leader replaces any value that a client sends.
     pub(crate) lookup: Option<ReversalLookup>,
+    /// The leader's ledger look-up for a scanned count.
+    pub(crate) count_lookup: Option<CountLookup>,
 }
 
 /// The type of a [`StoreEvent`], with its goods.
@@ -37,14 +39,14 @@ pub enum StoreEventKind {
         /// The order.
         order: OrderId,
         /// The units that left.
-        items: Vec<(ItemId, Quantity)>,
+        items: Vec<(ItemRef, Quantity)>,
     },
     /// Units of a transfer or an expected delivery arrived.
     Receipt {
         /// The transfer or delivery.
         transfer: TransferId,
         /// The item that arrived.
-        item: ItemId,
+        item: ItemRef,
         /// The number of units.
         qty: Quantity,
     },
@@ -53,7 +55,7 @@ pub enum StoreEventKind {
         /// The order.
         order: OrderId,
         /// The item that came back.
-        item: ItemId,
+        item: ItemRef,
         /// The number of units.
         qty: Quantity,
     },
@@ -62,7 +64,7 @@ pub enum StoreEventKind {
         /// The block that has the units, if they were blocked.
         block: Option<HoldId>,
         /// The item that was thrown away.
-        item: ItemId,
+        item: ItemRef,
         /// The number of units.
         qty: Quantity,
     },
@@ -70,6 +72,13 @@ pub enum StoreEventKind {
     Void {
         /// The id of that event, which need not have arrived yet.
         event: EventId,
+    },
+    /// A sale, receipt or count that refers to no record, and names its item by a code.
+    Scan {
+        /// The code that was scanned. The quantities of `kind` count scans of it.
+        code: Code,
+        /// What happened.
+        kind: FactKind,
     },
 }
 
@@ -113,7 +122,7 @@ impl StoreEvent {
     /// An event without a reason or a reference.
     #[must_use]
     pub const fn new(store: StoreId, event: Event, kind: StoreEventKind) -> Self {
-        Self { store, event, kind, reason: None, reference: None, lookup: None }
+        Self { store, event, kind, reason: None, reference: None, lookup: None, count_lookup: None }
     }
 
     /// Converts the event into its command.
@@ -123,13 +132,13 @@ impl StoreEvent {
     }
 
     /// The items that the event moves.
-    pub(crate) fn items(&self) -> impl Iterator<Item = (&ItemId, Quantity)> {
+    pub(crate) fn items(&self) -> impl Iterator<Item = (&ItemRef, Quantity)> {
         let (several, one) = match &self.kind {
             StoreEventKind::Fulfillment { items, .. } => (&items[..], None),
             StoreEventKind::Receipt { item, qty, .. }
             | StoreEventKind::Return { item, qty, .. }
             | StoreEventKind::Waste { item, qty, .. } => (&[][..], Some((item, *qty))),
-            StoreEventKind::Void { .. } => (&[][..], None),
+            StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } => (&[][..], None),
         };
         several.iter().map(|(item, qty)| (item, *qty)).chain(one)
     }
@@ -142,7 +151,7 @@ impl StoreEvent {
             }
             StoreEventKind::Receipt { transfer, .. } => Some(ArchiveId::Transfer(transfer)),
             StoreEventKind::Waste { block, .. } => block.map(ArchiveId::Hold),
-            StoreEventKind::Void { .. } => None,
+            StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } => None,
         }
     }
 }

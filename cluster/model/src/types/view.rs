@@ -94,7 +94,15 @@ impl RowView {
     /// Whether more is reserved or sold than the stock and the backorder limit cover.
     #[must_use]
     pub const fn oversold(&self) -> bool {
-        self.available.saturating_add_unsigned(self.policy.backorder_limit) < 0
+        self.short_by() > 0
+    }
+
+    /// The promised units that neither stock, the backorder limit nor pre-ordered deliveries cover.
+    #[must_use]
+    pub const fn short_by(&self) -> u64 {
+        let allowed = self.policy.backorder_limit.saturating_add(self.detail.preordered);
+        let covered = self.available.saturating_add_unsigned(allowed);
+        if covered < 0 { covered.unsigned_abs() } else { 0 }
     }
 }
 
@@ -212,6 +220,9 @@ impl OrderView {
             (self.hold.owner, self.reference, self.payments) = (None, None, Vec::new());
         }
         let Some(detail) = &mut self.detail else { return };
+        detail.backorders.retain(|waiting| stores.contains(&waiting.row.store));
+        detail.progress.take_if(|_| self.hold.lines.is_empty());
+        detail.progress.iter_mut().for_each(|progress| progress.restrict_to(stores));
         let has_own_lines = |lines: &mut Vec<Line>| {
             lines.retain(|line| stores.contains(&line.store));
             !lines.is_empty()

@@ -5,6 +5,7 @@
 
 mod args;
 mod fulfillment;
+mod order_life;
 mod queries;
 mod requests;
 mod shop_floor;

@@ -3,8 +3,9 @@
 use std::fmt::{Debug, Display};
 
 use holdfast_model::{
-    HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection, OrderStatus, OrderView,
-    Owed, PaymentState, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
+    CatalogFilter, HoldFilter, HoldKind, HoldStatus, Inventory, ItemId, OrderQuery, OrderSelection,
+    OrderStatus, OrderView, Owed, PaymentState, RowFilter, Scan, StoreId, TransferFilter, TransferStatus,
+    UtcMillis,
 };
 
 use super::args::{Args, Failure};
@@ -21,6 +22,25 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
                 .row(&key.store, &key.item)
                 .iter()
                 .map(|row| format!("{} incoming {}", key.show(), row.detail.incoming))
+                .collect()
+        }
+        "barcode" => {
+            let found = inventory.item_with_code(&args.word("a code")?.parse()?);
+            found.iter().map(|(entry, qty)| format!("{} of {}", qty.get(), entry.show())).collect()
+        }
+        "search" => {
+            let mut filter = CatalogFilter::default();
+            filter.only_kits = args.flag("kits");
+            filter.words = args.more().unwrap_or_default();
+            let page = inventory.freeze_catalog().find(
+                &filter,
+                args.parse("after")?,
+                args.parse("limit")?.unwrap_or(100),
+            );
+            page.items
+                .iter()
+                .map(Show::show)
+                .chain(page.next.map(|next| format!("more after {next}")))
                 .collect()
         }
         "refund_keys" => refund_keys(&inventory.order(args.order()?).ok_or("no such order")?),
@@ -50,8 +70,9 @@ fn availability(inventory: &Inventory, args: &mut Args) -> Result<Vec<String>, F
         None => args.all("store")?,
     };
     let names = items.iter().flat_map(|item| stores.iter().map(move |store| format!("{store}/{item}")));
+    let due = args.parse("until")?.map(|until| inventory.now().to_utc(0)..=UtcMillis(until));
     let pairs = inventory
-        .availability(&items, &stores)
+        .availability_accepting(&items, &stores, due.as_ref())
         .into_iter()
         .map(|pair| pair.map_or_else(nothing, |pair| pair.show()));
     Ok(names.zip(pairs).map(|(name, pair)| format!("{name} {pair}")).collect())
@@ -87,13 +108,21 @@ fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String
             lines
         }
         "find_orders" => {
-            let reference = args.parse("ref")?;
+            let (reference, owner) = (args.parse("ref")?, args.parse("owner")?);
             let mut query = OrderQuery::default();
-            let others =
-                [OrderSelection::RefundDue, OrderSelection::Open, OrderSelection::AwaitingFulfillment];
+            let others = [
+                OrderSelection::RefundDue,
+                OrderSelection::Open,
+                OrderSelection::AwaitingFulfillment,
+                OrderSelection::ReadyToPick,
+                OrderSelection::Ready,
+            ];
             let status = variant(args, OrderStatus::all()).map(OrderSelection::Status);
             query.selection = status.or_else(|| variant(args, others)).unwrap_or_default();
             (query.reference, query.stores, query.item) = (reference.as_ref(), stores, item);
+            query.owner = owner.as_ref();
+            query.created_before = args.parse("created_before")?.map(UtcMillis);
+            query.ready_before = args.parse("ready_before")?.map(UtcMillis);
             page(inventory.scan_orders(&query, args.parse("after")?, limit))
         }
         _ => {

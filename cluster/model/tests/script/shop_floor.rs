@@ -1,9 +1,11 @@
 //! Parses the script commands, command options and scope checks that model version 7 adds.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use holdfast_model::{
-    Command, CommandOptions, Line, Reverse, RowKey, Seq, StoreEvent, StoreEventKind, StoreId, UtcMillis,
+    Command, CommandOptions, FactKind, ItemId, ItemRef, Line, ReceiptKind, Reverse, RowKey, Seq, SignalBasis,
+    StoreEvent, StoreEventKind, StoreId, UtcMillis,
 };
 
 use super::args::{self, Args, Failure};
@@ -24,25 +26,43 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         "handed_over" => {
             let (order, lines) = (args.order()?, args.lines()?);
             let store = lines.first().ok_or("a line is missing")?.store.clone();
-            let items = lines.into_iter().map(|line| (line.item, line.qty)).collect();
+            let items = lines.into_iter().map(|line| (goods(line.item), line.qty)).collect();
             (store, StoreEventKind::Fulfillment { order, items })
         }
         "delivered" => {
             let (transfer, Line { store, item, qty }) = (args.transfer()?, one_line(args)?);
-            (store, StoreEventKind::Receipt { transfer, item, qty })
+            (store, StoreEventKind::Receipt { transfer, item: goods(item), qty })
         }
         "brought_back" => {
             let (order, Line { store, item, qty }) = (args.order()?, one_line(args)?);
-            (store, StoreEventKind::Return { order, item, qty })
+            (store, StoreEventKind::Return { order, item: goods(item), qty })
         }
         "waste" => {
             let Line { store, item, qty } = one_line(args)?;
-            (store, StoreEventKind::Waste { block: args.parse("block")?.map(args::hold), item, qty })
+            (
+                store,
+                StoreEventKind::Waste { block: args.parse("block")?.map(args::hold), item: goods(item), qty },
+            )
         }
-        _ => return Ok(None),
+        "scan" => {
+            let (store, code) = (args.word("a store")?.parse()?, args.word("a code")?.parse()?);
+            let kind = match args.word("sale, receipt or count")?.as_str() {
+                "sale" => FactKind::Sale(args.quantity()?),
+                "receipt" => FactKind::Receipt(args.quantity()?, ReceiptKind::Delivery),
+                _ => FactKind::Count { counted: args.number("what was counted")?, as_of_seq: None },
+            };
+            (store, StoreEventKind::Scan { code, kind })
+        }
+        _ => return super::order_life::command(name, args),
     };
     let event = event(args)?.ok_or("event= is missing")?;
     Ok(Some(StoreEvent::new(store, event, kind).into_command()))
+}
+
+/// An item that is written `code.CODE` stands for that code.
+fn goods(item: ItemId) -> ItemRef {
+    let code = item.as_str().strip_prefix("code.").and_then(|code| code.parse().ok());
+    code.map_or(ItemRef::Id(item), ItemRef::Code)
 }
 
 fn one_line(args: &mut Args) -> Result<Line, Failure> {
@@ -50,7 +70,7 @@ fn one_line(args: &mut Args) -> Result<Line, Failure> {
     Ok(line)
 }
 
-/// Parses the command options `occurred=`, `force`, `from_block=`, `if_hold=` and `if_open=`.
+/// Parses the options that any command may have.
 pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     let mut options = CommandOptions::default();
     options.occurred_at = args.parse("occurred")?.map(UtcMillis);
@@ -58,6 +78,17 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     options.from_block = args.parse("from_block")?.map(args::hold);
     options.if_hold = args.parse("if_hold")?.map(args::hold);
     options.if_open_qty = args.parse("if_open")?;
+    options.accept_until = args.parse("until")?.map(UtcMillis);
+    options.forced =
+        args.all::<String>("forced")?.iter().map(|row| args::row(row)).collect::<Result<_, _>>()?;
+    let labels = args.all::<String>("label")?.into_iter().map(|label| (label.clone(), label.to_uppercase()));
+    options.metadata = labels.collect::<BTreeMap<_, _>>().try_into()?;
+    options.partial = args.flag("deposit");
+    options.no_refund = args.flag("no_refund");
+    options.allow_excess = args.flag("excess");
+    options.signal_basis = args
+        .take("basis")
+        .map(|basis| if basis == "shelf" { SignalBasis::Shelf } else { SignalBasis::Sellable });
     Ok(options)
 }
 

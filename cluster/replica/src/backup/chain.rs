@@ -173,12 +173,25 @@ pub fn check_file(path: &Path) -> io::Result<Head> {
 fn scan(path: &Path) -> io::Result<BackupFile> {
     let (head, mut reader) = record::open(path)?;
     let name = path.display().to_string();
+    let points = head.base.into_iter().chain([head.end]);
+    let positions = points.flat_map(|point| [point.index, point.seq.0, point.archived.0]);
+    check_positions(positions.chain([head.ledger_start.0, head.archive_start.0]))
+        .map_err(|what| invalid_backup(&name, what))?;
     let mut validator = FileValidator::new(&head);
     while let Some(item) = reader.next()? {
         validator.take(item).map_err(|what| invalid_backup(&name, what))?;
     }
     validator.check(&head).map_err(|what| invalid_backup(&name, what))?;
     Ok(BackupFile { path: path.to_owned(), head, state: validator.state, lost: validator.lost })
+}
+
+/// The highest log index, sequence number or archive position that a backup may contain. No cluster gets that far, and counting on
+/// from it cannot overflow.
+const MAX_POSITION: u64 = u64::MAX / 2;
+
+fn check_positions(positions: impl IntoIterator<Item = u64>) -> Result<(), String> {
+    let impossible = positions.into_iter().find(|position| *position > MAX_POSITION);
+    impossible.map_or(Ok(()), |position| Err(format!("the position {position} is out of range")))
 }
 
 /// Checks the records of one file for order and completeness as they are read.
@@ -210,6 +223,7 @@ impl FileValidator {
     fn take(&mut self, item: Item) -> Result<(), String> {
         match item {
             Item::Entry { index, .. } => {
+                check_positions([index])?;
                 if self.first_entry.is_some() && index != self.next_entry {
                     return Err(format!("log entry {index} is out of order"));
                 }
@@ -218,12 +232,14 @@ impl FileValidator {
                 self.counts.entries += 1;
             }
             Item::State(head) => {
+                check_positions(head.index.into_iter().chain([head.seq.0]))?;
                 if self.state.replace(*head).is_some() {
                     return Err("it contains two snapshots".to_owned());
                 }
             }
             Item::Chunk(_) => self.counts.chunks += 1,
             Item::Block { first, bytes } => {
+                check_positions([first.0])?;
                 let records = Ledger::records_in(&bytes).map_err(|error| error.to_string())?;
                 let follows = (first.0..).zip(&records).all(|(seq, record)| record.seq().0 == seq);
                 let last = records.last().map_or(Seq(0), holdfast_model::Record::seq);
@@ -246,6 +262,7 @@ impl FileValidator {
     fn take_archive_block(&mut self, bytes: &[u8]) -> Result<(), String> {
         let (BlockHeader { first, last, .. }, records) = block::decode(bytes)
             .map_err(|_| format!("the block after archived record {} is corrupt", self.archived))?;
+        check_positions([last.0])?;
         if last <= self.archived || first > self.archived.next() {
             return Err(format!(
                 "the block of archived record {first} does not follow archived record {}",

@@ -90,6 +90,25 @@ fn intact_backups_verify() {
     assert_eq!(read(&pair()), Some(inventory(12).0.digest().total()));
 }
 
+#[test]
+fn a_position_at_the_end_of_the_integer_range_is_rejected() {
+    let saved = inventory(SNAPSHOT_INDEX).0.freeze();
+    let state = StateHead { index: Some(u64::MAX), seq: saved.last_seq(), digest: saved.digest() };
+    for item in [
+        Item::Entry { index: u64::MAX, bytes: Bytes::new() },
+        Item::State(Box::new(state)),
+        Item::Block { first: Seq(u64::MAX), bytes: codec::encode(&inventory(1).1[0]).into() },
+    ] {
+        let mut bytes = backup(None, Seq(1), 8);
+        bytes.truncate(bytes.iter().position(|byte| *byte == b'\n').unwrap() + 1);
+        item.put(&mut bytes);
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, bytes).unwrap();
+        let error = super::check_file(file.path()).unwrap_err().to_string();
+        assert!(error.contains("out of range"), "{error}");
+    }
+}
+
 proptest! {
     #![proptest_config(cases(4))]
 

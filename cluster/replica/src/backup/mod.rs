@@ -22,6 +22,7 @@ mod partial_entry;
 mod record;
 mod restore;
 mod source;
+mod staging;
 mod state;
 
 use std::io;

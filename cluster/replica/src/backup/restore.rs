@@ -2,7 +2,6 @@
 //! therefore a new feed epoch, so consumers of the old feed notice the change and restart from a snapshot.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -10,6 +9,7 @@ use bytes::Bytes;
 use holdfast_model::{ArchiveBounds, ClusterTime, Frozen, Seq, UtcMillis};
 
 use super::chain::Chain;
+use super::staging::Staging;
 use super::state::{Target, at_utc};
 use crate::host::file_disk::FileDisk;
 use crate::storage::LEDGER_DIR;
@@ -45,7 +45,7 @@ pub struct Restored {
 ///
 /// # Errors
 /// Fails with a one-line message if the chain does not cover the target, or if a directory already exists or cannot be written.
-/// An unfinished directory keeps the extension `.partial` and can be deleted.
+/// A failed restore leaves no data directory behind.
 pub fn restore(
     chain: &Chain,
     target: Target,
@@ -73,22 +73,18 @@ pub fn restore(
     };
     let frozen = state.inventory.freeze();
     let head = SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
-    fs::create_dir_all(into)?;
-    let (mut dirs, mut trimmed_archived_records) = (Vec::new(), 0);
+    let (mut staging, mut trimmed_archived_records) = (Staging::lock(into)?, 0);
     for peer in peers.values() {
-        let dir = place(&peer.member);
-        let partial = dir.with_extension("partial");
-        let at = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", partial.display()));
-        fs::create_dir(&partial).map_err(at)?;
-        fill_ledger(chain, &frozen, &partial.join(LEDGER_DIR)).map_err(at)?;
-        trimmed_archived_records = fill_archive(chain, frozen.archive_bounds(), &partial).map_err(at)?;
-        let disk = FileDisk::open(&partial)?;
-        Identity::open_or_create(disk.clone(), peer.member.id, peer.incarnation)?.found(cluster)?;
-        Snapshots::open(disk)?.write(head.clone(), &frozen)?;
-        fs::rename(&partial, &dir).map_err(at)?;
-        File::open(into)?.sync_all()?;
-        dirs.push(dir);
+        trimmed_archived_records = staging.build(&place(&peer.member), |dir| {
+            fill_ledger(chain, &frozen, &dir.join(LEDGER_DIR))?;
+            let trimmed = fill_archive(chain, frozen.archive_bounds(), dir)?;
+            let disk = FileDisk::open(dir)?;
+            Identity::open_or_create(disk.clone(), peer.member.id, peer.incarnation)?.found(cluster)?;
+            Snapshots::open(disk)?.write(head.clone(), &frozen)?;
+            Ok(trimmed)
+        })?;
     }
+    let dirs = staging.publish()?;
     let api_keys = state.inventory.api_keys().iter().map(|key| key.name.to_string()).collect();
     Ok(Restored {
         cluster,
@@ -194,6 +190,8 @@ impl BlockBatch<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use tempfile::TempDir;
 
     use super::super::fuzz::backup;

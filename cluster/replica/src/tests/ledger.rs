@@ -73,6 +73,7 @@ fn the_largest_order_event_survives_a_reopening() {
     let detail =
         (OrderPart::Fulfillment("parcel".parse().unwrap()), (0..10_000).map(line).collect::<Vec<_>>());
     let event = Record::Order(OrderEvent {
+        stores: Vec::new(),
         seq: Seq(21),
         at: ClusterTime(21),
         at_utc: UtcMillis(21),

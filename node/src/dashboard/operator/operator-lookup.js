@@ -36,7 +36,7 @@ function lookUp(text) {
   /** @type {Results} */
   const results = { text, found: new Map(), isCut: false, isTrimmed: false, ledgerUpto: 0 };
   current = results;
-  if (!text) return show(results, "Enter an id, a reference, or a hold's owner.");
+  if (!text) return show(results, "Enter an id, a reference, or an owner.");
   void run(results, async () => {
     const matches = await search(text);
     addMatches(results, matches);

@@ -4,19 +4,22 @@
 import { h, number, rowButton } from "./dom.js";
 import { kindLabel, quantityLabel } from "./operator-movements.js";
 
-/** @typedef {"granted" | "reserved" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
-/** @typedef {{ storeId: string, itemId: string } & Partial<Record<Counter, number>>} Line */
+/** @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
+/** @typedef {{ storeId: string, itemId: string, expectedAt?: string } & Partial<Record<Counter, number>>} Line */
+/** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
 /** @typedef {{ status: string, holdId: string, owner: string | null, expiresAt: string | null, lines: Line[] }} Reservation */
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: { paymentId: string, status: string }[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
- *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string, lines: unknown[] }[] }} Order
+ *   payments: { paymentId: string, status: string, partial?: boolean }[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
+ *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string, lines: unknown[] }[], createdAt?: string,
+ *   committedAt?: string, paidAt?: string, metadata?: Record<string, string>, ready?: { storeId: string, readyAt: string }[],
+ *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[] }} Order
  */
 /**
  * @typedef {{ transferId: string, status: string, kind?: string, supplier?: string, expectedAt?: string, itemId: string,
  *   fromStoreId: string, toStoreId: string, qty: number, received: number, inTransit: number, shortfall: number,
- *   returned: number, fromBlockId?: string, blockId?: string }} Transfer
+ *   returned: number, excess?: number, fromBlockId?: string, blockId?: string }} Transfer
  */
 /**
  * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, reason?: string,
@@ -32,6 +35,8 @@ import { kindLabel, quantityLabel } from "./operator-movements.js";
 const COUNTERS = [
   ["granted", "Granted"],
   ["reserved", "Reserved"],
+  ["picked", "Picked"],
+  ["backordered", "Backordered"],
   ["confirmed", "Sold"],
   ["released", "Released"],
   ["expired", "Expired"],
@@ -67,7 +72,8 @@ export function recordCard(found, lookUp) {
   switch (found.type) {
     case "order": {
       const order = found.record;
-      const status = order.refundDue ? `${order.status}, refund due` : order.status;
+      const isUnpaid = order.committedAt && !order.paidAt && order.status !== "CANCELLED";
+      const status = [order.status, isUnpaid && "unpaid", order.refundDue && "refund due"].filter(Boolean).join(", ");
       return card("Order", id, status, [...orderFacts(order), ["Hold", link(order.holdId)]], lineTable(order.lines, id));
     }
     case "hold": {
@@ -98,6 +104,12 @@ export function recordCard(found, lookUp) {
  */
 const partLabel = (id, lines) => (lines.length === 0 ? `${id} (reversed)` : id);
 
+/** @type {(lines: Units[], sign: string) => string[]} */
+const unitLabels = (lines, sign) => lines.map(({ storeId, itemId, qty }) => `${sign}${number(qty)} ${storeId}/${itemId}`);
+
+/** @type {(id: string, added: Units[], removed: Units[]) => string} */
+const changeLabel = (id, added, removed) => `${id} (${[...unitLabels(added, "+"), ...unitLabels(removed, "−")].join(", ") || "same units"})`;
+
 /**
  * @param {Order} order
  * @returns {Fact[]}
@@ -106,11 +118,19 @@ function orderFacts(order) {
   return [
     ["Reference", order.reference],
     ["Owner", order.owner],
+    ["Placed", dateTime(order.createdAt)],
+    ["Committed", dateTime(order.committedAt)],
+    ["Paid", dateTime(order.paidAt)],
+    ["Ready", order.ready?.map(({ storeId, readyAt }) => `${storeId} since ${dateTime(readyAt)}`).join("; ")],
+    ["Expected", order.lines.flatMap(({ storeId, itemId, expectedAt }) => (expectedAt ? `${storeId}/${itemId} on ${dateTime(expectedAt)}` : [])).join("; ")],
     ["Pay by", order.status === "PLACED" ? dateTime(order.expiresAt) : null],
-    ["Payments", order.payments.map(({ paymentId, status }) => `${paymentId} (${words(status)})`).join(", ")],
+    ["Payments", order.payments.map(({ paymentId, status, partial }) => `${paymentId} (${partial ? "partial, " : ""}${words(status)})`).join(", ")],
     ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],
     ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
     ["Returns", order.returns?.map(({ returnId, lines }) => partLabel(returnId, lines)).join(", ")],
+    ["Edits", order.edits?.map(({ editId, added, removed }) => changeLabel(editId, added, removed)).join(", ")],
+    ["Cancelled without a refund", order.cancellations?.map(({ refundId, lines }) => changeLabel(refundId, [], lines)).join(", ")],
+    ["Metadata", Object.entries(order.metadata ?? {}).map(([key, value]) => `${key}: ${value}`).join("; ")],
   ];
 }
 
@@ -126,6 +146,7 @@ function transferFacts(transfer) {
     ["Quantity", number(transfer.qty)],
     ["In transit", number(transfer.inTransit)],
     ["Received", number(transfer.received)],
+    ["Excess", transfer.excess ? number(transfer.excess) : null],
     ["Shortfall", transfer.shortfall > 0 ? number(transfer.shortfall) : null],
     ["Returned", transfer.returned > 0 ? number(transfer.returned) : null],
     ["From block", transfer.fromBlockId],

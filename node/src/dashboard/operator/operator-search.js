@@ -16,8 +16,6 @@ const LEDGER_WINDOW = 100_000;
 const MAX_MOVEMENTS = 10_000;
 
 const ID = /^(?:([OHT])-)?([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})$/i;
-/** Other text cannot be a hold's owner, and the node would reject the query. */
-const OWNER = /^(?!\.\.?$)[A-Za-z0-9_.:~@+=,-]{1,64}$/;
 const HOLD_STATUSES = ["HELD", "CONFIRMED", "RELEASED", "EXPIRED"];
 
 /** @type {Record<string, { type: Found["type"], path: string }>} */
@@ -61,7 +59,20 @@ async function list(type, filter) {
 }
 
 /**
- * Searches by id, and otherwise by an order's or transfer's reference or a hold's owner. A reference may itself be a UUID.
+ * @param {string} owner
+ * @returns {Promise<Matches[]>} Nothing if the node rejects the text as an owner, because it may still be a reference.
+ */
+async function byOwner(owner) {
+  try {
+    return await Promise.all([list("order", { owner }), ...HOLD_STATUSES.map((status) => list("hold", { owner, status }))]);
+  } catch (error) {
+    if (/** @type {{ status?: number }} */ (error).status === 400) return [];
+    throw error;
+  }
+}
+
+/**
+ * Searches by id, and otherwise by an order's or transfer's reference or by an owner. A reference may itself be a UUID.
  * @param {string} text
  * @returns {Promise<Matches & { isById: boolean }>}
  */
@@ -72,8 +83,7 @@ export async function search(text) {
     const found = (await Promise.all(prefixes.map((one) => byId(`${one}-${uuid.toLowerCase()}`)))).flat();
     if (found.length > 0) return { found, isCut: false, isById: true };
   }
-  const holds = OWNER.test(text) ? HOLD_STATUSES.map((status) => list("hold", { owner: text, status })) : [];
-  const lists = await Promise.all([list("order", { reference: text }), list("transfer", { reference: text }), ...holds]);
+  const lists = (await Promise.all([list("order", { reference: text }), list("transfer", { reference: text }), byOwner(text)])).flat();
   return { found: lists.flatMap((one) => one.found), isCut: lists.some((one) => one.isCut), isById: false };
 }
 

@@ -8,8 +8,10 @@ import { Failed, ask, asked, rowPath } from "./api.js";
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   oversold: boolean, retired: boolean, lastSeq: number }} Row
- * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number }} Line
- * @typedef {{ orderId: string, holdId: string, reference?: string | null, lines: Line[] }} Order
+ * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
+ *   expectedAt?: string }} Line
+ * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, lines: Line[],
+ *   ready?: { storeId: string, readyAt: string }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
  *   received: number, inTransit: number, fromBlockId?: string }} Transfer
@@ -171,11 +173,19 @@ export const hasRole = (caller, role) => caller.roles.includes("admin") || calle
 export const openLines = (record, store) => record.lines.filter((line) => line.storeId === store && line.reserved > 0);
 
 /**
- * Whether the hold or order at `path` still has exactly the open units that `lines` show.
+ * The open units of a line for which the store has the goods.
+ * @param {Line} line
+ */
+export const unitsInStore = (line) => line.reserved - (line.backordered ?? 0);
+
+/**
+ * Whether the hold or order at `path` still has exactly the open units that `lines` show, and no fewer goods for them.
  * @type {(path: string, lines: Line[]) => Promise<boolean>}
  */
 export async function hasOpenUnits(path, lines) {
   /** @type {{ lines: Line[] }} */
   const record = await ask(path);
-  return lines.every((seen) => openLines(record, seen.storeId).some((line) => line.itemId === seen.itemId && line.reserved === seen.reserved));
+  /** @type {(line: Line, seen: Line) => boolean} */
+  const isAsSeen = (line, seen) => line.itemId === seen.itemId && line.reserved === seen.reserved && unitsInStore(line) >= unitsInStore(seen);
+  return lines.every((seen) => openLines(record, seen.storeId).some((line) => isAsSeen(line, seen)));
 }

@@ -81,7 +81,7 @@ function balance(row) {
     { class: "s-sum", id: "store-balance" },
     term("onHand", "", "On hand", row.onHand, "in the store"),
     term("held", "−", "Held", row.reserved - row.committed - row.blocked, "in baskets, not yet paid"),
-    term("committed", "−", "Committed", row.committed, "paid, to be picked"),
+    term("committed", "−", "Committed", row.committed, "ordered, to be picked"),
     term("blocked", "−", "Blocked", row.blocked, "damaged or recalled"),
     term("available", "=", "Available", row.available),
     term("safetyStock", "−", "Safety stock", row.safetyStock, "kept in reserve"),

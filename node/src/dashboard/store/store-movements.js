@@ -29,7 +29,7 @@ const KINDS = {
   POLICY: ["Settings changed", 0],
   RETIRED: ["Taken off sale", 0],
   REACTIVATED: ["Put back on sale", 0],
-  COMMITTED: ["Paid, to be picked", 0],
+  COMMITTED: ["Ordered, to be picked", 0],
   BLOCKED: ["Blocked", 0],
   WRITTEN_OFF: ["Written off", -1],
   EXPECTED: ["Delivery announced", 0],

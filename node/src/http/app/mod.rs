@@ -40,6 +40,7 @@ struct Inner {
     bodies: BodyBudgets,
     backups: Arc<Semaphore>,
     audit_turn: Arc<tokio::sync::Mutex<()>>,
+    catalog_search_turn: Arc<tokio::sync::Mutex<()>>,
     last_backup: LastBackup,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
@@ -80,6 +81,7 @@ impl App {
             bodies,
             backups,
             audit_turn: Arc::default(),
+            catalog_search_turn: Arc::default(),
             last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
@@ -186,6 +188,11 @@ impl App {
     /// time or sequence number.
     pub(crate) fn lookups(&self) -> &LookupLimiter {
         &self.0.lookups
+    }
+
+    /// The lock that lets only one search of the catalog run at a time.
+    pub(crate) fn catalog_search_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
+        Arc::clone(&self.0.catalog_search_turn)
     }
 
     /// The admission state that limits each store to its share of the dead-letter queue.

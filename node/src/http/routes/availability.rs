@@ -5,7 +5,8 @@ use holdfast_api::routes::AvailabilityRoute;
 use holdfast_api::{Availability, AvailabilityQuery, Problem};
 use holdfast_http::response::{HandlerResult, JSON, with_body};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, MAX_PAIRS, Refusal, StoreId};
+use holdfast_replica::wall_clock;
 
 use crate::auth::Principal;
 use crate::http::App;
@@ -27,12 +28,17 @@ async fn availability(State(app): State<App>, principal: Principal, request: Req
     let buffered = BufferedRequest::read(&app, request, MAX_QUERY_BYTES).await?;
     let params = parse_query(&buffered.parts.uri, &[])?;
     let query: AvailabilityQuery = buffered.json()?;
+    let due = query.accepted_times(wall_clock())?;
     await_consistency(&app, &params).await?;
     // One lock covers the group, the rows and the sequence number, so that they agree.
     let (seq, items, stores, pairs) = app.replica().read(|inventory| {
         let (items, stores) = query.resolve(|group| inventory.group(group).map(<[StoreId]>::to_vec))?;
-        let pairs = inventory.availability(&items, &stores);
-        Ok::<_, Problem>((inventory.last_seq(), items, stores, pairs))
+        let rows = (inventory.rows_per_store(&items) * stores.len()) as u64;
+        if rows > MAX_PAIRS {
+            return Err(Problem::from(&Refusal::TooManyPairs { got: rows }));
+        }
+        let pairs = inventory.availability_accepting(&items, &stores, due.as_ref());
+        Ok((inventory.last_seq(), items, stores, pairs))
     })?;
     principal.may_see_stores(&stores)?;
     let mut bytes = Vec::with_capacity(response_bytes(&items, &stores));

@@ -11,9 +11,11 @@ use holdfast_api::routes::FeedRoute;
 use holdfast_api::{Cursor, CursorError, EVENT_STREAM, ErrorCode, NDJSON, Problem, header};
 use holdfast_http::response::{HandlerResult, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::StoreId;
+use holdfast_model::{Inventory, SHOP_FLOOR_VERSION, StoreId};
 
-use crate::feed::{FeedQuery, Format, Reader, SnapshotKind, SnapshotStream, SubscribeOptions};
+use crate::auth::Principal;
+use crate::errors::of_read_error;
+use crate::feed::{FeedQuery, Filter, Format, Reader, SnapshotKind, SnapshotStream, SubscribeOptions};
 use crate::http::App;
 use crate::http::read_path::{await_consistency, parse_query};
 
@@ -28,7 +30,7 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerResult {
+async fn feed(State(app): State<App>, principal: Principal, uri: Uri, headers: HeaderMap) -> HandlerResult {
     let format = Format::of(&headers).ok_or_else(|| {
         Problem::new(
             ErrorCode::NotAcceptable,
@@ -40,10 +42,32 @@ async fn feed(State(app): State<App>, uri: Uri, headers: HeaderMap) -> HandlerRe
     let room = app.feed().admit()?;
     let epoch = app.feed().epoch()?;
     let after = app.feed().start(cursor, &epoch, app.request_timeout()).await?;
-    let filter = Arc::new(asked.filter);
+    if asked.filter.needs_order_stores() {
+        check_events_have_stores(&app).await?;
+    }
+    let filter = Arc::new(Filter { scope: principal.0.and_then(|caller| caller.stores), ..asked.filter });
     let seat = app.feed().join(filter.clone(), after);
     let reader = Reader::new(SubscribeOptions { filter, format, epoch }, seat, after, room);
     Ok(stream(format.content_type(), reader.into_body()))
+}
+
+/// Refuses a subscription to a store's order events while the cluster does not record their stores, because it would stay silent.
+async fn check_events_have_stores(app: &App) -> Result<(), Problem> {
+    let version = || app.replica().read(Inventory::model_version);
+    if version() < SHOP_FLOOR_VERSION {
+        // This node may not have applied the new version yet.
+        app.replica().read_barrier(app.request_timeout()).await.map_err(|error| of_read_error(&error))?;
+    }
+    match version() {
+        SHOP_FLOOR_VERSION.. => Ok(()),
+        version => Err(Problem::new(
+            ErrorCode::ModelVersion,
+            format!(
+                "selecting order events by store needs model version {SHOP_FLOOR_VERSION}, and the cluster is at {version}; \
+                 finish the upgrade, or subscribe without storeId"
+            ),
+        )),
+    }
 }
 
 /// The cursor to resume from. `Last-Event-ID` overrides the `after` parameter, because a client reconnects with its original URL.
@@ -67,7 +91,7 @@ async fn snapshot(State(app): State<App>, uri: Uri) -> HandlerResult {
     let room = app.feed().admit_snapshot()?;
     await_consistency(&app, &params).await?;
     let epoch = app.feed().epoch()?;
-    let frozen = app.replica().read(holdfast_model::Inventory::freeze);
+    let frozen = app.replica().read(Inventory::freeze);
     let stock = SnapshotStream::new(app.feed().clone(), frozen, (what, store), epoch, room);
     Ok(stream(NDJSON, stock.into_body()))
 }

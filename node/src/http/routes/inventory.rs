@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
-    Adjustment, Count, ErrorCode, LineConfirmation, NewSku, OrdersAtRisk, Problem, Receive, Release, Reserve,
-    Retire, Row, RowPage, RowPolicy, Sale,
+    Adjustment, Count, ErrorCode, LineConfirmation, LineReservation, NewSku, OrdersAtRisk, Problem, Receive,
+    Release, Retire, Row, RowPage, RowPolicy, Sale,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -125,12 +125,11 @@ async fn orders_at_risk(
     if !row.oversold() {
         return Ok(json(200, &OrdersAtRisk::new(0, Vec::new(), None)));
     }
-    let short_by = row.available.saturating_add_unsigned(row.policy.backorder_limit).unsigned_abs();
     let mut query = OrderQuery::default();
     query.selection = OrderSelection::Open;
     (query.stores, query.item) = (Some(std::slice::from_ref(&store)), Some(&item));
     let page = order_page(&app, &principal, &query, after, limit).await?;
-    Ok(json(200, &OrdersAtRisk::new(short_by, page.orders, page.next)))
+    Ok(json(200, &OrdersAtRisk::new(row.short_by(), page.orders, page.next)))
 }
 
 /// Builds a command from the request body and the row in the path, and executes it.
@@ -158,7 +157,7 @@ pub async fn reserve_row(
     row: Result<(StoreId, ItemId), Problem>,
     request: Request,
 ) -> HandlerResult {
-    let command = |body: Reserve, store, item| Ok(body.into_command(store, item));
+    let command = |body: LineReservation, store, item| body.into_command(store, item).map_err(malformed);
     on_row(app, row, request, "reserve", true, command).await
 }
 

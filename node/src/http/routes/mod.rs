@@ -7,6 +7,7 @@ mod backup;
 mod batch;
 mod blocks;
 mod calls;
+mod catalog;
 mod cluster;
 mod dispatch;
 mod feed;
@@ -54,6 +55,7 @@ fn all() -> Routes<App> {
         .merge(blocks::routes())
         .merge(availability::routes())
         .merge(groups::routes())
+        .merge(catalog::routes())
         .merge(transfers::routes())
         .merge(orders::routes())
         .merge(registry::routes())

@@ -1,16 +1,18 @@
-//! Handlers for `/orders`: placing, finding, changing, paying, fulfilling, cancelling, refunding and returning.
+//! Handlers for `/orders`: placing, finding, changing, paying, committing, picking, fulfilling, cancelling, refunding and returning.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
-    CancelOrder, ErrorCode, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage,
-    Problem, ReportPayment, ReportRefund, order_selections,
+    CancelOrder, CommitOrder, ErrorCode, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order,
+    OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, order_selections, time,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ClusterTime, Command, ItemId, OrderId, OrderQuery, OrderView, Reference, StoreId};
+use holdfast_model::{
+    ClusterTime, Command, ItemId, OrderId, OrderQuery, OrderView, Owner, Reference, StoreId,
+};
 use serde::de::DeserializeOwned;
 
 use super::holds::refresh_expiry;
@@ -34,6 +36,8 @@ pub fn routes() -> Routes<App> {
         OrderRoute::Extend => endpoint(extend),
         OrderRoute::Fulfil => endpoint(fulfil),
         OrderRoute::Return => endpoint(take_back),
+        OrderRoute::Pick => endpoint(pick),
+        OrderRoute::Commit => endpoint(commit),
     })
 }
 
@@ -45,13 +49,29 @@ async fn place(State(app): State<App>, request: Request) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["status", "storeId", "itemId", "reference", "after", "limit"])?;
+    let params = parse_query(
+        &uri,
+        &[
+            "status",
+            "storeId",
+            "itemId",
+            "reference",
+            "owner",
+            "createdBefore",
+            "readyBefore",
+            "after",
+            "limit",
+        ],
+    )?;
     let selection = choice(&params, "status", order_selections())?.unwrap_or_default();
     let (after, limit) = (params.number("after")?, params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     let reference = params.id::<Reference>("reference")?;
+    let owner = params.id::<Owner>("owner")?;
+    let time = |name| time::parse_member(name, params.text(name)).map_err(malformed);
     let mut query = OrderQuery::default();
-    (query.selection, query.reference) = (selection, reference.as_ref());
+    (query.created_before, query.ready_before) = (time("createdBefore")?, time("readyBefore")?);
+    (query.selection, query.reference, query.owner) = (selection, reference.as_ref(), owner.as_ref());
     (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
     Ok(json(200, &order_page(&app, &principal, &query, after, limit).await?))
@@ -155,4 +175,13 @@ async fn fulfil(State(app): State<App>, Path(order): Path<String>, request: Requ
 async fn take_back(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: NewReturn, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/returns", command).await
+}
+
+async fn pick(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    on_order(&app, &order, request, "orders/picks", OrderPicks::into_command).await
+}
+
+async fn commit(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    let command = |body: CommitOrder, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/commit", command).await
 }

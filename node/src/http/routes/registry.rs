@@ -122,7 +122,16 @@ async fn requeue_letter(State(app): State<App>, Path(text): Path<String>, reques
 }
 
 async fn remove_letter(State(app): State<App>, Path(text): Path<String>, request: Request) -> HandlerResult {
-    on_letter(&app, &text, request, "dead-letters/delete", LetterAction::Remove).await
+    let store = text.parse().ok().and_then(|letter| {
+        app.replica()
+            .read(|inventory| inventory.dead_letter(letter))
+            .map(|found| DeadLetter::from(&found).store_id)
+    });
+    let response = on_letter(&app, &text, request, "dead-letters/delete", LetterAction::Remove).await?;
+    if let Some(store) = store.filter(|_| response.status().is_success() && app.replica().leads()) {
+        tracing::info!(letter = text, store, "a dead letter was deleted");
+    }
+    Ok(response)
 }
 
 async fn letters(State(app): State<App>, uri: Uri) -> HandlerResult {

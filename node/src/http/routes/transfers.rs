@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
-    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferClosure, TransferPage,
-    TransferReceipt, transfer_status_name,
+    ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferChange, TransferClosure,
+    TransferPage, TransferReceipt, transfer_status_name,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -29,7 +29,7 @@ const STATUSES: [TransferStatus; 3] =
 /// The most transfers that one page of a search by reference examines. Each costs a read of the ledger.
 const MAX_SEARCHED_TRANSFERS: usize = 4096;
 
-/// The routes that create, list, read, receive, close and cancel stock transfers.
+/// The routes that create, list, read, change, receive, close and cancel stock transfers.
 pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         TransferRoute::Create => endpoint(new_transfer),
@@ -38,6 +38,7 @@ pub fn routes() -> Routes<App> {
         TransferRoute::Receive => endpoint(receive),
         TransferRoute::Close => endpoint(close),
         TransferRoute::Cancel => endpoint(cancel),
+        TransferRoute::Change => endpoint(change),
     })
 }
 
@@ -150,4 +151,13 @@ async fn close(State(app): State<App>, Path(transfer): Path<String>, request: Re
 
 async fn cancel(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
     on_transfer(&app, &transfer, request, "transfers/cancel", TransferCancellation::into_command).await
+}
+
+async fn change(State(app): State<App>, Path(transfer): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let transfer = id(&transfer)?;
+    let body: TransferChange = buffered.json()?;
+    let request =
+        keyed(body.into_command(transfer).map_err(malformed)?, "transfers/change", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
 }

@@ -88,7 +88,7 @@ fn check_disk_space(app: &App, requests: &[Request]) -> Result<(), Problem> {
 }
 
 fn model_version_of(requests: &[Request]) -> u32 {
-    requests.iter().map(|request| request.command.model_version()).max().unwrap_or_default()
+    requests.iter().map(|request| request.command.needed_model_version()).max().unwrap_or_default()
 }
 
 /// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version

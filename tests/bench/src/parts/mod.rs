@@ -6,6 +6,7 @@ mod backup;
 mod baseline;
 mod batch;
 mod budget;
+mod catalog;
 mod delay;
 mod disk;
 mod expiry;
@@ -87,6 +88,8 @@ pub enum Part {
     Profile,
     /// Bulk availability and sourcing from a group, and with --baseline-node their cost to plain reservations
     Fulfillment,
+    /// The memory of --growth-rows catalog items, and reservations during searches by name
+    Catalog,
     /// Orders, till events and reads at default settings, for --commands commands
     Trading,
     /// New ids and old orders, with --commands records in the archive
@@ -222,6 +225,7 @@ impl Part {
             Self::Budget => budget::measure(config).await,
             Self::Profile => profile::measure(config).await,
             Self::Fulfillment => fulfillment::measure(config).await,
+            Self::Catalog => catalog::measure(config).await,
             Self::Trading => trading::measure(config, traded).await,
             Self::Archive => archive::measure(config, traded.take()).await,
             Self::Baseline => baseline::measure(config).await,

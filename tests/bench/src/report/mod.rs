@@ -246,6 +246,7 @@ impl Part {
             Self::Budget => "budget",
             Self::Profile => "profile",
             Self::Fulfillment => "fulfillment",
+            Self::Catalog => "catalog",
             Self::Ledger => "ledger",
             Self::Trading => "trading",
             Self::Archive => "archive",

@@ -5,6 +5,8 @@
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Act {
     Sale,
+    /// Kits are sold at a till. The report has the first shelf of the store.
+    KitSale,
     Delivery,
     WalkInReturn,
     Waste,
@@ -45,6 +47,7 @@ impl Act {
     pub const fn name(self) -> &'static str {
         match self {
             Self::Sale => "sale",
+            Self::KitSale => "kit sale",
             Self::Delivery => "delivery",
             Self::WalkInReturn => "walk-in return",
             Self::Waste => "waste",
@@ -60,10 +63,19 @@ impl Act {
         }
     }
 
-    /// Whether this action can be reported as a store event, rather than only as a command. Waste can be reported only as an event.
+    /// Whether this action can be reported as a store event, rather than only as a command. Waste and the sale of a kit can be reported only as events.
     pub const fn has_event(self) -> bool {
         !matches!(self, Self::Found | Self::Lost | Self::Pickup { .. } | Self::Shipment { .. })
     }
+}
+
+/// How a store event names its goods.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Label {
+    Id,
+    /// The barcode of one unit or one kit.
+    Barcode,
+    CaseCode,
 }
 
 /// A store's report of an action, such as a sale. Reports reach Holdfast late, in any order, and possibly several times.
@@ -77,6 +89,7 @@ pub struct Report {
     /// Whether the report is sent as a store event. Otherwise it is sent as a command with `occurredAt`, which can be refused if it
     /// conflicts with the state of its hold, order or transfer.
     pub is_event: bool,
+    pub label: Label,
     /// Whether the report is a mistake: the reported action never happened.
     pub is_mistake: bool,
     /// The hold, order, stock block or transfer whose outstanding units the action uses.
@@ -85,6 +98,23 @@ pub struct Report {
     pub attempt: u32,
     /// The ledger sequence number that Holdfast returned, once it has accepted the report.
     pub booked: Option<u64>,
+}
+
+impl Report {
+    /// The names of this report in the coverage counters: its action, and its label if it was scanned.
+    pub fn names(&self) -> impl Iterator<Item = &'static str> + use<> {
+        let is_scanned = self.is_event && self.label != Label::Id;
+        let label = if self.label == Label::CaseCode { "case scan" } else { "scan" };
+        std::iter::once(self.act.name()).chain(is_scanned.then_some(label))
+    }
+}
+
+/// How an order is paid.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Terms {
+    Unpaid,
+    Prepaid { deposit: u64 },
+    OnDelivery { deposit: u64 },
 }
 
 /// A request from a customer or head office, which takes effect at once or is refused. `id` is the id of the record that it creates.
@@ -99,7 +129,9 @@ pub enum Decision {
         id: u64,
         shelf: usize,
         qty: u64,
-        is_paid: bool,
+        terms: Terms,
+        /// Whether the customer will wait for expected deliveries.
+        is_patient: bool,
     },
     Block {
         id: u64,
@@ -126,6 +158,17 @@ pub enum Decision {
         is_whole: bool,
         refund: Option<u64>,
         amount: Option<u64>,
+        /// Whether nothing is owed, as after a chargeback.
+        is_waived: bool,
+    },
+    /// The customer pays the rest of an order that is cash on delivery.
+    Collect {
+        order: u64,
+        amount: u64,
+    },
+    /// The store sets aside all open units of an order.
+    Pick {
+        order: u64,
     },
     /// A payment that buys nothing: a second one, or one after the unpaid order was cancelled.
     SurplusPayment {

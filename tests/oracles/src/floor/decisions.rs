@@ -1,15 +1,23 @@
 //! Generates the requests of customers and head office, and applies their effects to the stores and the payment provider.
 
-use super::act::{Act, Decision, Verdict};
+use super::act::{Act, Decision, Terms, Verdict};
 use super::provider::PRICE;
 use super::{Document, Floor, Kind};
 
 impl Floor {
     pub(super) fn decide(&mut self) -> Option<Decision> {
         let (id, shelf, qty) = (self.new_id(), self.rng.usize(0..self.shelves.len()), self.rng.u64(1..=4));
-        Some(match self.rng.u8(0..24) {
+        Some(match self.rng.u8(0..28) {
             0..3 => Decision::Reserve { id, shelf, qty },
-            3..10 => Decision::Order { id, shelf, qty: qty + 1, is_paid: !self.one_in(6) },
+            3..10 => {
+                let deposit = if self.one_in(3) { PRICE / 2 } else { 0 };
+                let terms = match self.rng.u8(0..6) {
+                    0 => Terms::Unpaid,
+                    1..3 => Terms::OnDelivery { deposit },
+                    _ => Terms::Prepaid { deposit },
+                };
+                Decision::Order { id, shelf, qty: qty + 1, terms, is_patient: self.rng.bool() }
+            }
             10..13 if self.shelves[shelf].has_intact(qty) => Decision::Block { id, shelf, qty },
             10..15 => Decision::Expect { id, shelf, qty: 2 * qty },
             15..18 => {
@@ -23,12 +31,20 @@ impl Floor {
                 let order = self.choose(|it| it.kind == Kind::Order && it.open > 0)?;
                 // Refund numbers restart at 1 in every order. An explicit amount need not match the units, as with a goodwill refund.
                 let refund = Some(self.document(order).cancellations + 1).filter(|_| !self.one_in(4));
-                let amount = self.rng.bool().then(|| self.rng.u64(1..=3) * PRICE);
-                Decision::Cancel { id, order, is_whole: self.one_in(4), refund, amount }
+                let is_waived = self.one_in(6);
+                let amount = (!is_waived && self.rng.bool()).then(|| self.rng.u64(1..=3) * PRICE);
+                Decision::Cancel { id, order, is_whole: self.one_in(4), refund, amount, is_waived }
             }
+            22..24 => {
+                let order = self.choose(|it| it.awaits_cash)?;
+                Decision::Collect { order, amount: self.provider.unpaid(order) }
+            }
+            24..26 => Decision::Pick { order: self.choose(|it| it.kind == Kind::Order && it.open > 0)? },
             _ => {
                 let order = self.choose(|it| {
-                    matches!(it.kind, Kind::Order | Kind::UnpaidOrder) && !it.has_surplus_payment
+                    matches!(it.kind, Kind::Order | Kind::UnpaidOrder)
+                        && !it.has_surplus_payment
+                        && !it.awaits_cash
                 })?;
                 let cancels_first = self.document(order).kind == Kind::UnpaidOrder;
                 Decision::SurplusPayment { order, amount: qty * PRICE, cancels_first }
@@ -49,18 +65,37 @@ impl Floor {
         };
         match (decision, verdict) {
             (
-                Decision::Block { .. } | Decision::Expect { .. } | Decision::SurplusPayment { .. },
+                Decision::Block { .. }
+                | Decision::Expect { .. }
+                | Decision::SurplusPayment { .. }
+                | Decision::Collect { .. },
                 Verdict::Refused,
             ) => {
                 return Err(format!("{decision:?} was refused"));
             }
             (_, Verdict::Refused) => {}
             (Decision::Reserve { id, shelf, qty }, _) => open(id, Kind::Reservation, shelf, qty),
-            (Decision::Order { id, shelf, is_paid: false, .. }, _) => open(id, Kind::UnpaidOrder, shelf, 0),
-            (Decision::Order { id, shelf, qty, .. }, _) => {
-                open(id, Kind::Order, shelf, qty);
-                self.provider.charge(id, qty * PRICE);
+            (Decision::Order { id, shelf, terms: Terms::Unpaid, .. }, _) => {
+                open(id, Kind::UnpaidOrder, shelf, 0);
             }
+            (Decision::Order { id, shelf, qty, terms: Terms::Prepaid { deposit }, .. }, _) => {
+                open(id, Kind::Order, shelf, qty);
+                self.provider.open(id, qty * PRICE, qty * PRICE);
+                self.note(if deposit > 0 { "deposit" } else { "single payment" });
+            }
+            (Decision::Order { id, shelf, qty, terms: Terms::OnDelivery { deposit }, .. }, _) => {
+                open(id, Kind::Order, shelf, qty);
+                self.document(id).awaits_cash = true;
+                self.provider.open(id, qty * PRICE, deposit);
+            }
+            (Decision::Collect { order, amount }, _) => {
+                self.provider.charge(order, amount);
+                let order = self.document(order);
+                order.awaits_cash = false;
+                let has_goods = !order.at_home.is_empty();
+                self.note(if has_goods { "cash after a handover" } else { "cash before a handover" });
+            }
+            (Decision::Pick { .. }, _) => self.note("pick"),
             (Decision::Block { id, shelf, qty }, _) => {
                 open(id, Kind::Block, shelf, qty);
                 self.shelves[shelf].quarantined += qty.cast_signed();
@@ -71,13 +106,19 @@ impl Floor {
             }
             // The store does not learn that the order has moved, and keeps fulfilling it from its own shelf.
             (Decision::Move { order, .. }, _) => self.dispute(order),
-            (Decision::Cancel { order, amount, .. }, Verdict::Cancelled { qty, is_total }) => {
-                self.provider.cancel(order, qty, amount, is_total);
-                self.note(if amount.is_some() {
-                    "refund with an amount"
+            (Decision::Cancel { order, amount, is_waived, .. }, Verdict::Cancelled { qty, is_total }) => {
+                let situation = if self.document(order).awaits_cash {
+                    self.provider.cancel_unpaid(order, qty, is_total && !is_waived);
+                    self.document(order).awaits_cash = !is_total;
+                    "cancellation before the cash"
+                } else if is_waived {
+                    self.provider.charge_back(order);
+                    "chargeback"
                 } else {
-                    "refund without an amount"
-                });
+                    self.provider.cancel(order, qty, amount, is_total);
+                    if amount.is_some() { "refund with an amount" } else { "refund without an amount" }
+                };
+                self.note(situation);
                 self.document(order).cancellations += 1;
                 if self.is_settled(order) && !self.one_in(4) {
                     self.document(order).open -= qty;

@@ -18,8 +18,11 @@ use crate::leader::{Leader, MIDNIGHT_MS};
 const EVENTS_PER_DAY: u32 = 300;
 
 /// The store actions to cover. A run of many seeds must report each one twice, after a later stock count, and by mistake.
-const ACTS: [&str; 11] = [
+const ACTS: [&str; 14] = [
     "sale",
+    "kit sale",
+    "scan",
+    "case scan",
     "delivery",
     "walk-in return",
     "waste",
@@ -33,7 +36,7 @@ const ACTS: [&str; 11] = [
 ];
 
 /// The other coverage cases that a run of many seeds must reach.
-const SITUATIONS: [&str; 10] = [
+const SITUATIONS: [&str; 17] = [
     "count after a later count",
     "undo twice",
     "void before its event",
@@ -44,6 +47,13 @@ const SITUATIONS: [&str; 10] = [
     "second payment",
     "payment after a cancellation",
     "document compared",
+    "deposit",
+    "cash after a handover",
+    "cancellation before the cash",
+    "chargeback",
+    "pick",
+    "pick compared",
+    "pre-order",
 ];
 
 /// The coverage counters and the failures of a run.
@@ -100,6 +110,7 @@ impl Day {
             .enumerate()
             .map(|(index, shelf)| (line(index, 1), shelf.units.cast_unsigned()));
         self.leader.open(opening);
+        self.leader.commit_all(requests::catalog(), self.floor.now_ms);
         for _ in 0..EVENTS_PER_DAY {
             match self.floor.next_step() {
                 Some(Step::Deliver(reports)) => self.send(reports),
@@ -117,6 +128,7 @@ impl Day {
         self.leader.audit();
         self.check_shelves()?;
         self.check_documents()?;
+        self.check_picks()?;
         self.floor.provider.check()
     }
 
@@ -195,6 +207,14 @@ impl Day {
                 return Err(format!("the retry of {decision:?} had an effect"));
             }
         }
+        if let Decision::Order { shelf, .. } = decision {
+            let Line { store, item, .. } = line(shelf, 1);
+            let is_preordered =
+                self.leader.inventory.row(&store, &item).is_some_and(|row| row.detail.preordered > 0);
+            if is_preordered && replies[0].result.is_ok() {
+                self.floor.note("pre-order");
+            }
+        }
         self.floor
             .settle(decision, verdict(decision, &open, &replies))
             .map_err(|why| format!("{why}, {replies:?}"))
@@ -243,6 +263,26 @@ impl Day {
             };
             if booked != *shelf {
                 return Err(format!("{store}/{item} is booked as {booked:?}, and is {shelf:?}"));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that, after all moves, cancellations and reversals, only open units are picked, and an order is ready if all of them are.
+    fn check_picks(&mut self) -> Result<(), String> {
+        let ids: Vec<u64> = self.floor.documents.keys().copied().collect();
+        for id in ids {
+            let Some(order) = self.order(id) else { continue };
+            let Some(progress) = order.detail.as_ref().and_then(|it| it.progress.as_ref()) else { continue };
+            let open = open_lines(&order);
+            let is_open = |pick: &Line| open.iter().any(|it| it.store == pick.store && it.qty >= pick.qty);
+            // An order has one item, so each of its stores has one line.
+            let complete = progress.picks.iter().filter(|pick| open.contains(pick)).count();
+            if !progress.picks.iter().all(is_open) || complete != progress.ready.len() {
+                return Err(format!("order {id} has {progress:?} for the open units {open:?}"));
+            }
+            if complete > 0 {
+                self.floor.note("pick compared");
             }
         }
         Ok(())

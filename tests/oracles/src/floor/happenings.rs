@@ -1,7 +1,7 @@
 //! Generates random activity in the stores: real movements of goods, and mistaken reports of movements that never happened.
 
 use super::act::Act;
-use super::{Document, Floor, Kind};
+use super::{Document, Floor, ITEMS, KIT, Kind};
 
 impl Floor {
     pub(super) fn happen(&mut self) {
@@ -34,7 +34,8 @@ impl Floor {
     fn draw_act(&mut self, shelf: usize, qty: u64, is_mistake: bool) -> Option<(usize, Act, u64)> {
         let choice = self.rng.u8(0..24);
         let kinds: &[Kind] = match choice {
-            0..3 => return Some((shelf, Act::Sale, qty)),
+            0..2 => return Some((shelf, Act::Sale, qty)),
+            2 => return Some((shelf / ITEMS * ITEMS, Act::KitSale, qty)),
             3..5 => return Some((shelf, Act::Delivery, 3 * qty)),
             5 => return Some((shelf, Act::WalkInReturn, qty)),
             6 => return Some((shelf, Act::Waste, qty)),
@@ -82,7 +83,7 @@ impl Floor {
             | Act::Arrival { transfer: id } => Some(id),
             _ => None,
         };
-        let mut is_event = act == Act::Waste || (act.has_event() && self.rng.bool());
+        let mut is_event = matches!(act, Act::Waste | Act::KitSale) || (act.has_event() && self.rng.bool());
         if is_mistake {
             if let Some(known) = document.map(|id| self.document(id)) {
                 known.may_conflict = true;
@@ -104,6 +105,11 @@ impl Floor {
 
     /// Applies a store action to a shelf. Returns false, and changes nothing, if the shelf lacks the goods.
     pub(super) fn move_goods(&mut self, index: usize, act: Act, qty: u64) -> bool {
+        if act == Act::KitSale {
+            let parts = || (index..).zip(KIT.map(|per| per * qty));
+            return parts().all(|(shelf, qty)| self.shelves[shelf].has_intact(qty))
+                && parts().all(|(shelf, qty)| self.move_goods(shelf, Act::Sale, qty));
+        }
         let (units, mut shelf) = (qty.cast_signed(), self.shelves[index]);
         match act {
             Act::Sale | Act::Pickup { .. } | Act::Handover { .. } => shelf.sold += units,

@@ -11,7 +11,7 @@ pub mod driver;
 mod happenings;
 mod provider;
 mod reports;
-mod requests;
+pub(crate) mod requests;
 
 use std::collections::BTreeMap;
 
@@ -22,6 +22,10 @@ use provider::Provider;
 
 const STORES: usize = 3;
 const ITEMS: usize = 2;
+/// The units of each item in one kit.
+const KIT: [u64; ITEMS] = [1, 2];
+/// The units that one scan of a case code stands for.
+const CASE: u64 = 2;
 
 /// One item in one store. The totals count units that really moved.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -66,6 +70,8 @@ struct Document {
     refuses_returns: bool,
     cancellations: u64,
     has_surplus_payment: bool,
+    /// Whether the order is cash on delivery, and not paid yet.
+    awaits_cash: bool,
     /// Whether a report may contradict the state of this hold, order or transfer at the time that it reaches Holdfast.
     may_conflict: bool,
     /// Whether Holdfast's record and the store's may differ permanently, until a person reconciles them.

@@ -1,7 +1,7 @@
 //! Delivers reports from a store's outbox to Holdfast, and handles the responses as the store would.
 
-use super::act::{Act, Report};
-use super::{Floor, ITEMS};
+use super::act::{Act, Label, Report};
+use super::{CASE, Floor, ITEMS};
 
 /// Holdfast's response to a store's report.
 #[derive(Debug, Clone, Copy)]
@@ -13,6 +13,12 @@ pub enum Response {
 impl Floor {
     pub(super) fn report(&mut self, shelf: usize, act: Act, qty: u64, is_event: bool) -> &mut Report {
         let (id, at_ms) = (self.new_id(), self.now_ms);
+        let label = match self.rng.u8(0..3) {
+            _ if matches!(act, Act::Undo { .. }) => Label::Id,
+            0 => Label::Id,
+            1 if act != Act::KitSale && qty.is_multiple_of(CASE) => Label::CaseCode,
+            _ => Label::Barcode,
+        };
         self.outboxes[shelf / ITEMS].push(id);
         self.reports.entry(id).or_insert(Report {
             id,
@@ -21,6 +27,7 @@ impl Floor {
             qty,
             at_ms,
             is_event,
+            label,
             is_mistake: false,
             document: None,
             attempt: 0,
@@ -55,7 +62,7 @@ impl Floor {
     pub(super) fn handle_response(&mut self, sent: &Report, response: Response) -> Result<(), String> {
         let known = self.reports[&sent.id];
         if known.booked.is_some() {
-            self.note(format!("{} twice", known.act.name()));
+            known.names().for_each(|name| self.note(format!("{name} twice")));
             return Ok(());
         }
         let is_contradicted = !matches!(response, Response::Booked { has_conflict: false, .. });
@@ -87,7 +94,7 @@ impl Floor {
         let mut counts = later.filter(|it| it.act == Act::Count && it.shelf == report.shelf);
         if counts.any(|count| count.booked.is_some()) {
             let undo = if undone.is_some() { " undone" } else { "" };
-            self.note(format!("{}{undo} after a later count", occurred.act.name()));
+            occurred.names().for_each(|name| self.note(format!("{name}{undo} after a later count")));
         }
         if undone.is_some_and(|mistake| mistake.booked.is_none()) {
             self.note("void before its event");

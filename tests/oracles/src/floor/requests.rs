@@ -3,18 +3,24 @@
 use std::sync::Arc;
 
 use holdfast_model::{
-    Amount, Checkout, Command, CommandOptions, Event, Fact, FactKind, FulfillmentMode, Goods, HoldId, Key,
-    Line, Occurred, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Request,
-    ReturnRequest, Reverse, Seq, StoreEvent, StoreEventKind, TransferId, UtcMillis, fingerprint,
+    Amount, CatalogItem, Checkout, Code, Command, CommandOptions, Event, Fact, FactKind, FulfillmentMode,
+    Goods, HoldId, ItemRef, Key, Line, Occurred, OrderAction, OrderId, Origin, PaymentOutcome, Quantity,
+    ReceiptKind, Request, ReturnRequest, Reverse, Seq, StoreEvent, StoreEventKind, TransferId, UtcMillis,
+    fingerprint,
 };
 use uuid::Uuid;
 
-use super::ITEMS;
-use super::act::{Act, Decision, Report};
+use super::act::{Act, Decision, Label, Report, Terms};
 use super::provider::PRICE;
+use super::{CASE, ITEMS, KIT};
 
 /// The TTL of reservations and unpaid orders. It is short enough that many expire before their next report or request arrives.
 const TTL_MS: u64 = 600_000;
+
+/// When every expected delivery is due, which is after the day has ended.
+const TOMORROW: UtcMillis = UtcMillis(crate::leader::MIDNIGHT_MS + 86_400_000);
+
+const KIT_ID: &str = "kit";
 
 pub fn line(shelf: usize, qty: u64) -> Line {
     let (store, item) = (format!("S{}", shelf / ITEMS), format!("I{}", shelf % ITEMS));
@@ -41,16 +47,45 @@ pub const fn keyless(command: Command) -> Request {
     Request { command, key: None, actor: None }
 }
 
-fn keyed(key: &str, command: Command) -> Request {
+pub fn keyed(key: &str, command: Command) -> Request {
     Request { key: Some(Key::new("floor", None, key, fingerprint(&command))), ..keyless(command) }
 }
 
-fn parsed<T: std::str::FromStr<Err: std::fmt::Debug>>(text: impl ToString) -> T {
+pub fn parsed<T: std::str::FromStr<Err: std::fmt::Debug>>(text: impl ToString) -> T {
     text.to_string().parse().expect("the text is valid")
 }
 
-fn euros(minor_units: u64) -> Amount {
+pub fn euros(minor_units: u64) -> Amount {
     Amount::new(minor_units, parsed("EUR")).expect("a small amount")
+}
+
+/// The GTIN of a unit or a case of an item. The item after the last is the kit.
+fn gtin(item: usize, label: Label) -> String {
+    format!("400000000{}{item}00", u8::from(label == Label::CaseCode))
+}
+
+/// The code that a scanner sends for a report. Scanners spell a GTIN in several ways.
+fn scanned(report: &Report) -> Code {
+    let gtin = gtin(if report.act == Act::KitSale { ITEMS } else { report.shelf % ITEMS }, report.label);
+    parsed(match report.id % 3 {
+        0 => gtin,
+        1 => format!("(01)0{gtin}(10)L{}", report.id),
+        _ => format!("https://example.com/01/0{gtin}"),
+    })
+}
+
+/// Gives each item a barcode and a case code, and defines the kit.
+pub fn catalog() -> Vec<Request> {
+    let code = |item, label, qty| (parsed(gtin(item, label)), line(0, qty).qty);
+    let mut kit = CatalogItem::new(parsed(KIT_ID));
+    kit.codes.push(code(ITEMS, Label::Barcode, 1));
+    kit.components = (0..ITEMS).map(|item| line(item, KIT[item])).map(|part| (part.item, part.qty)).collect();
+    let items = (0..ITEMS).map(|item| {
+        let mut entry = CatalogItem::new(line(item, 1).item);
+        entry.codes = vec![code(item, Label::Barcode, 1), code(item, Label::CaseCode, CASE)];
+        entry
+    });
+    items.chain([kit]).map(|entry| keyless(Command::PutCatalogItem(Box::new(entry)))).collect()
 }
 
 /// Builds the request for a store's report. For a reversal, `undone_seq` is the sequence number of the mistaken record. Half of the
@@ -76,20 +111,27 @@ pub fn of_report(report: &Report, undone_seq: Option<u64>) -> Request {
 }
 
 fn fact(report: &Report, occurred: Occurred) -> Command {
-    let Line { store, item, qty } = line(report.shelf, report.qty);
-    let kind = match report.act {
-        Act::Sale => FactKind::Sale(qty),
+    let Line { store, item, .. } = line(report.shelf, 1);
+    let item = if report.act == Act::KitSale { parsed(KIT_ID) } else { item };
+    Fact::new(store, item, fact_kind(report.act, report.qty), occurred).into_command()
+}
+
+fn fact_kind(act: Act, units: u64) -> FactKind {
+    let qty = line(0, units).qty;
+    match act {
+        Act::Sale | Act::KitSale => FactKind::Sale(qty),
         Act::Delivery => FactKind::Receipt(qty, ReceiptKind::Delivery),
         Act::WalkInReturn => FactKind::Receipt(qty, ReceiptKind::Return),
-        Act::Count => FactKind::Count { counted: report.qty, as_of_seq: None },
+        Act::Count => FactKind::Count { counted: units, as_of_seq: None },
         other => unreachable!("{other:?} has no such form"),
-    };
-    Fact::new(store, item, kind, occurred).into_command()
+    }
 }
 
 fn event(report: &Report) -> Command {
     let event = Event { id: parsed(report.id), occurred_at: UtcMillis(report.at_ms) };
-    let Line { store, item, qty } = line(report.shelf, report.qty);
+    let scans = if report.label == Label::CaseCode { report.qty / CASE } else { report.qty };
+    let Line { store, item, qty } = line(report.shelf, scans);
+    let item = if report.label == Label::Id { item.into() } else { ItemRef::Code(scanned(report)) };
     let kind = match report.act {
         Act::Waste => StoreEventKind::Waste { block: None, item, qty },
         Act::WriteOff { block } => StoreEventKind::Waste { block: Some(hold(block)), item, qty },
@@ -99,7 +141,8 @@ fn event(report: &Report) -> Command {
         Act::OrderReturn { order: id, .. } => StoreEventKind::Return { order: order(id), item, qty },
         Act::Arrival { transfer: id } => StoreEventKind::Receipt { transfer: transfer(id), item, qty },
         Act::Undo { report } => StoreEventKind::Void { event: parsed(report) },
-        _ => return fact(report, Occurred::Event(event)),
+        _ if report.label == Label::Id => return fact(report, Occurred::Event(event)),
+        act => StoreEventKind::Scan { code: scanned(report), kind: fact_kind(act, scans) },
     };
     StoreEvent::new(store, event, kind).into_command()
 }
@@ -163,12 +206,20 @@ pub fn of_decision(decision: Decision, open: &[Line]) -> Vec<Request> {
             let (hold, lines) = (hold(id), vec![line(shelf, qty)]);
             vec![Command::Reserve { hold, lines, ttl_ms: Some(TTL_MS), allow_partial: false, owner: None }]
         }
-        Decision::Order { id, shelf, qty, is_paid } => {
+        Decision::Order { id, shelf, qty, terms, is_patient } => {
             let goods = Goods::Lines { hold: hold(id), lines: vec![line(shelf, qty).into()] };
             let mut checkout = Checkout::new(goods, FulfillmentMode::Deferred);
             checkout.ttl_ms = Some(TTL_MS);
-            let payment = is_paid.then(|| pay(id, "card", qty * PRICE));
-            [on_order(id, OrderAction::Checkout(Box::new(checkout)))].into_iter().chain(payment).collect()
+            let (mut patient, mut partial) = (CommandOptions::default(), CommandOptions::default());
+            (patient.accept_until, partial.partial) = (is_patient.then_some(TOMORROW), true);
+            let (deposit, rest) = match terms {
+                Terms::Unpaid => (0, None),
+                Terms::Prepaid { deposit } => (deposit, Some(pay(id, "card", qty * PRICE - deposit))),
+                Terms::OnDelivery { deposit } => (deposit, Some(on_order(id, OrderAction::Commit))),
+            };
+            let deposit = (deposit > 0).then(|| pay(id, "deposit", deposit).with_options(partial));
+            let place = on_order(id, OrderAction::Checkout(Box::new(checkout))).with_options(patient);
+            [place].into_iter().chain(deposit).chain(rest).collect()
         }
         Decision::Block { id, shelf, qty } => {
             let lines = vec![line(shelf, qty)];
@@ -176,7 +227,7 @@ pub fn of_decision(decision: Decision, open: &[Line]) -> Vec<Request> {
         }
         Decision::Expect { id, shelf, qty } => {
             let (Line { store: to, item, qty }, from) = (line(shelf, qty), Box::new(Origin::Supplier(None)));
-            let (transfer, expected_at) = (transfer(id), None);
+            let (transfer, expected_at) = (transfer(id), Some(TOMORROW));
             vec![Command::Ship { transfer, item, from, to, qty, expected_at, reason: None, reference: None }]
         }
         Decision::Move { id, order, to, racing } => {
@@ -192,12 +243,18 @@ pub fn of_decision(decision: Decision, open: &[Line]) -> Vec<Request> {
                 .chain(fulfil)
                 .collect()
         }
-        Decision::Cancel { id, order, is_whole, refund, amount } => {
+        Decision::Cancel { id, order, is_whole, refund, amount, is_waived } => {
             let one = open.first().map(|line| vec![Line { qty: Quantity::new(1).unwrap(), ..line.clone() }]);
             let (lines, refund) =
                 (one.filter(|_| !is_whole), refund.map(|number| parsed(format!("R{number}"))));
             let action = OrderAction::CancelLines { refund, lines, amount: amount.map(euros), reason: None };
-            return vec![keyed(&id.to_string(), on_order(order, action))];
+            let mut options = CommandOptions::default();
+            options.no_refund = is_waived;
+            return vec![keyed(&id.to_string(), on_order(order, action).with_options(options))];
+        }
+        Decision::Collect { order, amount } => vec![pay(order, "cash", amount)],
+        Decision::Pick { order } => {
+            vec![on_order(order, OrderAction::Pick { lines: None, cleared: Vec::new() })]
         }
         // All orders use the same payment id, to check that a refund's idempotency key is not derived from the payment id alone.
         Decision::SurplusPayment { order, amount, cancels_first } => {

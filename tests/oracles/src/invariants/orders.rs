@@ -28,6 +28,7 @@ impl Orders {
         for record in observed.records {
             if let Record::Order(event) = record {
                 self.take(event);
+                check_stores(event, inventory);
             }
         }
         for order in &observed.orders {
@@ -101,7 +102,7 @@ fn check_hold(order: &OrderView, inventory: &Inventory) {
     assert_eq!(hold, order.hold, "sixth invariant: the hold of {order:?}");
     assert_eq!(hold.order, Some(order.order), "sixth invariant: the order of {hold:?}");
     let expected = match order.status {
-        OrderStatus::Placed => HoldStatus::Held,
+        OrderStatus::Placed | OrderStatus::Committed => HoldStatus::Held,
         OrderStatus::Paid | OrderStatus::Fulfilled => HoldStatus::Confirmed,
         OrderStatus::Cancelled => HoldStatus::Released,
         OrderStatus::Expired => HoldStatus::Expired,
@@ -109,6 +110,16 @@ fn check_hold(order: &OrderView, inventory: &Inventory) {
     assert_eq!(hold.status, expected, "sixth invariant: {order:?}");
     let is_whole = hold.lines.iter().all(|line| line.granted == line.requested);
     assert!(is_whole, "sixth invariant: an order has all of its lines: {order:?}");
+}
+
+/// Checks that an event that names stores has each store of its hold, once and in order. Only replaced lines can add others.
+fn check_stores(event: &OrderEvent, inventory: &Inventory) {
+    let Some(hold) = inventory.hold(event.hold).filter(|_| !event.stores.is_empty()) else { return };
+    let mut stores: BTreeSet<_> = hold.lines.iter().map(|line| &line.row.store).collect();
+    if event.kind == OrderEventKind::LinesReplaced {
+        stores.extend(&event.stores);
+    }
+    assert!(stores.into_iter().eq(&event.stores), "sixth invariant: the stores of {event:?}");
 }
 
 /// Checks that each new movement of an order's hold names that order.

@@ -79,7 +79,7 @@ impl Naive {
         Ok((self.row_outcome(row), None))
     }
 
-    fn utc_now(&self) -> UtcMillis {
+    pub(super) fn utc_now(&self) -> UtcMillis {
         self.now.to_utc(self.utc_offset_ms.unwrap_or(0))
     }
 

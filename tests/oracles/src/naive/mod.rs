@@ -4,10 +4,11 @@
 //! indexes or packed encodings, and finds records by linear search. It detects overflow by making a change, checking the totals and
 //! rolling back. It shares only data types with the real model.
 //!
-//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules that version 7
-//! changes for them. It has no archive. `mixed` tests the newer commands.
+//! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules and
+//! order fields that version 7 changes or adds for them. It has no archive. `mixed` tests the newer commands.
 
 mod admin;
+mod backorders;
 mod details;
 mod facts;
 mod holds;

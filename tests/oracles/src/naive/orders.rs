@@ -1,11 +1,14 @@
 //! The life cycle of orders: place, replace lines, pay, cancel, refund, expire and forget.
 
+use std::collections::BTreeSet;
+
 use holdfast_model::{
-    Amount, ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderEvent, OrderEventKind, OrderId,
-    OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentOutcome, PaymentState, Reason, Record,
-    Reference, Refusal, RowKey, Seq, ShortLine,
+    Amount, ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind,
+    OrderId, OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentOutcome, PaymentState,
+    Reason, Record, Reference, Refusal, RowKey, Seq, ShortLine, StoreId, UtcMillis,
 };
 
+use super::backorders::Claim;
 use super::holds::{EndedBy, HoldRequest, merge};
 use super::rows::signed;
 use super::{Attribution, Decision, Naive};
@@ -19,8 +22,12 @@ pub struct Order {
     pub status: OrderStatus,
     payments: Vec<(Payment, Seq)>,
     replacements: Vec<Replacement>,
-    created_seq: Seq,
+    pub(super) created_seq: Seq,
     status_seq: Seq,
+    /// When the order was placed and paid, if that was under model version 7.
+    created_at: Option<UtcMillis>,
+    paid_at: Option<UtcMillis>,
+    pub(super) claims: Vec<Claim>,
     pub ended_at: Option<ClusterTime>,
 }
 
@@ -79,11 +86,11 @@ impl Naive {
         }
     }
 
-    fn find_order(&self, id: OrderId) -> Result<&Order, Refusal> {
+    pub(super) fn find_order(&self, id: OrderId) -> Result<&Order, Refusal> {
         self.orders.iter().find(|order| order.id == id).ok_or(Refusal::UnknownOrder { order: id })
     }
 
-    fn change_order(&mut self, id: OrderId, change: impl FnOnce(&mut Order)) {
+    pub(super) fn change_order(&mut self, id: OrderId, change: impl FnOnce(&mut Order)) {
         change(self.orders.iter_mut().find(|order| order.id == id).expect("the order was looked up"));
     }
 
@@ -96,13 +103,16 @@ impl Naive {
 
     pub fn order_view(&self, id: OrderId) -> Option<OrderView> {
         let order = self.find_order(id).ok()?;
+        let mut detail = OrderDetail::default();
+        (detail.created_at, detail.paid_at, detail.backorders) =
+            (order.created_at, order.paid_at, self.backorders(order));
         Some(OrderView {
             order: id,
             status: order.status,
             reference: order.reference.clone(),
             hold: self.hold_view(order.hold).expect("an order keeps its hold"),
             payments: order.payments.iter().map(|(payment, _)| payment.clone()).collect(),
-            detail: None,
+            detail: (detail != OrderDetail::default()).then(|| Box::new(detail)),
         })
     }
 
@@ -144,9 +154,23 @@ impl Naive {
             reason: attribution.reason.clone(),
             reference: order.reference.clone().filter(|_| kind == OrderEventKind::Placed),
             detail: None,
+            stores: self.stores_of(&[order.hold]),
         };
         self.ledger.push(Record::Order(event));
         seq
+    }
+
+    /// The stores that an order event names from model version 7 on: those of the lines of `holds`.
+    fn stores_of(&self, holds: &[HoldId]) -> Vec<StoreId> {
+        let holds = self.holds.iter().filter(|hold| self.model_version >= 7 && holds.contains(&hold.id));
+        let stores: BTreeSet<&StoreId> =
+            holds.flat_map(|hold| &hold.lines).map(|line| &line.row.store).collect();
+        stores.into_iter().cloned().collect()
+    }
+
+    /// The time that an order records from model version 7 on.
+    fn order_time(&self) -> Option<UtcMillis> {
+        (self.model_version >= 7).then(|| self.utc_now())
     }
 
     fn end_with_status(
@@ -212,9 +236,13 @@ impl Naive {
             replacements: Vec::new(),
             created_seq: seq,
             status_seq: seq,
+            created_at: self.order_time(),
+            paid_at: None,
+            claims: Vec::new(),
             ended_at: None,
         };
         self.orders.push(order);
+        self.queue(id, &[]);
         let seq = self.record_event(id, OrderEventKind::Placed, None, attribution);
         self.change_order(id, |order| (order.created_seq, order.status_seq) = (seq, seq));
         self.order_done(id)
@@ -344,7 +372,12 @@ impl Naive {
             naive.take_goods(hold, hold_request, id, old.deadline, attribution);
         })?;
         self.change_order(id, |order| order.hold = hold);
+        self.queue(id, &own);
         self.record_event(id, OrderEventKind::LinesReplaced, None, attribution);
+        let stores = self.stores_of(&[old.id, hold]);
+        if let Some(Record::Order(event)) = self.ledger.last_mut() {
+            event.stores = stores;
+        }
         self.order_done(id)
     }
 
@@ -380,6 +413,8 @@ impl Naive {
         };
         let payment = Payment { id: report.id.clone(), state, amount: report.amount };
         if is_sold {
+            let paid_at = self.order_time();
+            self.change_order(id, |order| order.paid_at = paid_at);
             self.end_with_status(id, OrderStatus::Paid, kind, Some(&payment), attribution);
         } else {
             self.record_event(id, kind, Some(&payment), attribution);
@@ -400,7 +435,9 @@ impl Naive {
             OrderStatus::Expired => {
                 report.reacquire && self.reacquire(&hold, None, attribution.clone()).is_ok()
             }
-            OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => false,
+            OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => {
+                false
+            }
         }
     }
 
@@ -432,7 +469,7 @@ impl Naive {
                 self.order_done(id)
             }
             OrderStatus::Cancelled | OrderStatus::Expired => self.replay_order(id, order.status_seq),
-            OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
+            OrderStatus::Committed | OrderStatus::Paid | OrderStatus::Fulfilled => Err(order.conflict()),
             OrderStatus::Placed => {
                 let open = self.open_lines(order.hold);
                 self.give_back(order.hold, &open, attribution);
@@ -492,6 +529,6 @@ impl Naive {
     }
 }
 
-fn of_row(lines: &[(RowKey, u64)], row: &RowKey) -> u64 {
+pub(super) fn of_row(lines: &[(RowKey, u64)], row: &RowKey) -> u64 {
     lines.iter().find(|(other, _)| other == row).map_or(0, |(_, qty)| *qty)
 }

@@ -72,7 +72,7 @@ impl Naive {
         lines.filter(|line| line.row == *row).map(|line| i128::from(line.reserved)).sum()
     }
 
-    fn available(&self, row: &RowKey) -> i128 {
+    pub(super) fn available(&self, row: &RowKey) -> i128 {
         self.row(row).map_or(0, Row::on_hand) - self.reserved(row)
     }
 

@@ -1,7 +1,7 @@
 //! Checks that the simulated-shelf oracles detect deliberately injected bugs in the handling of physical goods.
 
 use holdfast_model::planted::{Bug, plant};
-use holdfast_oracles::{chain_driver as driver, floor};
+use holdfast_oracles::{chain_driver as driver, desk, floor};
 
 #[test]
 fn a_late_sale_that_is_subtracted_after_a_count_is_caught() {
@@ -69,4 +69,29 @@ fn a_reversal_that_is_added_after_a_count_is_caught() {
 fn a_scope_that_only_the_node_checks_is_caught() {
     let violations = floor_violations_with(Bug::ScopeCheckedOnlyByNode);
     assert!(violations.iter().any(|it| it.contains("from another store's shelf")), "{violations:#?}");
+}
+
+/// Returns the violations that simulated days at the order desk produce with `bug` planted. First asserts that they produce none
+/// without it.
+fn desk_violations_with(bug: Bug) -> Vec<String> {
+    assert_eq!(desk::driver::run(1..=50).violations, [""; 0]);
+    plant(Some(bug));
+    let violations = desk::driver::run(1..=50).violations;
+    println!("{bug:?} | shelf | {} of 50 days wrong", violations.len());
+    violations
+}
+
+#[test]
+fn a_delivery_that_is_sold_twice_is_caught() {
+    let violations = desk_violations_with(Bug::DeliverySoldTwice);
+    assert!(violations.iter().any(|it| it.contains("promised twice")), "{violations:#?}");
+}
+
+#[test]
+fn a_refund_after_a_chargeback_is_caught() {
+    let at_desk = desk_violations_with(Bug::RefundAfterChargeback);
+    let on_floor = floor::driver::run(1..=50).violations;
+    for violations in [at_desk, on_floor] {
+        assert!(violations.iter().any(|it| it.contains("has wrong refunds")), "{violations:#?}");
+    }
 }

@@ -1,9 +1,9 @@
 //! Checks that balances match the simulated shelves, however late, duplicated and reordered the stores' reports arrive. No unit
 //! is promised twice, returns never exceed the units fulfilled, and every refund is paid once.
 //!
-//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade test runs a fifth as many.
+//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade and order-desk tests run a fifth as many.
 
-use holdfast_oracles::{chain_driver as driver, floor};
+use holdfast_oracles::{chain_driver as driver, desk, floor};
 
 const DEFAULT_SEEDS: u64 = 10_000;
 
@@ -41,6 +41,21 @@ fn stock_and_refunds_balance_after_late_reports_and_reversals() {
     println!(
         "{seeds} seeds on the shop floor, {} reports, {} days wrong: {:#?}",
         findings.reports,
+        wrong.len(),
+        findings.situations
+    );
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
+}
+
+#[test]
+fn preorders_kits_edits_and_picks_match_the_goods_and_refunds_match_the_payments() {
+    let days = seeds().div_ceil(5);
+    let findings = desk::driver::run(1..=days);
+    let wrong = &findings.violations;
+    println!(
+        "{days} seeds at the order desk, {} requests, {} days wrong: {:#?}",
+        findings.requests,
         wrong.len(),
         findings.situations
     );

@@ -27,6 +27,7 @@ use holdfast_model::{
     Request, RowKey, RowView, Seq,
 };
 use holdfast_oracles::chain::Shelf;
+use holdfast_oracles::desk::adapter::Judge;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
 use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
@@ -63,6 +64,7 @@ struct Inner {
     replies: Mutex<Replies>,
     invariants: Mutex<Invariants>,
     shelves: Option<Mutex<Shelves>>,
+    desk: Option<Mutex<Judge>>,
     storefront_ledger: Mutex<StorefrontLedger>,
     attempts: Mutex<Attempts>,
     votes: Mutex<Votes>,
@@ -82,8 +84,9 @@ pub struct RowRead {
 }
 
 impl Oracle {
-    /// Creates the checks for a new simulation. `shelves` is given only for seeds that run the online-shop workload.
-    pub fn new(world: World, shelves: Option<Vec<Shelf>>) -> Self {
+    /// Creates the checks for a new simulation. `shelves` is given only for seeds that run the online-shop workload, and `desk` for
+    /// those that run the order desk.
+    pub fn new(world: World, shelves: Option<Vec<Shelf>>, desk: Option<Judge>) -> Self {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
@@ -91,6 +94,7 @@ impl Oracle {
             replies: Mutex::default(),
             invariants: Mutex::default(),
             shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
+            desk: desk.map(Mutex::new),
             storefront_ledger: Mutex::default(),
             attempts: Mutex::default(),
             votes: Mutex::default(),
@@ -115,6 +119,12 @@ impl Oracle {
     pub fn with_shelves<T>(&self, look: impl FnOnce(&mut Shelves, &Inventory, &[Record]) -> T) -> Option<T> {
         let committed = self.0.committed.lock();
         Some(look(&mut self.0.shelves.as_ref()?.lock(), &committed.inventory, &committed.records))
+    }
+
+    /// The next requests of the order desk, if the seed runs it.
+    pub fn desk_requests(&self) -> Option<Vec<Request>> {
+        let committed = self.0.committed.lock();
+        Some(self.0.desk.as_ref()?.lock().next(&committed.inventory))
     }
 
     /// The index of the last entry with commands that any member has applied, and the state digest after it.
@@ -301,13 +311,21 @@ impl Oracle {
             self.0.world.cover(|coverage| {
                 situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
             });
+        } else if let Some(desk) = &self.0.desk {
+            let mut desk = desk.lock();
+            self.report_if_failed("shelf", desk.check(&committed.inventory, &entry.requests, applied));
+            let situations = desk.take_situations();
+            self.0.world.cover(|coverage| {
+                situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
+            });
         } else {
             self.report_if_failed("replies", self.0.replies.lock().check(entry, applied));
         }
         self.report_if_failed("sequence", sequence::check(&committed, &own));
-        let invariants = match self.0.shelves {
-            Some(_) => self.0.storefront_ledger.lock().check(&committed.history(), applied),
-            None => self.0.invariants.lock().check(&committed.inventory, entry, applied),
+        let invariants = if self.0.shelves.is_some() || self.0.desk.is_some() {
+            self.0.storefront_ledger.lock().check(&committed.history(), applied)
+        } else {
+            self.0.invariants.lock().check(&committed.inventory, entry, applied)
         };
         self.report_if_failed("invariants", invariants);
         let mut attempts = self.0.attempts.lock();
@@ -325,7 +343,7 @@ impl Oracle {
             coverage.count("records", applied.records.len() as u64);
             for (request, reply) in entry.requests.iter().zip(&applied.replies) {
                 coverage.count("commands checked", 1);
-                let name = name_of(&request.command);
+                let name = name_of(request.command.plain());
                 if let Some(verdict) = verdict_on(&request.command, reply) {
                     *coverage.verdicts.entry(format!("{name} {verdict}")).or_default() += 1;
                 }
@@ -338,11 +356,11 @@ impl Oracle {
     }
 }
 
-/// The coverage label for the outcome of a model version 5 command. `None` for other commands, and for those rolled back with their
+/// The coverage label for the outcome of a command of model version 5 or later. `None` for other commands, and for those rolled back with their
 /// batch.
 fn verdict_on(command: &Command, reply: &Reply) -> Option<&'static str> {
     match reply.result {
-        _ if command.model_version() != FULFILLMENT_VERSION => None,
+        _ if command.model_version() < FULFILLMENT_VERSION => None,
         Err(Refusal::BatchAborted) if !matches!(command, Command::Atomic { .. }) => None,
         Err(_) => Some("refused"),
         Ok(_) if reply.replayed => Some("replayed"),

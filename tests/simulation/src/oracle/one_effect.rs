@@ -27,6 +27,7 @@ enum Id {
     Fulfillment(OrderId, String),
     Refund(OrderId, String),
     Return(OrderId, String),
+    Edit(OrderId, String),
     Event(StoreId, EventId),
     Key(u128),
 }
@@ -38,7 +39,7 @@ impl Id {
             Self::Record(RecordId::Order(_)) => RETRIES[1],
             Self::Record(RecordId::Transfer(_)) => RETRIES[2],
             Self::Payment(..) => RETRIES[3],
-            Self::Fulfillment(..) | Self::Refund(..) | Self::Return(..) => RETRIES[4],
+            Self::Fulfillment(..) | Self::Refund(..) | Self::Return(..) | Self::Edit(..) => RETRIES[4],
             Self::Event(..) => RETRIES[5],
             Self::Key(_) => RETRIES[6],
         }
@@ -51,7 +52,7 @@ pub const RETRIES: [&str; 7] = [
     "archive: order retried",
     "archive: transfer retried",
     "archive: payment retried",
-    "archive: fulfillment, refund or return retried",
+    "archive: fulfillment, refund, return or edit retried",
     "archive: event retried",
     "archive: key retried",
 ];
@@ -134,7 +135,7 @@ fn is_valid_for_retry(id: &Id, reply: &Reply) -> bool {
 }
 
 fn ids_of(request: &Request) -> Vec<Id> {
-    let command = &request.command;
+    let command = request.command.plain();
     let own = match (command, command.properties().target) {
         (Command::Order { order, action }, _) => id_within(*order, action),
         (_, Target::NewHold(hold)) => Some(Id::Record(RecordId::Hold(hold))),
@@ -153,6 +154,7 @@ fn id_within(order: OrderId, action: &OrderAction) -> Option<Id> {
         OrderAction::Fulfil { fulfillment, .. } => Id::Fulfillment(order, fulfillment.to_string()),
         OrderAction::CancelLines { refund: Some(refund), .. } => Id::Refund(order, refund.to_string()),
         OrderAction::Return(request) => Id::Return(order, request.id.to_string()),
+        OrderAction::Edit(request) => Id::Edit(order, request.id.to_string()),
         _ => return None,
     })
 }

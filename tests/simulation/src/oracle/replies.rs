@@ -53,14 +53,20 @@ fn to_naive(command: &mut Command) {
 /// `expected`.
 fn from_naive(expected: &mut Reply, actual: &Reply) {
     match (&mut expected.result, &actual.result) {
-        // The reference model has no refund idempotency keys, so copy the order detail that holds them. The shelf oracle checks them.
+        // The reference model has no refund idempotency keys, so copy them, and nothing else. The shelf oracle checks them.
         (Ok(Outcome::Order(order)), Ok(Outcome::Order(actual)))
             if actual
                 .payments
                 .iter()
                 .any(|it| actual.refund_key(&Owed::Payment(it.id.clone())).is_some()) =>
         {
-            order.detail.clone_from(&actual.detail);
+            let own = order.detail.take().unwrap_or_default();
+            let mut keyed = actual.detail.clone().unwrap_or_default();
+            (keyed.fulfillment, keyed.fulfillments, keyed.refunds, keyed.returns) =
+                (own.fulfillment, own.fulfillments, own.refunds, own.returns);
+            (keyed.created_at, keyed.paid_at, keyed.progress, keyed.backorders) =
+                (own.created_at, own.paid_at, own.progress, own.backorders);
+            order.detail = Some(keyed);
         }
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
             config.key_table_cap_bytes = actual.key_table_cap_bytes;

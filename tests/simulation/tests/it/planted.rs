@@ -36,7 +36,9 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::ReturnedTwice
         | Bug::LateFulfillmentSubtractedAfterCount
         | Bug::ReversalAddedAfterCount
-        | Bug::ScopeCheckedOnlyByNode => &["shelf"],
+        | Bug::ScopeCheckedOnlyByNode
+        | Bug::DeliverySoldTwice
+        | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],
         Bug::PurgedBeyondOlderSnapshot => &["recovery"],

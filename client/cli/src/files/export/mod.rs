@@ -1,4 +1,4 @@
-//! `holdfast export`: writes rows, movements or open holds in formats that other programs read. This module defines the columns.
+//! `holdfast export`: writes rows, movements, open holds or the catalog in formats that other programs read. This module defines the columns.
 
 mod lines;
 mod parquet_file;
@@ -9,9 +9,10 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
 use futures_util::TryStreamExt;
-use holdfast_sdk::Client;
+use holdfast_files::cell_text::quote_padded;
 use holdfast_sdk::api::HoldLine;
 use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
 use serde_json::json;
 
@@ -130,6 +131,9 @@ const HOLD: &[Column] = &[
     ("writtenOff", Number),
 ];
 
+/// The columns of a catalog entry.
+const CATALOG: &[Column] = &[("itemId", Text), ("name", Text), ("codes", Json), ("components", Json)];
+
 /// The data to export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum What {
@@ -139,6 +143,8 @@ enum What {
     Movements,
     /// The lines of all open holds, from a consistent snapshot
     Holds,
+    /// The names, barcodes and kits of all items
+    Catalog,
 }
 
 /// Arguments of `holdfast export`.
@@ -176,6 +182,11 @@ impl Export {
         if self.what != What::Movements && self.after > 0 {
             return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
         }
+        if self.what == What::Catalog && (self.store.is_some() || self.row.is_some()) {
+            return Err(Failure::Usage(
+                "the catalog is the same for all stores; select an item with --item".to_owned(),
+            ));
+        }
         let pipe = PipeMonitor::default();
         let done = match &self.to {
             None => {
@@ -205,6 +216,7 @@ impl Export {
             What::Rows => ROW,
             What::Movements => RECORD,
             What::Holds => HOLD,
+            What::Catalog => CATALOG,
         };
         let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
@@ -221,6 +233,22 @@ impl Export {
                 let mut records = client.movements(self.after, store.as_ref(), item.as_ref());
                 while let Some(record) = records.try_next().await? {
                     lines.put(&record)?;
+                }
+            }
+            What::Catalog => {
+                let mut entries = client.catalog_items(&CatalogQuery::default());
+                while let Some(entry) = entries.try_next().await? {
+                    if !is_selected(entry.item_id.as_str()) {
+                        continue;
+                    }
+                    match entry.name.as_ref().filter(|_| form == Form::Csv && !self.raw) {
+                        Some(name) => {
+                            let mut line = json!(entry);
+                            line["name"] = json!(quote_padded(name.as_str()));
+                            lines.put(&line)?;
+                        }
+                        None => lines.put(&entry)?,
+                    }
                 }
             }
             What::Holds => {

@@ -1,7 +1,8 @@
 //! `holdfast import`: creates stock rows from a file, or sets them to its quantities. It reads the whole file, then the rows that
-//! the cluster already has, and then writes in batches.
+//! the cluster already has, and then writes in batches. Names, barcodes and kits go to the catalog.
 
 mod as_of;
+mod catalog;
 mod commands;
 mod create_mode;
 mod current;
@@ -20,6 +21,7 @@ use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::model::UtcMillis;
 
 use self::as_of::AsOf;
+use self::catalog::{CatalogReport, CatalogTable};
 pub use self::commands::{BATCH, create};
 use self::current::CurrentRows;
 use self::new_stores::NewStores;
@@ -30,7 +32,7 @@ use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
-use holdfast_files::columns::{StockArgs, StockReader};
+use holdfast_files::columns::{ImportArgs, StockArgs, StockReader};
 
 /// The import mode, which decides whether existing rows are updated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -44,7 +46,8 @@ enum Mode {
 /// Arguments of `holdfast import`.
 #[derive(Debug, Args)]
 pub struct Import {
-    /// File with a store, an item and a quantity per row: CSV, JSON Lines, a JSON array, xlsx or Parquet. Text may be gzipped
+    /// File with a store, an item and a quantity per row, with names, barcodes or kits, or with both: CSV, JSON Lines, a JSON array,
+    /// xlsx or Parquet. Text may be gzipped
     file: PathBuf,
     /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]
     #[arg(long)]
@@ -67,10 +70,13 @@ pub struct Import {
     max_listed: usize,
     #[command(flatten)]
     stock: StockArgs,
+    #[command(flatten)]
+    reading: ImportArgs,
 }
 
 impl Import {
-    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+    pub async fn run(mut self, client: &Client, out: &Output) -> CliResult {
+        self.stock.import = self.reading.clone();
         let reject_path = self.reject_file.clone().unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         check_outputs(&self.file, &[reject_path.as_path()])?;
         let mut warnings = Vec::new();
@@ -86,24 +92,63 @@ impl Import {
         let mut reader = StockReader::open(&self.file, &self.stock, &bar)?;
         let file = if self.dry_run { None } else { Some(Rejects::create(&reject_path, self.stock.raw)?) };
         let mut rejections = Rejections::new(file, self.max_listed);
-        let table = StockTable::read(&mut reader, self.sum_duplicates, |line, reason, record| {
-            rejections.add(line, reason, record)
-        })?;
+        let mut entries = CatalogTable::default();
+        let mut table =
+            StockTable::read(&mut reader, self.sum_duplicates, &mut entries, |line, reason, record| {
+                rejections.add(line, reason, record)
+            })?;
         rejections.flush()?;
         bar.finish_and_clear();
         for line in reader.describe().lines() {
             out.note(line);
         }
+        if reader.is_catalog_only() {
+            out.note("only the catalog is imported from this file, and no stock");
+        }
         let (detected, store_hint) = (reader.detected(), reader.store_hint());
         warnings.extend_from_slice(reader.warnings());
+        let (doubtful, is_catalog_only) = (reader.doubtful_stores(), reader.is_catalog_only());
         drop(reader);
         for warning in &warnings {
             out.note(&format!("warning: {warning}"));
         }
 
-        let current = CurrentRows::fetch(client, &table).await?;
+        let mut current = CurrentRows::fetch(client, &table).await?;
         let new_stores = NewStores::new(current.new_stores(), store_hint);
+        new_stores.check_doubtful(&doubtful).map_err(|reason| Failure::file(&self.file, &reason))?;
         new_stores.announce(out, self.dry_run, self.max_listed);
+        let similar = new_stores.similar_names(client, self.max_listed).await;
+        for warning in similar.unwrap_or_else(|error| {
+            vec![format!("the new stores were not compared with the existing ones: {error}")]
+        }) {
+            out.note(&format!("warning: {warning}"));
+            warnings.push(warning);
+        }
+
+        let mut catalog = None;
+        if !entries.entries.is_empty() {
+            let problems = std::mem::take(&mut entries.problems);
+            let report = catalog.insert(CatalogReport::new(self.dry_run, self.max_listed, problems));
+            if let Some(reason) = catalog::obstacle(client).await? {
+                let warning = format!("names, barcodes and kits were not imported: {reason}");
+                if is_catalog_only {
+                    return Err(Failure::Check(warning));
+                }
+                out.note(&format!("warning: {warning}"));
+                warnings.push(warning);
+                report.not_imported = Some(reason);
+            } else if table.skip_kits(&catalog::apply(client, out, entries, &table, report).await?) {
+                current = CurrentRows::fetch(client, &table).await?;
+            }
+            // Beside stock, a value that is left out is only a warning, because the line's row is imported.
+            report.finish(|problem| {
+                if is_catalog_only {
+                    rejections.add(problem.line, &problem.reason, problem.item_id.as_str())
+                } else {
+                    Ok(())
+                }
+            })?;
+        }
 
         let mut tally =
             Tally::new(self.dry_run, self.max_listed, out.progress(table.rows.len() as u64, "import"));
@@ -111,6 +156,7 @@ impl Import {
         rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock)?;
         applied?;
 
+        let has_usable_entries = catalog.as_ref().is_some_and(|report| report.not_imported.is_none());
         let report = Report {
             tally: &tally,
             rejected: rejections.count(),
@@ -121,12 +167,13 @@ impl Import {
             summed: table.summed,
             as_of: as_of.map(rfc3339),
             new_stores,
+            catalog,
             detected,
             warnings,
         };
         report.print(out)?;
         match (report.rejected, &report.reject_file) {
-            (0, _) if table.rows.is_empty() => {
+            (0, _) if table.rows.is_empty() && !has_usable_entries => {
                 Err(Failure::Check(format!("{}: the file has no usable row", self.file.display())))
             }
             (0, _) => Ok(()),

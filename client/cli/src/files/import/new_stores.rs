@@ -1,10 +1,19 @@
 //! The stores that an import creates. A store exists as soon as it has a row, so a misread column or a typo would otherwise create
 //! one unnoticed.
 
+use std::collections::{BTreeSet, HashMap};
+
+use futures_util::{StreamExt, TryStreamExt};
+use holdfast_files::columns::similarity_key;
+use holdfast_sdk::api::ErrorCode;
 use holdfast_sdk::model::StoreId;
+use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 
 use crate::output::Output;
+
+/// The cluster has no list of its stores, so they are collected from its rows. This bounds the time that a warning may cost.
+const MAX_SCANNED_ROWS: usize = 1_000_000;
 
 /// The stores of a file that have no row in the cluster, in the shape of `-o json`.
 #[derive(Serialize)]
@@ -19,6 +28,38 @@ pub struct NewStores {
 impl NewStores {
     pub fn new(stores: Vec<StoreId>, hint: String) -> Self {
         Self { hint: (!stores.is_empty()).then_some(hint), stores }
+    }
+
+    /// Refuses to create a store from a column that may not be a location.
+    pub fn check_doubtful(&self, doubtful: &[StoreId]) -> Result<(), String> {
+        let new = doubtful.iter().filter(|store| self.stores.contains(store));
+        let names: Vec<String> = new.map(|store| format!("{:?}", store.as_str())).collect();
+        if names.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "columns were added to this export, so these may not be locations, and no store has their names: {}. Name each location to import with --location NAME",
+            names.join(", ")
+        ))
+    }
+
+    /// Returns a warning for each new store whose ID differs from an existing one only in case or punctuation.
+    pub async fn similar_names(&self, client: &Client, max_listed: usize) -> Result<Vec<String>, Error> {
+        if self.stores.is_empty() {
+            return Ok(Vec::new());
+        }
+        let mut existing = existing_stores(client).await?;
+        for store in &self.stores {
+            existing.remove(store.as_str());
+        }
+        let by_key: HashMap<String, &String> = existing.iter().map(|id| (similarity_key(id), id)).collect();
+        let warnings = self.stores.iter().map(StoreId::as_str).filter_map(|new| {
+            let old = by_key.get(&similarity_key(new))?;
+            Some(format!(
+                "the new store {new:?} and the existing store {old:?} differ only in case or punctuation"
+            ))
+        });
+        Ok(warnings.take(max_listed.max(1)).collect())
     }
 
     /// Names the stores on standard error.
@@ -37,5 +78,22 @@ impl NewStores {
         if !dry_run {
             out.note("  --dry-run previews an import, and holdfast store remove STORE removes a store that was created by mistake");
         }
+    }
+}
+
+/// Returns the stores of the cluster's first rows, or those that the caller's key is limited to.
+async fn existing_stores(client: &Client) -> Result<BTreeSet<String>, Error> {
+    match client.snapshot(None).await {
+        Ok(snapshot) => {
+            let (mut rows, mut stores) = (snapshot.into_rows().take(MAX_SCANNED_ROWS), BTreeSet::new());
+            while let Some(row) = rows.try_next().await? {
+                stores.insert(row.store_id);
+            }
+            Ok(stores)
+        }
+        Err(error) if error.code() == Some(ErrorCode::Forbidden) => {
+            Ok(client.who_am_i().await?.stores.iter().flatten().map(ToString::to_string).collect())
+        }
+        Err(error) => Err(error),
     }
 }

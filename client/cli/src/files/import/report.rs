@@ -10,6 +10,7 @@ use indicatif::ProgressBar;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::catalog::CatalogReport;
 use super::new_stores::NewStores;
 use super::table::{FileRow, RowState};
 use crate::output::Output;
@@ -148,6 +149,9 @@ pub struct Report<'a> {
     pub as_of: Option<String>,
     #[serde(flatten)]
     pub new_stores: NewStores,
+    /// Absent if the file has no names, barcodes or kits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub catalog: Option<CatalogReport>,
     pub detected: Value,
     pub warnings: Vec<String>,
 }
@@ -180,6 +184,9 @@ impl Report<'_> {
             }
         };
         print_rows(out, tally.differ, &why, &tally.differences)?;
+        if let Some(catalog) = &self.catalog {
+            catalog.print(out)?;
+        }
         if tally.dry_run {
             for Rejection { line, reason } in self.rejections {
                 out.line(&format!("line {line} would be rejected: {}", printable(reason)))?;

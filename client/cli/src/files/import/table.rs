@@ -2,13 +2,14 @@
 //! file changes nothing.
 
 use std::collections::hash_map::Entry;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 use holdfast_files::columns::{StockLine, StockOutcome, StockReader, StockRow};
 use holdfast_sdk::api::Row;
 use holdfast_sdk::model::{ItemId, MAX_TOTAL, RowView, StoreId};
 use serde::Serialize;
 
+use super::catalog::CatalogTable;
 use crate::output::failure::{CliResult, Failure};
 
 /// The parts of a stock row that an import can set.
@@ -137,14 +138,19 @@ pub struct StockTable {
 }
 
 impl StockTable {
-    /// Reads the rest of a file, calling `reject` with the line number, reason and text of each unusable record.
+    /// Reads the rest of a file, calling `reject` with the line number, reason and text of each unusable record. What the file says
+    /// about its items goes to `catalog`.
     pub fn read(
         reader: &mut StockReader,
         sum_duplicates: bool,
+        catalog: &mut CatalogTable,
         mut reject: impl FnMut(u64, &str, &str) -> CliResult,
     ) -> Result<Self, Failure> {
         let mut table = Self::default();
-        while let Some(StockLine { line, outcome }) = reader.next()? {
+        while let Some(StockLine { line, outcome, catalog: stated }) = reader.next()? {
+            if let Some(stated) = stated {
+                catalog.add(line, stated);
+            }
             let added = match outcome {
                 StockOutcome::Row(row) => table.add(line, row, sum_duplicates),
                 StockOutcome::Skipped(reason) => {
@@ -152,6 +158,7 @@ impl StockTable {
                     Ok(())
                 }
                 StockOutcome::Rejected(reason) => Err(reason),
+                StockOutcome::CatalogOnly => Ok(()),
             };
             if let Err(reason) = added {
                 reject(line, &reason, &reader.record_text())?;
@@ -163,6 +170,26 @@ impl StockTable {
     /// Returns the stores that the file names.
     pub fn stores(&self) -> impl ExactSizeIterator<Item = &StoreId> {
         self.positions.keys()
+    }
+
+    /// Returns whether the file gives `item` a row in any store.
+    pub fn has_item(&self, item: &ItemId) -> bool {
+        self.positions.values().any(|items| items.contains_key(item))
+    }
+
+    /// Skips the rows of `kits`, whose stock is that of their components. Returns whether there were any, in which case positions change.
+    pub fn skip_kits(&mut self, kits: &HashSet<ItemId>) -> bool {
+        let count = self.rows.len();
+        self.rows.retain(|row| !kits.contains(&row.item));
+        if self.rows.len() == count {
+            return false;
+        }
+        *self.skipped.entry("kit").or_default() += (count - self.rows.len()) as u64;
+        self.positions.clear();
+        for (position, row) in self.rows.iter().enumerate() {
+            self.positions.entry(row.store.clone()).or_default().insert(row.item.clone(), position);
+        }
+        true
     }
 
     /// Returns the position of a row in `rows`.

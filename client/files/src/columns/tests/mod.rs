@@ -1,6 +1,7 @@
 //! Reads small files of each kind and checks the values that come out.
 
 mod ambiguity;
+mod catalog;
 mod vendors;
 
 use clap::Parser;
@@ -12,12 +13,15 @@ use super::*;
 struct Flags {
     #[command(flatten)]
     args: StockArgs,
+    #[command(flatten)]
+    import: ImportArgs,
 }
 
 impl StockArgs {
     /// Parses `flags` as a command line would.
     pub fn of(flags: &[&str]) -> Self {
-        Flags::parse_from(["holdfast"].iter().chain(flags)).args
+        let Flags { args, import } = Flags::parse_from(["holdfast"].iter().chain(flags));
+        Self { import, ..args }
     }
 }
 
@@ -44,6 +48,7 @@ fn check(text: &str, flags: &[&str], expected: &[&str]) -> String {
     for (outcome, expected) in outcomes.iter().zip(expected) {
         let fits = match outcome {
             StockOutcome::Row(row) => format!("{}|{}|{}", row.store, row.item, row.on_hand) == *expected,
+            StockOutcome::CatalogOnly => *expected == "catalog",
             StockOutcome::Skipped(label) => expected.strip_prefix("skipped: ") == Some(*label),
             StockOutcome::Rejected(why) => expected.strip_prefix('!').is_some_and(|part| why.contains(part)),
         };
@@ -182,6 +187,29 @@ fn totals_and_repeated_headers_are_not_stock() {
     check_rows(&rows, &[], &["S1|A|1", header, total, total, "!itemId is missing"]);
     check("SKU,Qty\nA,1\nTOTAL,1\n", &["--store", "X"], &["X|A|1", total]);
     check_refused(&format!("{HEADER}S1,A,1\nitemId,storeId,available\nA,S2,1\n"), &[], "second header");
+}
+
+#[test]
+fn labels_and_placeholders_do_not_become_ids() {
+    let total = "skipped: total row";
+    check_rows(
+        "Grand Total,All,27\nAll,Total,27\nS1 Total,-,9\nS1,All,1\n",
+        &[],
+        &[total, total, total, "S1|All|1"],
+    );
+    check_rows("S1,Subtotal,27\nTotal,A,27\n", &[], &["!label of a total row"; 2]);
+    check_rows("N/A,A,1\nNULL,A,1\n-,A,1\nS1,nan,1\n", &[], &["!stands for a missing value"; 4]);
+    check_rows("NULL,Total,1\nNA,A,1\n", &["--raw"], &["NULL|Total|1", "NA|A|1"]);
+}
+
+#[test]
+fn a_header_of_one_column_suggests_the_separator() {
+    for separator in [":", "~", " "] {
+        let file = "Store,SKU,Qty\nS1,A,3\n".replace(',', separator);
+        check_refused(&file, &[], &format!("pass --separator {separator:?}"));
+        check(&file, &["--separator", separator], &["S1|A|3"]);
+    }
+    check_refused("Item code\nA\n", &[], "--column");
 }
 
 #[test]

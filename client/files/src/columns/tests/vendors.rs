@@ -1,6 +1,6 @@
 //! Exports of Loyverse, Lightspeed and PrestaShop, and exports to which someone has added columns.
 
-use super::{check, check_refused};
+use super::{check, check_refused, try_read};
 
 const UNTRACKED: &str = "skipped: stock not tracked";
 const COMPOSITE: &str = "skipped: composite item";
@@ -123,6 +123,33 @@ fn an_unknown_column_whose_values_are_not_stock_is_refused() {
         &[],
         &["Quay|A|3", "!whole number"],
     );
+}
+
+#[test]
+fn columns_that_were_added_to_a_shopify_export_are_not_stores() {
+    let added =
+        "Aisle,Shelf,Bin,Rating,Position,Size,Discount,Backorder,Min,Max,In transit,Returns,Variance,Season";
+    let file = format!("{SHOPIFY},Leeds,{added}\ncap,Cap,Size,S,A,3{}\n", ",2".repeat(14));
+    check(&file, &[], &["Leeds|A|3"]);
+    check(&file, &["--location", "returns", "--location", "Leeds"], &["Leeds|A|3", "Returns|A|2"]);
+    check_refused(&file, &["--location", "York"], "\"York\" is not one of the columns");
+}
+
+#[test]
+fn a_location_is_proven_by_its_cells_or_by_an_unedited_header() {
+    let file = format!("{SHOPIFY},HS Code,COO,Returns,Leeds\ncap,Cap,Size,S,A,,,1,3\n");
+    assert_eq!(check(&file, &[], &["Returns|A|1", "Leeds|A|3"]), "");
+    let file = format!("{SHOPIFY},Leeds,Damaged\ncap,Cap,Size,S,A,3,1\ncap,Cap,Size,M,B,4,not stocked\n");
+    check(&file, &[], &["Leeds|A|3", "Damaged|A|1", "Leeds|B|4", "skipped: not stocked"]);
+}
+
+#[test]
+fn an_unknown_column_in_an_edited_export_is_doubtful_if_it_stands_apart_or_has_gaps() {
+    let file = format!(
+        "{SHOPIFY},Leeds,Facings,York,Cost,Wobble,Hull\ncap,Cap,Size,S,A,3,1,2,5,7,1\ncap,Cap,Size,M,B,4,,2,5,7,not stocked\n"
+    );
+    let doubtful = try_read(&file, &[]).unwrap().1.doubtful_stores();
+    assert_eq!(Vec::from_iter(doubtful.iter().map(ToString::to_string)), ["Facings", "Wobble"]);
 }
 
 #[test]

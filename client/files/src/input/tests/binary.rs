@@ -72,6 +72,7 @@ fn a_formula_without_a_calculated_value_rejects_its_row() {
                 StockOutcome::Rejected(why) => {
                     why.split_once(" is a formula without a calculated value").expect(&why).0.to_owned()
                 }
+                StockOutcome::CatalogOnly => "catalog".to_owned(),
                 StockOutcome::Skipped(label) => label.to_owned(),
             });
         }

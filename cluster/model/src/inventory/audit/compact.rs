@@ -230,7 +230,11 @@ fn balances_checksum(row: &Row, extra: RowExtra) -> u32 {
 }
 
 fn low_stock_checksum(extra: RowExtra) -> u32 {
-    checksum([u64::from(extra.low_stock_at.is_some()), extra.low_stock_at.unwrap_or_default()])
+    checksum([
+        u64::from(extra.low_stock_at.is_some()),
+        extra.low_stock_at.unwrap_or_default(),
+        extra.signal_basis as u64,
+    ])
 }
 
 fn policy_checksum(row: &Row) -> u32 {

@@ -33,6 +33,7 @@ impl Frozen {
         let reserved = self.audit_holds(&mut audit);
         self.audit_rows(&mut audit, &reserved);
         self.audit_row_extras(&mut audit);
+        self.audit_preorders(&mut audit);
         self.audit_items(&mut audit);
         self.audit_keys(&mut audit);
         self.audit_orders(&mut audit);
@@ -174,7 +175,9 @@ impl Frozen {
                     audit.fault(3, || format!("hold {}: a line's quantities do not add up", hold.id));
                 }
             }
-            if hold.is_open() != hold.ended_by.is_none() {
+            let is_empty_cart =
+                hold.ended_by.is_none() && hold.order.is_none() && hold.kind == HoldKind::Reservation;
+            if hold.is_open() != hold.ended_by.is_none() && !is_empty_cart {
                 audit.fault(3, || format!("hold {}: {:?} does not match its lines", hold.id, hold.status()));
             }
         }
@@ -258,6 +261,29 @@ impl Frozen {
             ids.sort_unstable();
             if ids.windows(2).any(|pair| pair[0] == pair[1]) {
                 audit.fault(5, || format!("the {name} dedup table has a duplicate record"));
+            }
+        }
+    }
+
+    /// Checks that no row counts on more incoming units than it lacks, or than are dated.
+    fn audit_preorders(&self, audit: &mut Audit) {
+        let mut dated: BTreeMap<u32, u128> = BTreeMap::new();
+        for transfer in
+            self.transfers().filter(|transfer| transfer.is_incoming() && transfer.expected_at().is_some())
+        {
+            *dated.entry(transfer.to).or_default() += u128::from(transfer.in_transit());
+        }
+        for (ix, extra) in self.extras.iter() {
+            let (row, preordered) = (self.rows.get(ix), extra.preordered);
+            if preordered > row.shortage()
+                || u128::from(preordered) > dated.get(&ix).copied().unwrap_or_default()
+            {
+                audit.fault(2, || {
+                    format!(
+                        "{}: {preordered} pre-ordered units exceed its shortage or its deliveries",
+                        self.row_name(row)
+                    )
+                });
             }
         }
     }

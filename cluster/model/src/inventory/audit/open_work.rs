@@ -94,28 +94,42 @@ impl OpenWork {
         let is_placed = event.status == OrderStatus::Placed;
         let may_be_placed = self.placed.contains(&event.order) || self.first > Seq(1);
         let may_be_committed = self.committed.contains(&event.order) || self.first > Seq(1);
+        let is_open = matches!(event.status, OrderStatus::Paid | OrderStatus::Committed);
         let is_possible = match event.kind {
+            OrderEventKind::Committed => event.status == OrderStatus::Committed && may_be_placed,
+            OrderEventKind::Picked | OrderEventKind::Ready => is_open && may_be_committed,
+            OrderEventKind::Edited if is_placed => may_be_placed,
+            OrderEventKind::Edited => is_open && may_be_committed,
+            // A further refund of one cancellation has no lines, and the first may have ended the order.
+            OrderEventKind::LinesCancelled
+                if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
+            {
+                !is_placed
+            }
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
-            OrderEventKind::LinesReplaced if event.status == OrderStatus::Paid => may_be_committed,
+            OrderEventKind::LinesReplaced if is_open => may_be_committed,
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled => !is_placed && may_be_committed,
             OrderEventKind::LinesRefunded | OrderEventKind::Returned => !is_placed,
             OrderEventKind::Reversed => match event.detail.as_ref().map(|detail| &detail.part) {
-                Some(OrderPart::Fulfillment(_)) => event.status == OrderStatus::Paid && may_be_committed,
+                Some(OrderPart::Fulfillment(_)) => is_open && may_be_committed,
                 Some(OrderPart::Return(_)) => !is_placed,
-                Some(OrderPart::Refund(_)) | None => false,
+                Some(OrderPart::Refund(_) | OrderPart::Edit(_) | OrderPart::Picks) | None => false,
             },
             OrderEventKind::CancelledAfterExpiry => {
-                let is_open = self.placed.contains(&event.order) || self.committed.contains(&event.order);
-                event.status == OrderStatus::Cancelled && !is_open
+                let was_open = self.placed.contains(&event.order) || self.committed.contains(&event.order);
+                event.status == OrderStatus::Cancelled && !was_open
             }
-            // An expired order can still be paid.
-            OrderEventKind::Paid => event.status == OrderStatus::Paid,
+            // An expired order can still be paid, and a committed one after its fulfillment.
+            OrderEventKind::Paid => matches!(event.status, OrderStatus::Paid | OrderStatus::Fulfilled),
             OrderEventKind::Cancelled => {
                 event.status == OrderStatus::Cancelled && (may_be_placed || may_be_committed)
             }
             OrderEventKind::Expired => event.status == OrderStatus::Expired && may_be_placed,
-            OrderEventKind::PaymentFailed | OrderEventKind::RefundDue | OrderEventKind::Refunded => {
+            OrderEventKind::PaymentFailed
+            | OrderEventKind::PartlyPaid
+            | OrderEventKind::RefundDue
+            | OrderEventKind::Refunded => {
                 self.first > Seq(1) || self.placed.contains(&event.order) == is_placed
             }
         };
@@ -130,7 +144,7 @@ impl OpenWork {
         } else {
             self.placed.remove(&event.order);
         }
-        if event.status != OrderStatus::Paid && event.detail.is_some() {
+        if !is_open && event.detail.is_some() {
             self.committed.remove(&event.order);
         }
         self.replay_refund(event)
@@ -140,7 +154,10 @@ impl OpenWork {
         let due = event.payment.clone().map(|payment| (event.order, payment));
         let for_lines = match event.detail.as_ref().map(|detail| &detail.part) {
             Some(OrderPart::Refund(refund)) => Some((event.order, refund.clone())),
-            Some(OrderPart::Fulfillment(_) | OrderPart::Return(_)) | None => None,
+            Some(
+                OrderPart::Fulfillment(_) | OrderPart::Return(_) | OrderPart::Edit(_) | OrderPart::Picks,
+            )
+            | None => None,
         };
         let is_possible = match (event.kind, due) {
             (OrderEventKind::LinesCancelled, Some(_)) => {
@@ -151,9 +168,16 @@ impl OpenWork {
             }
             (OrderEventKind::RefundDue, Some(due)) => self.due.insert(due),
             (OrderEventKind::Refunded, Some(due)) => self.due.remove(&due) || self.first > Seq(1),
-            (OrderEventKind::Paid | OrderEventKind::PaymentFailed, Some(_)) => true,
+            (OrderEventKind::Paid | OrderEventKind::PartlyPaid | OrderEventKind::PaymentFailed, Some(_)) => {
+                true
+            }
             (
                 OrderEventKind::Placed
+                | OrderEventKind::Committed
+                | OrderEventKind::Edited
+                | OrderEventKind::Picked
+                | OrderEventKind::Ready
+                | OrderEventKind::LinesCancelled
                 | OrderEventKind::LinesReplaced
                 | OrderEventKind::Cancelled
                 | OrderEventKind::Expired

@@ -39,7 +39,8 @@ impl Frozen {
     fn audit_parts(&self, audit: &mut Audit, order: &Order, hold: &Hold) {
         let Some(detail) = &order.detail else { return };
         let fulfilled = totals(detail.fulfillments.iter().flat_map(|part| &part.lines));
-        let cancelled = totals(detail.refunds.iter().flat_map(|part| &part.lines));
+        let unrefunded = order.progress().cancellations.iter().flat_map(|part| &part.lines);
+        let cancelled = totals(detail.refunds.iter().flat_map(|part| &part.lines).chain(unrefunded));
         let returned = totals(detail.returns.iter().flat_map(|part| &part.lines));
         let mut unmatched = [&fulfilled, &cancelled, &returned].map(BTreeMap::len);
         for line in hold.lines.iter() {
@@ -130,7 +131,7 @@ fn totals<'a>(lines: impl Iterator<Item = &'a Line>) -> BTreeMap<(&'a StoreId, &
 
 fn status_of_hold(order: &Order) -> HoldStatus {
     match order.status {
-        OrderStatus::Placed => HoldStatus::Held,
+        OrderStatus::Placed | OrderStatus::Committed => HoldStatus::Held,
         OrderStatus::Paid if order.is_deferred() => HoldStatus::Held,
         OrderStatus::Paid | OrderStatus::Fulfilled => HoldStatus::Confirmed,
         OrderStatus::Cancelled => HoldStatus::Released,
@@ -140,8 +141,18 @@ fn status_of_hold(order: &Order) -> HoldStatus {
 
 /// Whether the order has one accepted payment if it was paid and none otherwise, and has an end time unless it is open.
 fn is_consistent(order: &Order) -> bool {
-    let is_paid =
-        matches!(order.status, OrderStatus::Paid | OrderStatus::Fulfilled) || !order.refunds().is_empty();
-    order.count(PaymentState::Accepted) == usize::from(is_paid)
+    let (progress, paid) = (order.progress(), order.final_payments().count());
+    // A committed order can give back a part of its deposits before it is paid.
+    let is_of_deposit = |payment| progress.committed_at.is_some() && progress.deposits.contains(payment);
+    let must_be_paid = order.status == OrderStatus::Paid
+        || order.refunds().iter().any(|refund| !is_of_deposit(&refund.payment))
+        || progress.cancellations.iter().any(|known| known.was_paid);
+    let fits_status = match order.status {
+        OrderStatus::Fulfilled if !must_be_paid => {
+            paid == 1 || (paid == 0 && progress.committed_at.is_some())
+        }
+        _ => paid == usize::from(must_be_paid),
+    };
+    fits_status
         && order.ended_at.is_none() == (order.status == OrderStatus::Placed || order.awaits_fulfillment())
 }

@@ -127,6 +127,8 @@ pub(super) fn extra_after(movement: &Movement) -> RowExtra {
         committed: detail.committed,
         blocked: detail.blocked,
         low_stock_at: detail.low_stock_at,
+        preordered: movement.preordered(),
+        signal_basis: movement.signal_basis(),
     };
     movement.detail.as_deref().map(extra).unwrap_or_default()
 }
@@ -136,7 +138,8 @@ fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) ->
     let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
     let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
     extra_changes(movement).any(|possible| possible == change)
-        && (before.low_stock_at == after.low_stock_at || may_change_low_stock_level(movement))
+        && ((before.low_stock_at, before.signal_basis) == (after.low_stock_at, after.signal_basis)
+            || may_change_low_stock_level(movement))
 }
 
 /// The changes to a row's committed and blocked quantities that `movement` can stand for.

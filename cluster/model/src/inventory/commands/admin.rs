@@ -40,7 +40,9 @@ impl Inventory {
         if !policy.is_possible() || level > Some(MAX_TOTAL) {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix)) });
         }
-        if (policy, level) != (old, old_level) {
+        let old_basis = self.extras.get(ix).signal_basis;
+        let basis = step.options.signal_basis.unwrap_or(old_basis);
+        if (policy, level, basis) != (old, old_level, old_basis) {
             self.book_with_extra(
                 step,
                 by,
@@ -48,7 +50,7 @@ impl Inventory {
                 (MovementKind::Policy, 0, Cause::Policy(policy)),
                 |row, extra| {
                     row.set_policy(policy);
-                    extra.low_stock_at = level;
+                    (extra.low_stock_at, extra.signal_basis) = (level, basis);
                 },
             );
         }
@@ -121,7 +123,7 @@ impl Inventory {
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book_with_extra(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
-            extra.low_stock_at = None;
+            (extra.low_stock_at, extra.signal_basis) = Default::default();
         });
         step.ignore_last_crossing();
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));

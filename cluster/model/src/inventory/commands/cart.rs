@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::lines::{MergedLine, merge};
+use super::lines::{LineVec, MergedLine, merge};
 use super::reserve::Claim;
 use super::step::{Attribution, Step};
 use super::stock::out_of_range;
@@ -25,8 +25,9 @@ impl Inventory {
         let ix = self.find_and_expire_hold(step, id).ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
-        let bound = self.source(lines, Some(ix), false)?;
-        let merged = merge(&bound)?;
+        let bound = self.source(&step.options, lines, Some(ix), false)?;
+        // An emptied cart keeps its id and its deadline.
+        let merged = if lines.is_empty() && self.has_version_7() { LineVec::new() } else { merge(&bound)? };
         if self.reserves_exactly(ix, &merged) {
             return Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
         }
@@ -66,8 +67,8 @@ impl Inventory {
                 );
             }
         }
-        for (row, qty) in wanted().filter(|(row, _)| to_reserve.contains_key(row)) {
-            self.reserve_units(step, by, row, qty, cause.clone());
+        for claim in claims.iter().filter(|claim| to_reserve.contains_key(&claim.line().row)) {
+            self.reserve_claim(step, by, claim, cause.clone());
         }
     }
 

@@ -6,8 +6,32 @@
 use std::cmp::Ordering;
 
 use super::lines::MergedLine;
+use super::reserve::hash_of;
+use super::step::Step;
 use crate::inventory::state::Inventory;
-use crate::{Line, SourcedLine};
+use crate::{CommandOptions, Line, SourcedLine};
+
+/// The hash of the options that are part of what a hold or an order asks for, if any is set.
+#[derive(Clone, Copy)]
+pub struct Terms(Option<u64>);
+
+impl Terms {
+    /// Adds the options to a content hash. A request without them keeps the hash that earlier releases stored.
+    #[inline]
+    pub fn mix(self, content: u64) -> u64 {
+        self.0.map_or(content, |terms| hash_of(&(content, terms)))
+    }
+}
+
+impl Step {
+    /// The terms of the current command.
+    #[inline]
+    pub(super) fn terms(&self) -> Terms {
+        let CommandOptions { accept_until, forced, metadata, .. } = &self.options;
+        let is_set = accept_until.is_some() || !forced.is_empty() || !metadata.is_empty();
+        Terms(is_set.then(|| hash_of(&(accept_until, forced, metadata))))
+    }
+}
 
 /// A line with a canonical order.
 pub trait Sortable: Clone {

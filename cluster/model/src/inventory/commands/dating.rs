@@ -39,7 +39,7 @@ impl Inventory {
             self.note_change(ix, seq, time, delta);
             if is_counted {
                 let by = Attribution { actor: actor.as_ref(), reason: None, reference: reference.as_ref() };
-                self.cancel_counted(step, by, ix, delta);
+                self.cancel_counted_movement(step, by, (ix, seq), delta);
             }
         }
     }
@@ -70,9 +70,21 @@ impl Inventory {
     /// Books the correction for a change of `delta` that the row's latest count already includes. The change cannot be refused any
     /// more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
     pub(super) fn cancel_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, delta: i64) {
+        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix).last_seq)), delta);
+    }
+
+    /// Like [`Self::cancel_counted`], for movement `seq`, which need not be the row's latest.
+    fn cancel_counted_movement(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (ix, seq): (u32, Seq),
+        delta: i64,
+    ) {
         if self.check_overflow(ix, -delta, (self.rows.get(ix).counted - delta).unsigned_abs()).is_ok() {
             let reason = Reason::new(ALREADY_COUNTED).ok();
             self.book_correction(step, Attribution { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
+            self.restore_preorders(step, ix, seq);
         }
     }
 }

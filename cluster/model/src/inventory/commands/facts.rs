@@ -54,6 +54,12 @@ impl Inventory {
                 _ => Err(self.needs_newer_model()),
             };
         }
+        if self.catalog.count() > 0
+            && self.find_row(fact.store, fact.item).is_none()
+            && let Some(success) = self.report_goods(step, by, &fact)?
+        {
+            return Ok(success);
+        }
         // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
         let takes_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return))
             && self.has_version_7()
@@ -72,7 +78,7 @@ impl Inventory {
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
     /// correcting movement cancels it.
-    fn book_change(
+    pub(super) fn book_change(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -81,20 +87,13 @@ impl Inventory {
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
     ) -> Result<(), Refusal> {
-        let (row, qty) = (self.rows.get(ix), qty.get());
-        let (kind, delta, total) = match receipt_kind {
-            None => (MovementKind::Sold, -signed(qty), row.sold.get() + qty),
-            Some(_) => (MovementKind::Received, signed(qty), row.received.get() + qty),
+        let (is_counted, occurred_at) =
+            (self.check_change(ix, fact, qty, receipt_kind)?, self.stated_time(fact));
+        let qty = qty.get();
+        let (kind, delta) = match receipt_kind {
+            None => (MovementKind::Sold, -signed(qty)),
+            Some(_) => (MovementKind::Received, signed(qty)),
         };
-        self.check_overflow(ix, delta, total)?;
-        let occurred_at = self.stated_time(fact);
-        let is_counted = occurred_at.is_some_and(|time| self.is_counted(ix, time));
-        #[cfg(feature = "planted-bugs")]
-        let is_counted = is_counted
-            && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
-        if is_counted {
-            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
-        }
         let cause = self.cause_of_fact(ix, fact, occurred_at, receipt_kind);
         self.book(step, by, ix, (kind, signed(qty), cause), |row| {
             row.available += delta;
@@ -108,6 +107,30 @@ impl Inventory {
             self.cancel_counted(step, by, ix, delta);
         }
         Ok(())
+    }
+
+    /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
+    pub(super) fn check_change(
+        &self,
+        ix: u32,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<bool, Refusal> {
+        let (row, qty) = (self.rows.get(ix), qty.get());
+        let (delta, total) = match receipt_kind {
+            None => (-signed(qty), row.sold.get() + qty),
+            Some(_) => (signed(qty), row.received.get() + qty),
+        };
+        self.check_overflow(ix, delta, total)?;
+        let is_counted = self.stated_time(fact).is_some_and(|time| self.is_counted(ix, time));
+        #[cfg(feature = "planted-bugs")]
+        let is_counted = is_counted
+            && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
+        if is_counted {
+            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
+        }
+        Ok(is_counted)
     }
 
     fn book_count(

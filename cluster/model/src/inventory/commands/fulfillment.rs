@@ -3,7 +3,7 @@
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled. Called by `order`.
 
 use super::lines::{MergedLine, merge};
-use super::refunds::{refund_amount, unclaimed};
+use super::refunds::{Share, check_amount, plan_refunds, unused_refund_id};
 use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
@@ -12,14 +12,14 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::signed;
 use crate::{
-    Amount, Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES, MovementKind,
-    OrderEventDetail, OrderEventKind, OrderId, OrderPart, OrderStatus, Owed, Payment, PaymentState, Quantity,
-    Refund, RefundId, Refusal, RowKey, Seq,
+    Amount, Cancellation, Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES,
+    MovementKind, OrderEventDetail, OrderEventKind, OrderId, OrderPart, OrderStatus, Owed, Payment,
+    PaymentState, Quantity, Refund, RefundId, Refusal, RowKey, Seq,
 };
 
 /// The fields of [`crate::OrderAction::CancelLines`].
 #[derive(Clone, Copy, Default)]
-pub struct Cancellation<'a> {
+pub struct CancelRequest<'a> {
     pub refund: Option<&'a RefundId>,
     pub lines: Option<&'a [Line]>,
     pub amount: Option<Amount>,
@@ -27,7 +27,7 @@ pub struct Cancellation<'a> {
     pub key: Option<u128>,
 }
 
-impl Cancellation<'_> {
+impl CancelRequest<'_> {
     /// The hash of the request with its lines in the given order.
     pub(super) fn hash(self, lines: &[Line]) -> u64 {
         hash_of(&(self.lines.map(|_| lines), self.amount))
@@ -81,7 +81,15 @@ impl Inventory {
         let fulfillment = Fulfillment { id: id.clone(), lines: lines.clone(), seq, content };
         self.change_order(ix, |order| order.detail.get_or_insert_default().fulfillments.push(fulfillment));
         self.end_if_settled(ix, seq);
-        self.emit_part_event(step, by, ix, OrderEventKind::Fulfilled, OrderEventDetail { part, lines }, None);
+        self.emit_part_event(
+            step,
+            by,
+            ix,
+            OrderEventKind::Fulfilled,
+            OrderEventDetail { part, lines: lines.clone() },
+            None,
+        );
+        self.update_picks(step, by, ix, &lines);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
@@ -90,13 +98,20 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         id: OrderId,
-        request: Cancellation<'_>,
+        request: CancelRequest<'_>,
     ) -> Decision {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
         if let Some(known) = order.refunds().iter().find(|known| Some(&known.id) == request.refund) {
             let is_same = self
                 .has_content(known.content, request.lines.unwrap_or_default(), |lines| request.hash(lines));
+            let is_same = is_same && !step.options.no_refund;
+            return replay_part(ix, OrderPart::Refund(known.id.clone()), is_same.then_some(known.seq));
+        }
+        if let Some(known) =
+            order.progress().cancellations.iter().find(|known| Some(&known.id) == request.refund)
+        {
+            let is_same = known.content == self.unrefunded_content(step, request);
             return replay_part(ix, OrderPart::Refund(known.id.clone()), is_same.then_some(known.seq));
         }
         if request.lines.is_none() && !order.awaits_fulfillment() {
@@ -117,20 +132,26 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        request: Cancellation<'_>,
+        request: CancelRequest<'_>,
     ) -> Decision {
         let (order, content) = (self.orders.get(ix), hash_of(&(request.refund, request.amount)));
         if matches!(order.status, OrderStatus::Placed | OrderStatus::Expired) {
+            // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
+            if request.amount.is_some() && order.accepted().next().is_some() {
+                return Err(Refusal::OrderConflict { order: order.id, state: order.status });
+            }
             let success = self.cancel_order(step, by, order.id)?;
             self.change_order(ix, |order| {
                 order.extension.get_or_insert_default().cancellation = Some(content);
             });
             return Ok(success);
         }
-        let ended_with_refund = order.refunds().last().is_some_and(|last| {
-            request.refund.is_none() && last.seq.0 == order.status_seq && last.content == request.hash(&[])
-        });
-        if ended_with_refund
+        let refunds = order.refunds().iter().map(|known| (known.seq.0, known.content == request.hash(&[])));
+        let unrefunded = self.unrefunded_content(step, request);
+        let others =
+            order.progress().cancellations.iter().map(|known| (known.seq.0, known.content == unrefunded));
+        let ended_by_request = refunds.chain(others).any(|found| found == (order.status_seq, true));
+        if (request.refund.is_none() && ended_by_request)
             || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(content))
         {
             return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
@@ -144,31 +165,40 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        request: Cancellation<'_>,
+        request: CancelRequest<'_>,
     ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
         self.check_conditions(step, hold, request.lines)?;
         let merged = request.lines.map(merge).transpose()?;
-        let lines = self.open_units(
-            ix,
-            merged.as_deref(),
-            order.refunds().iter().map(|known| known.lines.len()).sum(),
-        )?;
-        let paid = accepted_payment(order);
-        check_amount(order, paid.amount, request.amount)?;
+        let refunded = order.refunds().iter().map(|known| known.lines.len());
+        let recorded =
+            refunded.chain(order.progress().cancellations.iter().map(|known| known.lines.len())).sum();
+        let lines = self.open_units(ix, merged.as_deref(), recorded)?;
+        let is_waived = step.options.no_refund;
+        #[cfg(feature = "planted-bugs")]
+        let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
+        let has_money = order.accepted().next().is_some();
+        let claims_deposits = request.amount.is_some_and(|amount| has_money || amount.minor_units() > 0);
+        if is_waived || !(order.is_paid() || claims_deposits) {
+            return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
+        }
         let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
-        let amount = if self.has_version_7() {
+        let shares = if self.has_version_7() {
             let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
-            refund_amount(order, paid.amount, request.amount, takes_all && is_unfulfilled)?
+            plan_refunds(order, request.amount, takes_all && is_unfulfilled)?
         } else {
-            request.amount.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0))
+            let paid = order.accepted().next().expect("a paid order has an accepted payment");
+            check_amount(order, paid, request.amount)?;
+            vec![(
+                paid.id.clone(),
+                request.amount.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0)),
+            )]
         };
         let id = match request.refund {
             Some(id) => id.clone(),
             None if self.has_version_7() => self.generated_refund_id(order, request, &lines),
             None => numbered_refund_id(order),
         };
-        let payment = paid.id.clone();
         let content = self.content(request.lines.unwrap_or_default(), |lines| request.hash(lines));
         if self.has_version_7() && request.refund.is_some() {
             // The merged lines, so that the key does not depend on how the request spells them.
@@ -177,17 +207,74 @@ impl Inventory {
         }
 
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
-        // A cancelled order emits `Cancelled` first, as an unpaid one does, and then the event with the refund.
-        let is_cancelled = self.holds.get(hold).status() == HoldStatus::Released;
-        let seq = Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled));
-        let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
-        self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
-        self.end_if_settled(ix, seq);
+        self.end_cancelled(step, by, ix);
+        self.record_refunds(step, by, ix, (id, content), lines, shares);
+        self.update_picks(step, by, ix, &[]);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Releases `lines` of an order that is unpaid, or whose caller has waived the refund.
+    fn cancel_unrefunded(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: CancelRequest<'_>,
+        (merged, lines): (Option<&[MergedLine<'_>]>, Vec<Line>),
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        let id = request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, &lines));
+        let (content, was_paid) = (self.unrefunded_content(step, request), order.is_paid());
+        self.release_parts(step, by, self.hold_of(ix), merged, EndedBy::Release)?;
+        self.end_cancelled(step, by, ix);
+        let seq = self.clock.last_seq.next();
+        let record = Cancellation { id: id.clone(), lines: lines.clone(), was_paid, seq, content };
+        self.change_order(ix, |order| order.progress_mut().cancellations.push(record));
+        let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
+        self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
+        if self.orders.get(ix).status == OrderStatus::Cancelled && !step.options.no_refund {
+            self.refund_deposits(step, by, ix);
+        }
+        self.update_picks(step, by, ix, &[]);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    fn unrefunded_content(&self, step: &Step, request: CancelRequest<'_>) -> u64 {
+        self.content(request.lines.unwrap_or_default(), |lines| {
+            hash_of(&(request.hash(lines), step.options.no_refund))
+        })
+    }
+
+    /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
+    /// `Cancelled` before it, as an unpaid one does.
+    fn end_cancelled(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+        let is_cancelled = self.holds.get(self.hold_of(ix)).status() == HoldStatus::Released;
+        self.end_if_settled(ix, Seq(self.clock.last_seq.0 + 1 + u64::from(is_cancelled)));
         if is_cancelled {
             self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
         }
-        self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Records a refund for each of `shares`. The first has the request's id and its `lines`.
+    pub(super) fn record_refunds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        (first, content): (RefundId, u64),
+        mut lines: Vec<Line>,
+        shares: Vec<Share>,
+    ) {
+        for (position, (payment, amount)) in shares.into_iter().enumerate() {
+            let id = match position {
+                0 => first.clone(),
+                _ => unused_refund_id(self.orders.get(ix), hash_of(&(&first, content, &payment))),
+            };
+            let (lines, seq) = (std::mem::take(&mut lines), self.clock.last_seq.next());
+            let refund = Refund { id, payment, lines, amount, seq, refunded_seq: None, content };
+            self.change_order(ix, |order| order.detail.get_or_insert_default().refunds.push(refund.clone()));
+            self.emit_refund_event(step, by, ix, OrderEventKind::LinesCancelled, refund);
+        }
     }
 
     /// Records that the refund for cancelled units has been paid.
@@ -233,7 +320,7 @@ impl Inventory {
         );
     }
 
-    fn check_awaits_fulfillment(&self, ix: u32) -> Result<(), Refusal> {
+    pub(super) fn check_awaits_fulfillment(&self, ix: u32) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
         if order.awaits_fulfillment() {
             Ok(())
@@ -243,7 +330,7 @@ impl Inventory {
     }
 
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
-    fn open_units(
+    pub(super) fn open_units(
         &self,
         ix: u32,
         requested: Option<&[MergedLine<'_>]>,
@@ -281,21 +368,6 @@ impl Inventory {
 /// Handles a reused fulfillment, refund or return id. `same` is the original's sequence number if the content is the same.
 pub(super) fn replay_part(ix: u32, part: OrderPart, same: Option<Seq>) -> Decision {
     same.map(|seq| Success::replayed(OutcomeRef::Order(ix), seq)).ok_or(Refusal::PartExists { part })
-}
-
-fn accepted_payment(order: &Order) -> &Payment {
-    let accepted = order.payments.iter().find(|known| known.payment.state == PaymentState::Accepted);
-    &accepted.expect("a paid order has an accepted payment").payment
-}
-
-/// Refuses a refund that the payment does not cover. Nothing can be checked unless both amounts are known.
-fn check_amount(order: &Order, paid: Option<Amount>, refund: Option<Amount>) -> Result<(), Refusal> {
-    let (Some(paid), Some(refund)) = (paid, refund) else { return Ok(()) };
-    let remaining = unclaimed(order, paid);
-    if refund.currency() == paid.currency() && refund <= remaining {
-        return Ok(());
-    }
-    Err(Refusal::RefundExceedsPayment { remaining })
 }
 
 /// An unused refund id under model versions 5 and 6. Its number can repeat after a restore.

@@ -26,7 +26,7 @@ impl Inventory {
             self.check_only_row(command, row)?;
         }
         let first = step.records.len();
-        step.options = *options;
+        step.options = options.clone();
         let decision = self.dispatch(step, by, command, key);
         step.options = CommandOptions::default();
         // A reversal takes the time of its original.

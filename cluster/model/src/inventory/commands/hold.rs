@@ -43,6 +43,7 @@ impl Inventory {
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_is_cart(ix)?;
         match self.holds.get(ix).ended_by {
+            None if self.holds.get(ix).is_emptied() => Err(Refusal::NoLines),
             None => self.sell_parts(step, by, ix, merged.as_deref()),
             Some(EndedBy::Expiry) if reacquire || step.is_fact() => {
                 self.reacquire(step, by, ix, merged.as_deref())
@@ -353,7 +354,11 @@ impl Inventory {
     fn check_not_blocked(&self, parts: &[LinePart], held_as: HoldKind) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
             let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
-            let backorders = if held_as == HoldKind::Committed { 0 } else { row.backorder_limit.get() };
+            let backorders = if held_as == HoldKind::Committed {
+                0
+            } else {
+                row.backorder_limit.get() + self.extras.get(part.row).preordered
+            };
             let available = row.on_hand() - signed(blocked) + signed(backorders);
             (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
                 row: self.row_key(part.row),

@@ -8,17 +8,23 @@ mod api_keys;
 mod archive;
 mod block;
 mod cart;
+mod catalog;
 mod content;
 mod dating;
+mod edits;
 mod expiry;
 mod facts;
 mod fulfillment;
 mod groups;
 mod guards;
 mod hold;
+mod kits;
 mod lines;
 mod order;
 mod order_lines;
+mod payments;
+mod picks;
+mod preorders;
 mod refunds;
 mod registry;
 mod reopening;
@@ -159,6 +165,11 @@ impl Inventory {
                 )
             }
             Command::SetGroup { group, stores } => self.set_group(group, stores),
+            Command::PutCatalogItem(item) => self.put_catalog_item(item),
+            Command::DeleteCatalogItem { item } => self.delete_catalog_item(item),
+            Command::Reschedule { transfer, expected_at } => {
+                self.reschedule(step, by, *transfer, *expected_at)
+            }
             Command::DeleteGroup { group } => self.delete_group(group),
             Command::TrimArchive { before } => {
                 self.archive.trim(*before);

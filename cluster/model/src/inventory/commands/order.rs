@@ -1,45 +1,31 @@
-//! Order commands up to payment: place, extend, pay, cancel and refund. Each keeps an order and its hold consistent in one step.
-//! `order_lines`, `fulfillment` and `returns` have the other commands, and use the helpers here.
+//! Places, extends and cancels an order. Each command keeps an order and its hold consistent in one step. `payments`, `order_lines`,
+//! `edits`, `picks`, `fulfillment` and `returns` have the other commands, and use the helpers here.
 //!
 //! Called by [`Inventory::perform`], and by `expiry` when the hold of an order expires.
 
+use std::collections::BTreeMap;
+
 use xxhash_rust::xxh3::Xxh3;
 
-use super::fulfillment::Cancellation;
+use super::fulfillment::CancelRequest;
 use super::lines::{MergedLine, merge};
+use super::payments::PaymentReport;
 use super::reserve::{HoldRequest, content_hash, hash_of};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
-use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::{Order, OrderExtension, RowPlace};
 use crate::inventory::tables::undo::Undo;
 use crate::{
-    Amount, Checkout, ClusterTime, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail,
-    OrderEventKind, OrderId, OrderStatus, Payment, PaymentId, PaymentOutcome, PaymentState, Record,
-    Reference, Refusal, Seq, SourcedLine,
+    Checkout, ClusterTime, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail,
+    OrderEventKind, OrderId, OrderStatus, Payment, Record, Reference, Refusal, Seq, SourcedLine, StoreId,
 };
 
 /// The fields of [`OrderAction::Place`].
 struct PlaceOrderArgs<'a> {
     ask: HoldRequest<'a>,
     reference: Option<&'a Reference>,
-}
-
-/// The fields of [`OrderAction::Pay`].
-struct PaymentReport<'a> {
-    payment: &'a PaymentId,
-    outcome: PaymentOutcome,
-    amount: Option<Amount>,
-    reacquire: bool,
-    /// The hold that the buyer saw, if the report names one.
-    hold: Option<HoldId>,
-}
-
-impl PaymentReport<'_> {
-    fn in_state(&self, state: PaymentState) -> Payment {
-        Payment { id: self.payment.clone(), state, amount: self.amount }
-    }
 }
 
 impl Inventory {
@@ -87,9 +73,14 @@ impl Inventory {
             }
             OrderAction::CancelLines { refund, lines, amount, reason } => {
                 let request =
-                    Cancellation { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount, key };
+                    CancelRequest { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount, key };
                 self.cancel_lines(step, Attribution { reason: reason.as_ref(), ..by }, id, request)
             }
+            OrderAction::Commit => self.commit_order(step, by, id),
+            OrderAction::Edit(request) => {
+                self.edit_order(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
+            }
+            OrderAction::Pick { lines, cleared } => self.pick(step, by, id, (lines.as_deref(), cleared)),
             OrderAction::RefundLines { refund } => self.refund_lines(step, by, id, refund),
             OrderAction::Return(request) => {
                 self.take_back(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
@@ -109,8 +100,11 @@ impl Inventory {
         placing: &PlaceOrderArgs<'_>,
     ) -> Decision {
         let PlaceOrderArgs { ask, reference } = placing;
-        let merged = merge(ask.lines);
-        let hash = |merged: &[MergedLine<'_>]| order_content(content_hash(ask, merged), *reference);
+        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
+        let bound;
+        let (merged, terms) = (merge(ask.lines), step.terms());
+        let hash =
+            |merged: &[MergedLine<'_>]| terms.mix(order_content(content_hash(ask, merged), *reference));
         if let Some(ix) = self.find_and_expire_order(step, id) {
             let known = self.orders.get(ix).content;
             return self.replay_order(ix, merged.is_ok_and(|merged| self.has_content(known, &merged, hash)));
@@ -120,11 +114,13 @@ impl Inventory {
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         let (content, goods) =
             (self.content(&merged, hash), self.content(&merged, |merged| goods_content(ask, merged)));
+        bound = self.bind_kits(&step.options, ask.lines, None, false)?;
+        let merged = bound.as_deref().map_or(Ok(merged), |bound| self.merge_within_limit(bound))?;
         let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, false)?;
         self.make_hold(step, by, ask, (goods, self.deadline_of(ask.ttl_ms)), &claims);
         let by = Attribution { reference: *reference, ..by };
-        Ok(self.add_order(step, by, (id, content), ask.hold, None))
+        Ok(self.add_order(step, by, (id, content), (ask.hold, self.clock.last_seq.0), None))
     }
 
     /// Handles a reused order id: the same content is a retry, and different content is refused.
@@ -150,8 +146,9 @@ impl Inventory {
             Goods::Lines { lines, .. } => (&lines[..], None),
             Goods::Cart(cart) => (&[][..], Some(cart)),
         };
+        let terms = step.terms();
         let hash = |lines: &[SourcedLine]| {
-            hash_of(&(cart.map_or(Ok(lines), Err), fulfillment, ttl_ms, owner, reference))
+            terms.mix(hash_of(&(cart.map_or(Ok(lines), Err), fulfillment, ttl_ms, owner, reference)))
         };
         if let Some(ix) = self.find_and_expire_order(step, id) {
             return self.replay_order(ix, self.has_content(self.orders.get(ix).content, lines, hash));
@@ -167,36 +164,36 @@ impl Inventory {
             owner: owner.as_ref(),
             order: Some(id),
         };
-        match goods {
+        let place = match goods {
             Goods::Lines { lines, .. } => {
                 self.check_new_hold(step, hold)?;
-                let bound = self.source(lines, None, false)?;
-                let merged = merge(&bound)?;
-                self.check_hold_limits(merged.len(), None)?;
-                let mut claims = self.claims(merged, None)?;
+                let bound = self.source(&step.options, lines, None, false)?;
+                let mut claims = self.claims(self.merge_within_limit(&bound)?, None)?;
                 self.grant(step, &mut claims, false)?;
                 let goods = self.content(lines, |lines| hash_of(&(id, lines)));
                 self.make_hold(step, by, &ask, (goods, self.deadline_of(*ttl_ms)), &claims);
+                self.clock.last_seq.0
             }
             Goods::Cart(_) => self.adopt_cart(step, by, &ask)?,
-        }
+        };
         let detail = OrderDetail { fulfillment: *fulfillment, ..OrderDetail::default() };
         Ok(self.add_order(
             step,
             Attribution { reference: reference.as_ref(), ..by },
             (id, content),
-            hold,
+            (hold, place),
             Some(Box::new(detail)),
         ))
     }
 
-    /// Makes an open hold the hold of a new order. Its units stay reserved throughout.
+    /// Makes an open hold the hold of a new order. Its units stay reserved throughout. Returns the sequence number of the
+    /// cart's last change, which is the order's place in the queues for its goods.
     fn adopt_cart(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ask: &HoldRequest<'_>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<u64, Refusal> {
         let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
@@ -204,6 +201,10 @@ impl Inventory {
         if self.holds.get(ix).lines.iter().any(|line| line.confirmed > 0) {
             return Err(Refusal::HoldConfirmed { hold: ask.hold });
         }
+        if self.holds.get(ix).is_emptied() {
+            return Err(Refusal::NoLines);
+        }
+        let place = self.holds.get(ix).last_seq;
         let (has_version_7, old_deadline) = (self.has_version_7(), self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {
             // On an order, released units mean cancelled ones.
@@ -224,7 +225,7 @@ impl Inventory {
         if let Some(deadline) = self.deadline_of(ask.ttl_ms).filter(may_set) {
             self.set_deadline(step, by, ix, deadline);
         }
-        Ok(())
+        Ok(place)
     }
 
     fn extend_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId, ttl_ms: u64) -> Decision {
@@ -241,11 +242,11 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         (id, content): (OrderId, u64),
-        hold: HoldId,
+        (hold, place): (HoldId, u64),
         detail: Option<Box<OrderDetail>>,
     ) -> Success {
         let seq = self.clock.last_seq.next();
-        let order = Order {
+        let mut order = Order {
             id,
             content,
             reference: by.reference.cloned(),
@@ -256,13 +257,68 @@ impl Inventory {
             made_seq: seq.0,
             status_seq: seq.0,
             ended_at: None,
-            extension: None,
+            extension: self.has_version_7().then(|| {
+                Box::new(OrderExtension {
+                    created_at: Some(self.clock.utc().0),
+                    place: Some(place),
+                    row_places: self.waiting_places(hold, place),
+                    ..OrderExtension::default()
+                })
+            }),
         };
+        if !step.options.metadata.is_empty() {
+            order.progress_mut().metadata = step.options.metadata.clone();
+        }
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
         self.undo.push(|| Undo::OrderAdded(ix));
         self.emit_order_event(step, by, ix, OrderEventKind::Placed, None);
         Success::applied(OutcomeRef::Order(ix))
+    }
+
+    /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.
+    pub(super) fn queue_order(&mut self, ix: u32, is_claimed: impl Fn(u32) -> bool) {
+        if !self.has_version_7() {
+            return;
+        }
+        self.claims.remove(ix);
+        let (order, last) = (self.orders.get(ix), self.clock.last_seq.0);
+        let known = order.extension.iter().flat_map(|extension| &extension.row_places);
+        let open: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
+        let kept = known.filter(|known| open.contains_key(&known.row) && !is_claimed(known.row)).copied();
+        let claimed = open.iter().filter(|(row, _)| is_claimed(**row));
+        let mut places: Vec<RowPlace> =
+            kept.chain(claimed.map(|(&row, &own)| self.new_place(row, own, last))).collect();
+        places.sort_unstable_by_key(|known| known.row);
+        if order.extension.is_some() || !places.is_empty() {
+            self.change_order(ix, |order| order.extension.get_or_insert_default().row_places = places);
+        }
+    }
+
+    /// The places of a new order on those rows of its `hold` on which holds without an order are ahead of it.
+    fn waiting_places(&self, hold: HoldId, place: u64) -> Vec<RowPlace> {
+        let lines = self.holds.find(hold).into_iter().flat_map(|ix| self.holds.get(ix).reserved_lines());
+        let places = lines.map(|(row, own)| self.new_place(row, own, place));
+        let mut places: Vec<RowPlace> = places.filter(|known| known.holds_ahead > 0).collect();
+        places.sort_unstable_by_key(|known| known.row);
+        places
+    }
+
+    /// The place of a claim of `own` units that is reserved and not indexed yet.
+    fn new_place(&self, row: u32, own: u64, place: u64) -> RowPlace {
+        let waits = self.rows.get(row).available < 0;
+        RowPlace {
+            row,
+            place,
+            holds_ahead: if waits { self.held_without_order(row).saturating_sub(own) } else { 0 },
+        }
+    }
+
+    /// Brings the queues up to date with an order and its hold.
+    pub(crate) fn index_claims(&mut self, ix: u32) {
+        let order = self.orders.get(ix);
+        let claims = self.claims_of(order, self.holds.get(self.hold_of(ix)));
+        self.claims.set(ix, claims);
     }
 
     /// Refuses a hold id that is already in use.
@@ -273,108 +329,31 @@ impl Inventory {
         }
     }
 
-    fn pay_order(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        paying: &PaymentReport<'_>,
-    ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        if let Some(known) = self.orders.get(ix).payment(paying.payment) {
-            let (state, amount) = (known.payment.state, known.payment.amount);
-            let had_failed = state == PaymentState::Failed;
-            let is_same = had_failed == (paying.outcome == PaymentOutcome::Failed);
-            if is_same && amount == paying.amount {
-                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq)));
-            }
-            // A failed payment may succeed later. Any other change to a known payment is refused.
-            if is_same || !had_failed {
-                return Err(Refusal::PaymentExists { payment: paying.payment.clone(), state });
-            }
-        }
-        match paying.outcome {
-            PaymentOutcome::Succeeded => self.record_successful_payment(step, by, ix, paying),
-            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying)?,
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
-    /// Sells or commits the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has
-    /// already paid.
-    fn record_successful_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        paying: &PaymentReport<'_>,
-    ) {
-        let hold = self.hold_of(ix);
-        let order = self.orders.get(ix);
-        let is_deferred = order.is_deferred();
-        #[cfg(feature = "planted-bugs")]
-        let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
-        let is_sold = match order.status {
-            _ if paying.hold.is_some_and(|seen| seen != order.hold) => false,
-            OrderStatus::Placed if is_deferred => true,
-            OrderStatus::Expired if is_deferred && paying.reacquire => self.reopen(step, by, hold).is_ok(),
-            OrderStatus::Placed => self.sell_parts(step, by, hold, None).is_ok(),
-            OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None).is_ok(),
-            OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled | OrderStatus::Fulfilled => {
-                false
-            }
-        };
-        if is_sold {
-            if is_deferred {
-                self.commit(step, by, hold);
-            }
-            let payment = paying.in_state(PaymentState::Accepted);
-            let (now, seq) = (self.clock.now, self.clock.last_seq.next());
-            self.change_order(ix, |order| {
-                order.set_status(OrderStatus::Paid, now, seq);
-                order.ended_at.take_if(|_| is_deferred);
-                order.upsert_payment(payment.clone(), seq);
-            });
-            self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
-        } else {
-            if self.has_version_7() {
-                self.claim_payment_key(step, ix, paying.payment);
-            }
-            let payment = paying.in_state(PaymentState::RefundDue);
-            self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
-        }
-    }
-
-    fn record_failed_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        paying: &PaymentReport<'_>,
-    ) -> Result<(), Refusal> {
-        let limit = self.config.max_order_payments;
-        if self.orders.get(ix).payments.len() as u64 >= limit {
-            return Err(Refusal::TooManyPayments { limit });
-        }
-        let payment = paying.in_state(PaymentState::Failed);
-        self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
-        Ok(())
-    }
-
     pub(super) fn cancel_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
         let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
+        let ended_with_refund = order.refunds().iter().any(|refund| refund.seq.0 == order.status_seq);
         match order.status {
+            // A success would tell the caller that nothing is owed.
+            state if step.options.no_refund && ended_with_refund => {
+                return Err(Refusal::OrderConflict { order: id, state });
+            }
+            OrderStatus::Committed => return self.cancel_committed(step, by, ix, CancelRequest::default()),
             OrderStatus::Expired if self.has_version_7() => return self.cancel_expired(step, by, ix),
             OrderStatus::Cancelled | OrderStatus::Expired => {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
             OrderStatus::Paid if order.is_deferred() => {
-                return self.cancel_committed(step, by, ix, Cancellation::default());
+                return self.cancel_committed(step, by, ix, CancelRequest::default());
             }
             // Cancelling the last open units of a partly fulfilled order made it fulfilled, so this is a retry.
             OrderStatus::Fulfilled
-                if order.refunds().last().is_some_and(|refund| refund.seq.0 == order.status_seq) =>
+                if ended_with_refund
+                    || order
+                        .progress()
+                        .cancellations
+                        .last()
+                        .is_some_and(|last| last.seq.0 == order.status_seq) =>
             {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
@@ -384,6 +363,9 @@ impl Inventory {
         self.release_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
         self.set_status(ix, OrderStatus::Cancelled);
         self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
+        if !step.options.no_refund {
+            self.refund_deposits(step, by, ix);
+        }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
@@ -399,29 +381,12 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    fn refund(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId, payment: &PaymentId) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let known = self.orders.get(ix).payment(payment);
-        let known = known.ok_or_else(|| Refusal::UnknownPayment { order: id, payment: payment.clone() })?;
-        match known.payment.state {
-            PaymentState::RefundDue => {}
-            PaymentState::Refunded => return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq))),
-            state @ (PaymentState::Failed | PaymentState::Accepted) => {
-                return Err(Refusal::RefundNotDue { payment: payment.clone(), state });
-            }
-        }
-        let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
-        let now = self.clock.now;
-        self.record_payment(step, by, ix, refunded, OrderEventKind::Refunded);
-        self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Marks an order as expired after its hold has expired.
     pub(super) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
             self.set_status(ix, OrderStatus::Expired);
             self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
+            self.refund_deposits(step, Attribution::default(), ix);
         }
     }
 
@@ -450,6 +415,7 @@ impl Inventory {
         match order.status {
             OrderStatus::Placed => Ok(()),
             state @ (OrderStatus::Paid
+            | OrderStatus::Committed
             | OrderStatus::Cancelled
             | OrderStatus::Expired
             | OrderStatus::Fulfilled) => Err(Refusal::OrderConflict { order: order.id, state }),
@@ -462,21 +428,8 @@ impl Inventory {
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
 
-    /// Adds or updates a payment and emits its event.
-    fn record_payment(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        payment: Payment,
-        kind: OrderEventKind,
-    ) {
-        let seq = self.clock.last_seq.next();
-        self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
-        self.emit_order_event(step, by, ix, kind, Some(&payment));
-    }
-
-    /// Appends an order event that shows the order's current state.
+    /// Appends an order event that shows the order's current state. Every change of an order ends with one, so this also updates
+    /// the queues for its goods.
     pub(super) fn emit_order_event(
         &mut self,
         step: &mut Step,
@@ -487,6 +440,8 @@ impl Inventory {
     ) {
         let seq = self.clock.last_seq.next();
         self.clock.last_seq = seq;
+        self.index_claims(ix);
+        let stores = if self.has_version_7() { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
         let (at, order) = (self.clock.now, self.orders.get(ix));
         step.records.push(Record::Order(OrderEvent {
             seq,
@@ -502,7 +457,18 @@ impl Inventory {
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
             detail: None,
+            stores,
         }));
+    }
+
+    /// The stores in which any of `holds` has a line, sorted.
+    pub(super) fn stores_of(&self, holds: &[u32]) -> Vec<StoreId> {
+        let lines = holds.iter().flat_map(|&hold| self.holds.get(hold).lines.iter());
+        let mut stores: Vec<&StoreId> =
+            lines.map(|line| self.stores.text(self.rows.get(line.row).store)).collect();
+        stores.sort_unstable();
+        stores.dedup();
+        stores.into_iter().cloned().collect()
     }
 
     /// Appends an order event about a fulfillment, refund or return.

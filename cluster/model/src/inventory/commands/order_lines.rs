@@ -1,19 +1,19 @@
 //! Replaces an order's lines. Before payment anything may change. After the payment of a deferred order, its open units may only
 //! move to other stores. In both cases a new hold takes over, so that a payment can name the lines that the buyer saw.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::lines::{LineVec, MergedLine, merge};
 use super::order::goods_content;
-use super::reserve::{HoldRequest, hash_of};
+use super::reserve::{Claim, HoldRequest, hash_of};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::{
-    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, OrderId, Reason, Refusal, Seq,
-    SourcedLine,
+    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, OrderId, Reason, Record, Refusal,
+    RowKey, Seq, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
@@ -21,10 +21,10 @@ const LINES_REPLACED: &str = "the order's lines were replaced";
 
 /// The id of a replacement hold, and the content hashes of its request: the one to store, and the one of its lines as they were sent.
 #[derive(Clone, Copy)]
-struct ReplaceRequest {
-    hold: HoldId,
-    content: u64,
-    as_sent: u64,
+pub struct ReplaceRequest {
+    pub hold: HoldId,
+    pub content: u64,
+    pub as_sent: u64,
 }
 
 impl ReplaceRequest {
@@ -43,16 +43,20 @@ impl Inventory {
         lines: &[Line],
     ) -> Decision {
         let ix = self.known_order(step, id)?;
+        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
+        let bound;
         let merged = merge(lines)?;
         let ask =
             HoldRequest { hold, lines, ttl_ms: None, allow_partial: false, owner: None, order: Some(id) };
-        let hash = |merged: &[MergedLine<'_>]| goods_content(&ask, merged);
+        let terms = step.terms();
+        let hash = |merged: &[MergedLine<'_>]| terms.mix(goods_content(&ask, merged));
         let request = ReplaceRequest { hold, content: self.content(&merged, hash), as_sent: hash(&merged) };
         let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
         if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
             return Ok(retry);
         }
-        self.replace_and_record(step, by, ix, request, merged)
+        bound = self.bind_kits(&step.options, lines, Some(self.hold_of(ix)), false)?;
+        self.replace_and_record(step, by, ix, request, bound.as_deref().map_or(Ok(merged), merge)?)
     }
 
     pub(super) fn replace_sourced(
@@ -64,13 +68,14 @@ impl Inventory {
         lines: &[SourcedLine],
     ) -> Decision {
         let ix = self.known_order(step, id)?;
-        let hash = |lines: &[SourcedLine]| hash_of(&(id, lines));
+        let terms = step.terms();
+        let hash = |lines: &[SourcedLine]| terms.mix(hash_of(&(id, lines)));
         let request = ReplaceRequest { hold, content: self.content(lines, hash), as_sent: hash(lines) };
         let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
         if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
             return Ok(retry);
         }
-        let bound = self.source(lines, Some(self.hold_of(ix)), false)?;
+        let bound = self.source(&step.options, lines, Some(self.hold_of(ix)), false)?;
         self.replace_and_record(step, by, ix, request, merge(&bound)?)
     }
 
@@ -126,6 +131,9 @@ impl Inventory {
                 order.extension.get_or_insert_default().replacements.push(replacement);
             });
         }
+        if success.repeats.is_none() {
+            self.update_picks(step, by, ix, &[]);
+        }
         Ok(success)
     }
 
@@ -137,7 +145,12 @@ impl Inventory {
     ) -> Result<(), Refusal> {
         let mut totals: BTreeMap<&ItemId, (u128, u128)> = BTreeMap::new();
         for (item, qty) in requested {
-            totals.entry(item).or_default().0 += u128::from(qty);
+            match self.catalog.components(item) {
+                Some(parts) => parts.iter().for_each(|(part, per)| {
+                    totals.entry(part).or_default().0 += u128::from(qty) * u128::from(per.get());
+                }),
+                None => totals.entry(item).or_default().0 += u128::from(qty),
+            }
         }
         for (row, qty) in self.holds.get(self.hold_of(ix)).reserved_lines() {
             totals.entry(self.items.text(self.rows.get(row).item)).or_default().1 += u128::from(qty);
@@ -159,7 +172,7 @@ impl Inventory {
     }
 
     /// Releases the order's hold and reserves `merged` in a new one, with the same owner and deadline.
-    fn swap_hold(
+    pub(super) fn swap_hold(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -223,7 +236,29 @@ impl Inventory {
             });
         }
         self.change_order(ix, |order| order.hold = hold);
+        // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
+        let must_queue = |claim: &&Claim<'_>| {
+            let HoldLine { row, granted, .. } = claim.line();
+            let RowKey { store, item } = self.row_key(row);
+            (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
+                && !self.is_forced(&step.options, &store, &item)
+        };
+        let claimed: BTreeSet<u32> = claims.iter().filter(must_queue).map(|claim| claim.line().row).collect();
+        // A place from an earlier claim on a row does not outlive that claim's units.
+        let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
+        let new_rows: BTreeSet<u32> = new_rows.map(|claim| claim.line().row).collect();
+        self.change_order(ix, |order| {
+            order
+                .extension
+                .iter_mut()
+                .for_each(|it| it.row_places.retain(|known| !new_rows.contains(&known.row)));
+        });
+        self.queue_order(ix, |row| claimed.contains(&row));
         self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+        // A store that loses the order must hear of it too.
+        if let Some(Record::Order(event)) = step.records.last_mut().filter(|_| self.has_version_7()) {
+            event.stores = self.stores_of(&[old, new]);
+        }
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 }

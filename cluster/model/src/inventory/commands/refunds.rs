@@ -5,48 +5,118 @@
 
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
-use super::fulfillment::Cancellation;
+use super::fulfillment::CancelRequest;
 use super::reserve::hash_of;
 use super::step::Step;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::types::key::payment_refund_id;
-use crate::{Amount, Line, Owed, PaymentId, RefundId, RefundKey, Refusal, codec};
+use crate::{
+    Amount, Currency, Line, MAX_TOTAL, Owed, Payment, PaymentId, RefundId, RefundKey, Refusal, codec,
+};
 
-/// The amount of a new refund, or `None` if its recipient must price the lines. `ends_order` tells whether the order is left with no
-/// open and no fulfilled unit.
+/// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
+pub type Share = (PaymentId, Option<Amount>);
+
+/// Decides the refunds for a cancellation or an edit, of which there is at least one. `ends_order` tells whether the order is left with
+/// no open and no fulfilled unit. The final payment is refunded first, and then the deposits, the newest first.
 ///
 /// Holdfast has no prices, so it cannot add a refund without an amount to one with an amount. An order has only one of the two kinds,
-/// and the sum of either stays within the payment.
-pub fn refund_amount(
-    order: &Order,
-    paid: Option<Amount>,
-    stated: Option<Amount>,
-    ends_order: bool,
-) -> Result<Option<Amount>, Refusal> {
-    let Some(paid) = paid else { return Ok(stated) };
-    let remaining = unclaimed(order, paid);
-    let has_priced = remaining < paid;
+/// and the sum of either stays within the payments.
+pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> Result<Vec<Share>, Refusal> {
+    let deposits = order.accepted().rev().filter(|payment| order.progress().deposits.contains(&payment.id));
+    let payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
+    // The deposits of an unpaid order can be refunded in part once it is committed, if their amounts are known.
+    let is_refundable =
+        |first: &&&Payment| order.is_paid() || (order.awaits_fulfillment() && first.amount.is_some());
+    let Some(first) = payments.first().filter(is_refundable) else {
+        let remaining = stated.and_then(|amount| Amount::new(0, amount.currency()).ok());
+        let unpaid = Refusal::OrderConflict { order: order.id, state: order.status };
+        return Err(remaining.map_or(unpaid, |remaining| Refusal::RefundExceedsPayment { remaining }));
+    };
+    // Units that were cancelled without a refund have a price too, which the rest of the payment includes.
+    let ends_order = ends_order && !order.progress().cancellations.iter().any(|known| known.was_paid);
+    // Unless every amount is known, the recipient prices the lines, and that price includes the deposits.
+    let is_total_known = payments.iter().all(|payment| payment.amount.is_some());
+    let ends_order = ends_order && is_total_known;
+    let only = |amount| Ok(vec![(first.id.clone(), amount)]);
     let has_unpriced = order.refunds().iter().any(|refund| refund.amount.is_none());
+    let has_priced =
+        order.refunds().iter().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
+    let rests = payments.iter().map(|payment| (payment.id.clone(), unclaimed(order, payment)));
+    let rests: Vec<Share> =
+        rests.filter(|(_, rest)| rest.is_none_or(|rest| rest.minor_units() > 0)).collect();
+    let Some(paid) = first.amount else { return only(stated) };
+    let remaining = total_in(&rests, paid.currency());
     match stated {
-        Some(amount) if has_unpriced && amount.minor_units() > 0 => {
-            Err(Refusal::RefundsMixed { remaining, needs_amount: false })
+        Some(amount) => {
+            let shares = share_out(amount, &rests).ok_or(Refusal::RefundExceedsPayment { remaining })?;
+            match shares.is_empty() {
+                true if amount.currency() == paid.currency() => only(stated),
+                true => Err(Refusal::RefundExceedsPayment { remaining }),
+                false if has_unpriced => Err(Refusal::RefundsMixed { remaining, needs_amount: false }),
+                false => Ok(shares),
+            }
         }
-        Some(amount) => Ok(Some(amount)),
-        None if has_priced && remaining.minor_units() == 0 => Ok(Some(remaining)),
-        None if has_unpriced => Ok(None),
-        None if ends_order && (has_priced || order.refunds().is_empty()) => Ok(Some(remaining)),
-        None if has_priced => Err(Refusal::RefundsMixed { remaining, needs_amount: true }),
-        None => Ok(None),
+        None if has_priced && rests.is_empty() => only(Some(remaining)),
+        None if has_unpriced => only(None),
+        None if ends_order && rests.is_empty() => only(Some(remaining)),
+        None if ends_order && (has_priced || order.refunds().is_empty()) => Ok(rests),
+        // A refund without an amount names one payment, which may be smaller than the price of its lines.
+        None if has_priced || (payments.len() > 1 && is_total_known) => {
+            Err(Refusal::RefundsMixed { remaining, needs_amount: true })
+        }
+        None => only(None),
     }
 }
 
-/// The part of a payment that the order's refunds with an amount have not claimed.
-pub fn unclaimed(order: &Order, paid: Amount) -> Amount {
-    let amounts = order.refunds().iter().filter_map(|known| known.amount);
+/// Takes `amount` from the `rests` of the payments in turn, or returns `None` if those in its currency do not cover it.
+fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
+    let (mut missing, mut shares) = (amount.minor_units(), Vec::new());
+    for (payment, rest) in rests {
+        let covered = rest.filter(|rest| rest.currency() == amount.currency()).map_or(0, Amount::minor_units);
+        let units = covered.min(missing);
+        if units > 0 {
+            missing -= units;
+            shares.push((payment.clone(), Amount::new(units, amount.currency()).ok()));
+        }
+    }
+    (missing == 0).then_some(shares)
+}
+
+fn total_in(rests: &[Share], currency: Currency) -> Amount {
+    let amounts = rests.iter().filter_map(|(_, rest)| rest.filter(|rest| rest.currency() == currency));
+    let total = amounts.fold(0, |sum, rest| (sum + rest.minor_units()).min(MAX_TOTAL));
+    Amount::new(total, currency).expect("the total is capped")
+}
+
+/// Refuses a refund that the payment does not cover, under model versions 5 and 6. Nothing can be checked unless both amounts are known.
+pub fn check_amount(order: &Order, paid: &Payment, refund: Option<Amount>) -> Result<(), Refusal> {
+    let (Some(remaining), Some(refund)) = (unclaimed(order, paid), refund) else { return Ok(()) };
+    if refund.currency() == remaining.currency() && refund <= remaining {
+        return Ok(());
+    }
+    Err(Refusal::RefundExceedsPayment { remaining })
+}
+
+/// The part of a payment that the order's refunds with an amount have not claimed, if its amount is known.
+pub fn unclaimed(order: &Order, payment: &Payment) -> Option<Amount> {
+    let paid = payment.amount?;
+    let amounts =
+        order.refunds().iter().filter(|known| known.payment == payment.id).filter_map(|known| known.amount);
     let claimed = amounts.fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
-    Amount::new(paid.minor_units().saturating_sub(claimed), paid.currency()).unwrap_or(paid)
+    Amount::new(paid.minor_units().saturating_sub(claimed), paid.currency()).ok()
+}
+
+/// An id that no refund or cancellation of `order` has. It is derived from the hash of a request, and is also its refund's key.
+pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
+    let candidates = (0_u64..).map(|attempt| hash_of(&(content, attempt)));
+    let mut ids =
+        candidates.filter_map(|hash| RefundId::new(format!("R-{}-{hash:016x}", order.id.uuid())).ok());
+    let cancellations = order.progress().cancellations.iter().map(|known| &known.id);
+    let used = order.refunds().iter().map(|known| &known.id).chain(cancellations);
+    ids.find(|id| used.clone().all(|known| known != id)).expect("the attempts do not end")
 }
 
 impl Inventory {
@@ -55,15 +125,12 @@ impl Inventory {
     pub(super) fn generated_refund_id(
         &self,
         order: &Order,
-        request: Cancellation<'_>,
+        request: CancelRequest<'_>,
         lines: &[Line],
     ) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
         let content = self.content(lines, |lines| hash_of(&(request.hash(lines), key)));
-        let candidates = (0_u64..).map(|attempt| hash_of(&(content, attempt)));
-        let mut ids =
-            candidates.filter_map(|hash| RefundId::new(format!("R-{}-{hash:016x}", order.id.uuid())).ok());
-        ids.find(|id| order.refunds().iter().all(|known| known.id != *id)).expect("the attempts do not end")
+        unused_refund_id(order, content)
     }
 
     /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.

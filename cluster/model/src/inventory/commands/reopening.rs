@@ -111,7 +111,9 @@ impl Inventory {
         let (transfer, qty) = (self.transfers.get(ix), original.delta.unsigned_abs());
         let arrives_as =
             if transfer.is_delivery() { MovementKind::Received } else { MovementKind::TransferIn };
-        if original.kind == arrives_as && row == transfer.to && transfer.received >= qty {
+        let is_arrival = original.kind == arrives_as
+            || (original.kind == MovementKind::Received && transfer.excess() >= qty);
+        if is_arrival && row == transfer.to && transfer.received >= qty {
             return Ok(Reopening::Arrival(ix));
         }
         if original.kind != MovementKind::TransferOut || row != transfer.from || transfer.is_delivery() {
@@ -156,7 +158,8 @@ impl Inventory {
             Reopening::Fulfillment { order: ix, part } => {
                 self.unconfirm(self.hold_of(ix), row, qty, |line| line.reserved += qty);
                 return Some(self.take_out_of_order(ix, |order| {
-                    (order.status, order.ended_at) = (OrderStatus::Paid, None);
+                    order.status = if order.is_paid() { OrderStatus::Paid } else { OrderStatus::Committed };
+                    order.ended_at = None;
                     let known = &mut order.detail.get_or_insert_default().fulfillments[part];
                     known.content = REVERSED_CONTENT;
                     let lines = known.lines.extract_if(.., |line| is_on(line, &original.row)).collect();
@@ -177,12 +180,19 @@ impl Inventory {
                 }));
             }
             Reopening::Arrival(ix) => {
+                // Units beyond those shipped were never in transit.
+                let is_receipt = original.kind == MovementKind::Received;
+                let excess = if is_receipt { self.transfers.get(ix).excess().min(qty) } else { 0 };
                 self.change_transfer(ix, |transfer| {
-                    transfer.received -= qty;
-                    (transfer.status, transfer.ended_at, transfer.last_seq) =
-                        (TransferStatus::Shipped, None, seq.0);
+                    (transfer.received, transfer.qty, transfer.last_seq) =
+                        (transfer.received - qty, transfer.qty - excess, seq.0);
+                    transfer.detail.iter_mut().for_each(|detail| detail.excess -= excess);
+                    if transfer.in_transit() > 0 {
+                        (transfer.status, transfer.ended_at) = (TransferStatus::Shipped, None);
+                    }
                 });
                 self.annotate_incoming(step, ix);
+                self.recheck_preorders(step, ix, original.supplied);
                 let transfer = self.transfers.get(ix);
                 let block =
                     transfer.blocked().map(|_| super::transfer::arrival_block(transfer.id, original.seq, 0));
@@ -276,6 +286,7 @@ impl Inventory {
                 detail,
                 None,
             );
+            self.update_picks(step, by, ix, &[]);
         }
     }
 }

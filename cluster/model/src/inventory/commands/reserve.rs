@@ -14,8 +14,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, OrderId, Owner, Refusal, Seq,
-    ShortLine, SourcedLine, codec,
+    Cause, ClusterTime, CommandOptions, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, OrderId, Owner,
+    Refusal, Seq, ShortLine, SourcedLine, codec,
 };
 
 /// The fields of [`crate::Command::Reserve`], and the order that the hold is for, if any.
@@ -37,6 +37,8 @@ pub struct Claim<'a> {
     /// always be granted again.
     own: u64,
     granted: u64,
+    /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
+    preordered: u64,
 }
 
 impl Claim<'_> {
@@ -54,7 +56,7 @@ impl Claim<'_> {
 
     /// The additional quantity to reserve: the granted quantity minus what the order's old hold, if any, already reserves on the
     /// row.
-    fn more(&self) -> u64 {
+    pub fn more(&self) -> u64 {
         self.granted.saturating_sub(self.own)
     }
 }
@@ -66,13 +68,19 @@ impl Inventory {
         by: Attribution<'_>,
         ask: &HoldRequest<'_>,
     ) -> Decision {
-        let merged = merge(ask.lines);
+        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
+        let bound;
+        let (merged, terms) = (merge(ask.lines), step.terms());
+        let hash = |merged: &[MergedLine<'_>]| terms.mix(content_hash(ask, merged));
         if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
-            return self.replay_hold(ix, merged.is_ok_and(|merged| self.has_same_content(ix, ask, &merged)));
+            let known = self.holds.get(ix).content;
+            return self.replay_hold(ix, merged.is_ok_and(|merged| self.has_content(known, &merged, hash)));
         }
         let merged = merged?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        let content = self.content(&merged, |merged| content_hash(ask, merged));
+        let content = self.content(&merged, hash);
+        bound = self.bind_kits(&step.options, ask.lines, None, ask.allow_partial)?;
+        let merged = bound.as_deref().map_or(Ok(merged), |bound| self.merge_within_limit(bound))?;
         self.reserve_merged(step, by, ask, merged, content)
     }
 
@@ -84,12 +92,14 @@ impl Inventory {
         ask: &HoldRequest<'_>,
         lines: &[SourcedLine],
     ) -> Decision {
-        let hash = |lines: &[SourcedLine]| hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner));
+        let terms = step.terms();
+        let hash =
+            |lines: &[SourcedLine]| terms.mix(hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner)));
         if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
             return self.replay_hold(ix, self.has_content(self.holds.get(ix).content, lines, hash));
         }
         let content = self.content(lines, hash);
-        let bound = self.source(lines, None, ask.allow_partial)?;
+        let bound = self.source(&step.options, lines, None, ask.allow_partial)?;
         let merged = merge(&bound)?;
         self.check_hold_limits(merged.len(), ask.ttl_ms)?;
         self.reserve_merged(step, by, ask, merged, content)
@@ -114,10 +124,6 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Hold(ix)))
     }
 
-    fn has_same_content(&self, ix: u32, ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> bool {
-        self.has_content(self.holds.get(ix).content, merged, |merged| content_hash(ask, merged))
-    }
-
     /// Handles a reused hold id: the same content is a retry, and different content is refused.
     pub(super) fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
         let hold = self.holds.get(ix);
@@ -126,6 +132,15 @@ impl Inventory {
         } else {
             Err(Refusal::HoldExists { hold: hold.id, state: hold.status() })
         }
+    }
+
+    /// Merges lines that the state has bound, which may be more than the request had.
+    pub(super) fn merge_within_limit<'a>(
+        &self,
+        bound: &'a [Line],
+    ) -> Result<LineVec<MergedLine<'a>>, Refusal> {
+        let merged = merge(bound)?;
+        self.check_hold_limits(merged.len(), None).map(|()| merged)
     }
 
     pub(super) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
@@ -169,7 +184,7 @@ impl Inventory {
             if self.rows.get(row).retired && merged.qty > own {
                 retired.push(merged.key());
             }
-            claims.push(Claim { merged, row, own, granted: 0 });
+            claims.push(Claim { merged, row, own, granted: 0, preordered: 0 });
         }
         if !retired.is_empty() {
             return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
@@ -184,7 +199,7 @@ impl Inventory {
         claims: &mut [Claim<'_>],
         allow_partial: bool,
     ) -> Result<(), Refusal> {
-        let short = self.measure(claims);
+        let short = self.measure(&step.options, claims);
         let nothing = claims.iter().all(|claim| claim.granted == 0);
         if !short.is_empty() && (!allow_partial || nothing) {
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
@@ -195,22 +210,49 @@ impl Inventory {
         for claim in claims.iter().filter(|claim| claim.more() > 0) {
             self.expire_due_on(step, claim.row, |row| row.may_reserve(claim.more()));
         }
+        for claim in claims {
+            claim.preordered = self.preordered_after(&step.options, claim.row, claim.more());
+        }
         Ok(())
     }
 
     /// Grants each line as much as is available, and returns the lines that lack stock.
-    fn measure(&mut self, claims: &mut [Claim<'_>]) -> Vec<ShortLine> {
+    fn measure(&mut self, options: &CommandOptions, claims: &mut [Claim<'_>]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for claim in claims {
             let requested = claim.merged.qty;
-            let sellable = self.sellable_for(claim.row, requested.saturating_sub(claim.own)).max(0);
-            let available = sellable.saturating_add_unsigned(claim.own);
+            let available = self.available_to(options, claim.merged, claim.row, claim.own);
             claim.granted = requested.min(available.unsigned_abs());
             if claim.granted < requested {
                 short.push(ShortLine { row: claim.merged.key(), requested, available });
             }
         }
         short
+    }
+
+    /// How much a line may have of its row, of which its old hold reserves `own`.
+    #[inline]
+    pub(super) fn available_to(
+        &mut self,
+        options: &CommandOptions,
+        merged: MergedLine<'_>,
+        row: u32,
+        own: u64,
+    ) -> i64 {
+        if self.is_forced(options, &merged.line.store, &merged.line.item) {
+            return signed(merged.qty);
+        }
+        let sellable = self.sellable_for(row, merged.qty.saturating_sub(own));
+        #[cfg(feature = "planted-bugs")]
+        let sellable = if crate::planted::is(crate::planted::Bug::DeliverySoldTwice) {
+            sellable.max(0)
+        } else {
+            sellable
+        };
+        sellable
+            .saturating_add_unsigned(self.acceptable_incoming(options, row))
+            .max(0)
+            .saturating_add_unsigned(own)
     }
 
     /// The quantity of a row that a command may reserve or sell. Stock reserved by holds past their deadline counts too, but
@@ -246,7 +288,7 @@ impl Inventory {
     ) -> u32 {
         let cause = Cause::Hold { hold: ask.hold, expires_at: deadline, order: ask.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
-            self.reserve_units(step, by, claim.row, claim.granted, cause.clone());
+            self.reserve_claim(step, by, claim, cause.clone());
         }
 
         let seq = self.clock.last_seq.0;
@@ -264,6 +306,29 @@ impl Inventory {
             kind: HoldKind::Reservation,
         };
         self.add_hold(hold)
+    }
+
+    /// Moves the granted units of a line from available to reserved.
+    #[inline]
+    pub(super) fn reserve_claim(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        claim: &Claim<'_>,
+        cause: Cause,
+    ) {
+        let qty = claim.granted;
+        self.book_with_extra(
+            step,
+            by,
+            claim.row,
+            (MovementKind::Reserved, signed(qty), cause),
+            |row, extra| {
+                row.available -= signed(qty);
+                row.reserved += qty;
+                extra.preordered = claim.preordered;
+            },
+        );
     }
 
     /// Moves `qty` of a row from available to reserved.

@@ -8,6 +8,9 @@
 //!    This repeats until no store can supply a remaining line.
 //! 3. A remaining line that allows a split takes what the stores in use have, and then the largest contributions.
 //!
+//! From model version 7 on, these steps count only units on the shelf. A line that they leave short then takes incoming units, if it
+//! accepts them, and backorders last. A kit is one line, which is never split.
+//!
 //! With several groups in one command, stores are ranked by their first appearance.
 
 use std::cmp::Reverse;
@@ -18,9 +21,11 @@ use std::sync::Arc;
 
 use super::lines::{MergedLine, merge};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
 use crate::{
-    ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine,
+    CommandOptions, ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId,
+    UnsourcedLine,
 };
 
 /// How many of the first stores are examined one at a time, in the hope that one has everything. The rest are examined together,
@@ -41,6 +46,8 @@ struct Demand<'a> {
     /// The position of the demand's group in [`Plan::groups`].
     group: usize,
     qty: u64,
+    /// The components, if the item is a kit.
+    kit: Option<Components>,
     /// The chosen stores, as positions in [`Plan::candidates`], with their quantities.
     bound: Vec<(usize, u64)>,
 }
@@ -56,9 +63,17 @@ struct Candidate<'a> {
 /// The units that a store has left for one demand.
 struct Offer {
     demand: usize,
+    /// For a kit, the row of its first component.
     row: u32,
-    free: u64,
+    free: Supply,
 }
+
+/// The units that a row can supply, by what it may draw on: its shelf, also its incoming stock, and also its backorder limit.
+type Supply = [u64; 3];
+
+/// The positions in a [`Supply`] of what is on the shelf, and of everything.
+const SHELF: usize = 0;
+const ALL: usize = 2;
 
 struct Plan<'a> {
     demands: Vec<Demand<'a>>,
@@ -70,6 +85,11 @@ struct Plan<'a> {
     /// By row, the units of the hold that is being replaced, and the units that fixed lines take.
     own: BTreeMap<u32, u64>,
     taken: BTreeMap<u32, u64>,
+    options: &'a CommandOptions,
+    /// If the command has a kit, what each offered row has left, because a kit competes with other lines for several rows.
+    stock: Option<BTreeMap<u32, Supply>>,
+    /// By candidate and demand, the rows of a kit's components, each with its quantity in one kit.
+    kit_rows: BTreeMap<(usize, usize), Vec<(u32, u64)>>,
 }
 
 impl Inventory {
@@ -78,21 +98,23 @@ impl Inventory {
     /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
     pub(super) fn source(
         &mut self,
+        options: &CommandOptions,
         lines: &[SourcedLine],
         old: Option<u32>,
         allow_partial: bool,
     ) -> Result<Vec<Line>, Refusal> {
-        let fixed: Vec<Line> = lines.iter().filter_map(SourcedLine::fixed).collect();
+        let lines = &*self.open_forced_kits(options, lines)?;
+        let fixed: Vec<Line> = lines.iter().filter_map(|line| self.fixed_line(line)).collect();
         if fixed.len() == lines.len() {
             return Ok(fixed);
         }
         let groups = Arc::clone(&self.groups);
-        let mut plan = Plan::new(self, lines, |source| match source {
+        let mut plan = Plan::new(self, options, lines, |source| match source {
             Source::Group { group, .. } => groups
                 .get(group)
-                .map(|stores| Some(&**stores))
+                .map(|stores| &**stores)
                 .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
-            Source::Store(_) => Ok(None),
+            Source::Store(store) => Ok(std::slice::from_ref(store)),
         })?;
         plan.own = old.map(|old| self.holds.get(old).reserved_lines().collect()).unwrap_or_default();
         let mut short =
@@ -106,11 +128,17 @@ impl Inventory {
                 short.extend(plan.bind_rest(demand, allow_partial));
             }
         }
-        if short.is_empty() {
-            Ok(plan.into_lines(lines))
-        } else {
-            Err(Refusal::Unsourced { lines: short, omitted: 0 })
+        let bound = plan.into_lines(self, lines);
+        // A part of a kit is no use, so a partial hold leaves out a kit of which there is not one.
+        if allow_partial && !bound.is_empty() {
+            short.retain(|line| self.catalog.components(&line.item).is_none());
         }
+        if short.is_empty() { Ok(bound) } else { Err(Refusal::Unsourced { lines: short, omitted: 0 }) }
+    }
+
+    /// The line as it is, if it names a store and a stocked item.
+    fn fixed_line(&self, line: &SourcedLine) -> Option<Line> {
+        line.fixed().filter(|line| self.catalog.components(&line.item).is_none())
     }
 
     /// Sets aside the units of the lines that name a store, and returns those that are short.
@@ -124,8 +152,7 @@ impl Inventory {
         let mut short = Vec::new();
         for (merged, row) in fixed.iter().zip(claims.iter().map(|claim| claim.line().row)) {
             let own = plan.own.get(&row).copied().unwrap_or_default();
-            let available =
-                self.sellable_for(row, merged.qty.saturating_sub(own)).max(0).saturating_add_unsigned(own);
+            let available = self.available_to(plan.options, *merged, row, own);
             if available < signed(merged.qty) {
                 let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
                 short.push(UnsourcedLine { source, item, requested: merged.qty, available });
@@ -165,44 +192,49 @@ impl Inventory {
 
     /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
     /// that sourcing again after a short pick leaves the store.
-    fn free_for_sourcing(&mut self, ix: u32, own: u64) -> u64 {
+    fn free_for_sourcing(&mut self, options: &CommandOptions, ix: u32, own: u64) -> Supply {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
-        let row = self.rows.get(ix);
-        let free = row
-            .sellable()
-            .saturating_add_unsigned(overdue)
-            .saturating_add_unsigned(own)
-            .max(0)
-            .unsigned_abs();
-        free.min(if row.retired { own } else { MAX_TOTAL })
+        let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(options, ix));
+        let limit = row.backorder_limit.get();
+        let beyond_shelf = if self.has_version_7() { [0, incoming, incoming + limit] } else { [limit; 3] };
+        beyond_shelf.map(|more| {
+            let free = row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs();
+            free.min(if row.retired { own } else { MAX_TOTAL })
+        })
     }
 }
 
 impl<'a> Plan<'a> {
-    /// Collects the demands and their candidate stores. `stores_of` returns `None` for a source that is not a group.
+    /// Collects the demands and their candidate stores. A kit in a named store is a demand with one candidate.
     fn new(
         inventory: &Inventory,
+        options: &'a CommandOptions,
         lines: &'a [SourcedLine],
-        stores_of: impl Fn(&Source) -> Result<Option<&'a [StoreId]>, Refusal>,
+        stores_of: impl Fn(&'a Source) -> Result<&'a [StoreId], Refusal>,
     ) -> Result<Self, Refusal> {
         let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
             (Vec::with_capacity(lines.len()), Vec::new());
         let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
         for SourcedLine { source, item, qty } in lines {
-            let Some(stores) = stores_of(source)? else { continue };
+            let kit = inventory.catalog.components(item);
+            if kit.is_none() && matches!(source, Source::Store(_)) {
+                continue;
+            }
+            let stores = stores_of(source)?;
             let position = *demand_positions.entry((item, source)).or_insert(demands.len());
             if position == demands.len() {
                 let group = *group_positions.entry(source).or_insert(members.len());
                 if group == members.len() {
                     members.push(stores);
                 }
-                pairs += stores.len() as u64;
+                pairs += (stores.len() * kit.map_or(1, |components| components.len())) as u64;
                 demands.push(Demand {
                     source,
                     item,
                     item_number: inventory.items.find(item.as_str()),
                     group,
                     qty: 0,
+                    kit: kit.cloned(),
                     bound: Vec::new(),
                 });
             }
@@ -221,7 +253,9 @@ impl<'a> Plan<'a> {
         let (stores, groups) = rank_stores(&members);
         let candidates =
             stores.into_iter().map(|store| Candidate { store, is_used: false, offers: None }).collect();
-        Ok(Self { demands, priority, candidates, groups, own: BTreeMap::new(), taken: BTreeMap::new() })
+        let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
+        let (own, taken, kit_rows) = Default::default();
+        Ok(Self { demands, priority, candidates, groups, own, taken, options, stock, kit_rows })
     }
 
     /// Steps 1 and 2: binds every demand that a single store can supply.
@@ -268,8 +302,13 @@ impl<'a> Plan<'a> {
         }
         stores.sort_unstable();
         let mut rows = Vec::new();
-        for &demand in &self.priority {
-            let Demand { item_number, group, bound, .. } = &self.demands[demand];
+        for turn in 0..self.priority.len() {
+            let demand = self.priority[turn];
+            let Demand { item_number, group, bound, kit, .. } = &self.demands[demand];
+            if let Some(kit) = kit.clone().filter(|_| bound.is_empty()) {
+                self.load_kit_offers(inventory, demand, &kit, &stores);
+                continue;
+            }
             let Some(item) = item_number.filter(|_| bound.is_empty()) else { continue };
             let members = &self.groups[*group];
             if self.groups.len() == 1 {
@@ -283,10 +322,7 @@ impl<'a> Plan<'a> {
                 );
             }
             for (candidate, row) in rows.drain(..) {
-                let [own, taken] =
-                    [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
-                if own > 0 || !inventory.rows.get(row).retired {
-                    let free = inventory.free_for_sourcing(row, own).saturating_sub(taken);
+                if let Some(free) = self.supply_of(inventory, row) {
                     self.candidates[candidate].offers.get_or_insert_default().push(Offer {
                         demand,
                         row,
@@ -297,13 +333,48 @@ impl<'a> Plan<'a> {
         }
     }
 
+    /// Adds the offers for a kit. `stores` has interned numbers and candidate positions.
+    fn load_kit_offers(
+        &mut self,
+        inventory: &mut Inventory,
+        demand: usize,
+        kit: &Components,
+        stores: &[(u32, usize)],
+    ) {
+        for &(store, candidate) in stores {
+            if self.groups[self.demands[demand].group].binary_search(&candidate).is_err() {
+                continue;
+            }
+            let part_row = |(item, per): &(ItemId, Quantity)| {
+                let row = inventory.find_interned_row(store, inventory.items.find(item.as_str())?)?;
+                self.supply_of(inventory, row).map(|_| (row, per.get()))
+            };
+            let Some(rows) = kit.iter().map(part_row).collect::<Option<Vec<_>>>() else { continue };
+            let offer =
+                Offer { demand, row: rows[0].0, free: whole_kits(self.stock.get_or_insert_default(), &rows) };
+            self.candidates[candidate].offers.get_or_insert_default().push(offer);
+            self.kit_rows.insert((candidate, demand), rows);
+        }
+    }
+
+    /// What a row has left after the fixed lines, or `None` if it takes no holds.
+    #[inline]
+    fn supply_of(&mut self, inventory: &mut Inventory, row: u32) -> Option<Supply> {
+        let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
+        if own == 0 && inventory.rows.get(row).retired {
+            return None;
+        }
+        let free = without(inventory.free_for_sourcing(self.options, row, own), taken);
+        Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
+    }
+
     fn offers(&self, candidate: usize) -> &[Offer] {
         self.candidates[candidate].offers.as_deref().unwrap_or_default()
     }
 
     fn is_covered_by(&self, offer: &Offer) -> bool {
         let demand = &self.demands[offer.demand];
-        offer.free >= demand.qty && demand.bound.is_empty()
+        offer.free[SHELF] >= demand.qty && demand.bound.is_empty()
     }
 
     /// Binds the demands that a store can supply in full, and returns their number.
@@ -321,12 +392,21 @@ impl<'a> Plan<'a> {
 
     fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
         self.demands[demand].bound.push((candidate, qty));
-        let candidate = &mut self.candidates[candidate];
-        candidate.is_used = true;
-        // Demands from different sources can be for the same item, and then compete for the row.
-        if self.groups.len() > 1 {
-            for offer in candidate.offers.iter_mut().flatten().filter(|offer| offer.row == row) {
-                offer.free = offer.free.saturating_sub(qty);
+        let Candidate { is_used, offers, .. } = &mut self.candidates[candidate];
+        *is_used = true;
+        if let Some(stock) = &mut self.stock {
+            let single = [(row, 1)];
+            for &(row, per) in self.kit_rows.get(&(candidate, demand)).map_or(&single[..], Vec::as_slice) {
+                stock.entry(row).and_modify(|free| *free = without(*free, qty.saturating_mul(per)));
+            }
+            for offer in offers.iter_mut().flatten() {
+                let kit = self.kit_rows.get(&(candidate, offer.demand));
+                offer.free = kit.map_or(stock[&offer.row], |rows| whole_kits(stock, rows));
+            }
+        } else if self.groups.len() > 1 {
+            // Demands from different sources can be for the same item, and then compete for the row.
+            for offer in offers.iter_mut().flatten().filter(|offer| offer.row == row) {
+                offer.free = without(offer.free, qty);
             }
         }
     }
@@ -338,55 +418,69 @@ impl<'a> Plan<'a> {
             let offer = self.offers(candidate).iter().find(|offer| offer.demand == demand)?;
             Some(((candidate, offer.row), offer.free))
         };
-        let mut offers: Vec<((usize, u32), u64)> = self.groups[group].iter().filter_map(offer_of).collect();
-        let may_split = matches!(source, Source::Group { allow_split: true, .. });
-        let free = offers.iter().map(|&(_, free)| free);
+        let offers: Vec<((usize, u32), Supply)> = self.groups[group].iter().filter_map(offer_of).collect();
+        let is_kit = self.demands[demand].kit.is_some();
+        let may_split = !is_kit && matches!(source, Source::Group { allow_split: true, .. });
+        let free = offers.iter().map(|(_, free)| free[ALL]);
         let available =
             if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
-        if available < requested && (!allow_partial || offers.is_empty()) {
-            return Some(UnsourcedLine {
-                source: source.clone(),
-                item: item.clone(),
-                requested,
-                available: signed(available),
-            });
+        if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
+            let (source, item) = (source.clone(), item.clone());
+            return Some(UnsourcedLine { source, item, requested, available: signed(available) });
         }
-        let (mut missing, mut unmet) = (requested, requested.saturating_sub(available));
-        while missing > 0 {
-            let rank = |&(_, &((candidate, _), free)): &(usize, &((usize, u32), u64))| {
-                (
-                    Reverse(may_split && free > 0 && self.candidates[candidate].is_used),
-                    Reverse(free.min(missing)),
-                )
-            };
-            let (best, _) = offers
-                .iter()
-                .enumerate()
-                .min_by_key(rank)
-                .expect("the offers and the unmet rest cover the demand");
-            let (target, free) = offers.remove(best);
+        if may_split && available > 0 {
+            self.split(demand, offers);
             // The first store is also asked for what nobody has, so that the hold shows the full request.
-            let qty = (free + std::mem::take(&mut unmet)).min(missing);
-            self.bind(demand, target, qty);
-            missing -= qty;
+            self.demands[demand].bound[0].1 += requested.saturating_sub(available);
+        } else {
+            // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
+            let rank = |(_, free): &&(_, Supply)| {
+                Reverse([free[ALL], free[1], free[SHELF]].map(|units| units.min(requested)))
+            };
+            let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
+            self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
         }
         None
     }
 
+    /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
+    fn split(&mut self, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
+        let mut missing = self.demands[demand].qty;
+        for kind in SHELF..=ALL {
+            while missing > 0 {
+                let rank = |((candidate, _), free): &&mut ((usize, u32), Supply)| {
+                    Reverse((self.candidates[*candidate].is_used, free[kind].min(missing)))
+                };
+                let Some((target, free)) =
+                    offers.iter_mut().filter(|(_, free)| free[kind] > 0).min_by_key(rank)
+                else {
+                    break;
+                };
+                let qty = free[kind].min(missing);
+                (*free, missing) = (without(*free, qty), missing - qty);
+                self.bind(demand, *target, qty);
+            }
+        }
+    }
+
     /// The fixed and the bound lines, in request order.
-    fn into_lines(self, lines: &[SourcedLine]) -> Vec<Line> {
+    fn into_lines(self, inventory: &Inventory, lines: &[SourcedLine]) -> Vec<Line> {
         let mut demands = self.demands.iter().peekable();
         let mut result = Vec::with_capacity(lines.len());
         for line in lines {
-            result.extend(line.fixed());
-            if let Some(demand) =
-                demands.next_if(|demand| *demand.item == line.item && *demand.source == line.source)
-            {
-                result.extend(demand.bound.iter().map(|&(candidate, qty)| Line {
+            result.extend(inventory.fixed_line(line));
+            let is_next = |demand: &&Demand<'_>| *demand.item == line.item && *demand.source == line.source;
+            let Some(demand) = demands.next_if(is_next) else { continue };
+            for &(candidate, qty) in &demand.bound {
+                let part = |item: &ItemId, qty| Line {
                     store: self.candidates[candidate].store.clone(),
-                    item: line.item.clone(),
-                    qty: Quantity::new(qty).expect("a bound part is a positive part of a quantity"),
-                }));
+                    item: item.clone(),
+                    qty: Quantity::new(qty).expect("a bound part is within its request or its row's supply"),
+                };
+                match &demand.kit {
+                    Some(kit) => result.extend(kit.iter().map(|(item, per)| part(item, qty * per.get()))),
+                    None => result.push(part(&line.item, qty)),
+                }
             }
         }
         result
@@ -409,4 +503,13 @@ fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize
         groups.iter().map(|stores| stores.iter().map(&mut position_of).collect()).collect();
     members.iter_mut().for_each(|positions| positions.sort_unstable());
     (ranked, members)
+}
+
+fn without(supply: Supply, units: u64) -> Supply {
+    supply.map(|free| free.saturating_sub(units))
+}
+
+/// The whole kits that the `rows` of their components can supply.
+fn whole_kits(stock: &BTreeMap<u32, Supply>, rows: &[(u32, u64)]) -> Supply {
+    std::array::from_fn(|kind| rows.iter().map(|(row, per)| stock[row][kind] / per).min().unwrap_or_default())
 }

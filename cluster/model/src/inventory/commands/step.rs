@@ -14,6 +14,7 @@ use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{Number, Row};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
+use crate::types::detail::MovementExtension;
 use crate::types::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::version::FULFILLMENT_VERSION;
@@ -176,21 +177,22 @@ impl Inventory {
         let row = self.rows.get_mut(ix);
         self.undo.push(|| Undo::Row(ix, row.clone()));
         let old_extra = self.extras.get(ix);
-        let (mut extra, level_before) = (old_extra, StockLevel::of(row.offered(), old_extra.low_stock_at));
+        let (mut extra, level_before) =
+            (old_extra, StockLevel::of(old_extra.signalled(row), old_extra.low_stock_at));
         let prev_seq = Seq(row.last_seq);
         // A new row is not yet part of the digest.
         let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
         change(row, &mut extra);
+        let supplied = extra.preordered.saturating_sub(row.shortage());
+        extra.preordered -= supplied;
         row.version += 1;
         row.last_seq = seq.0;
         self.sums.stock = self.sums.stock.wrapping_sub(before).wrapping_add(row.digest(names));
         if extra != old_extra {
-            self.undo.push(|| Undo::RowExtra(ix, old_extra));
-            self.extras.set(ix, extra);
-            self.sums.stock =
-                self.sums.stock.wrapping_sub(old_extra.digest(names)).wrapping_add(extra.digest(names));
+            self.set_extra(ix, extra);
         }
-        let level = StockLevel::of(row.offered(), extra.low_stock_at);
+        let row = self.rows.get(ix);
+        let level = StockLevel::of(extra.signalled(row), extra.low_stock_at);
         if level != level_before && self.clock.model_version >= FULFILLMENT_VERSION {
             step.crossings.push(Crossing {
                 row: row.number,
@@ -199,9 +201,18 @@ impl Inventory {
                 after: level,
             });
         }
-        let RowExtra { committed, blocked, low_stock_at } = extra;
-        let detail = (extra != RowExtra::default()).then(|| {
-            Box::new(MovementDetail { committed, blocked, low_stock_at, ..MovementDetail::default() })
+        let RowExtra { committed, blocked, low_stock_at, .. } = extra;
+        let detail = (extra != RowExtra::default() || supplied > 0).then(|| {
+            let promises = extra.promises().or_else(|| (supplied > 0).then(Default::default));
+            let extension = promises
+                .map(|promises| Box::new(MovementExtension { promises, supplied, ..Default::default() }));
+            Box::new(MovementDetail {
+                committed,
+                blocked,
+                low_stock_at,
+                extension,
+                ..MovementDetail::default()
+            })
         });
         let at = self.clock.now;
         step.records.push(Record::Movement(Movement {
@@ -222,6 +233,14 @@ impl Inventory {
             reference: by.reference.cloned(),
             detail,
         }));
+    }
+
+    /// Changes a row's additional fields and updates the digest. The row's latest movement must state the result.
+    pub(super) fn set_extra(&mut self, ix: u32, extra: RowExtra) {
+        let (old, names) = (self.extras.get(ix), self.row_names(ix));
+        self.undo.push(|| Undo::RowExtra(ix, old));
+        self.extras.set(ix, extra);
+        self.sums.stock = self.sums.stock.wrapping_sub(old.digest(names)).wrapping_add(extra.digest(names));
     }
 
     /// A record of the table of store events, whether it is in memory or archived.

@@ -9,7 +9,7 @@ use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::{Row, signed, spread};
 use crate::inventory::tables::undo::Undo;
-use crate::{Cause, CountBasis, Event, MAX_TOTAL, MovementKind, Quantity, Refusal, RowKey};
+use crate::{CatalogRefusal, Cause, CountBasis, Event, MAX_TOTAL, MovementKind, Quantity, Refusal, RowKey};
 
 impl Inventory {
     pub(super) fn create_sku(
@@ -22,6 +22,9 @@ impl Inventory {
         if let Some(ix) = self.find_row(name.store, name.item) {
             let current_version = self.rows.get(ix).version.get();
             return Err(Refusal::SkuExists { row: name.key(), current_version });
+        }
+        if self.catalog.components(name.item).is_some() {
+            return Err(CatalogRefusal::IsKit(name.item.clone()).into());
         }
         if opening > MAX_TOTAL {
             return Err(out_of_range(name.key()));

@@ -40,6 +40,8 @@ impl Inventory {
         let (first, before) = (step.records.len(), self.clock.last_seq);
         let conflict = if let StoreEventKind::Void { event: voided } = &event.kind {
             self.void(step, by, event, voided)?
+        } else if let StoreEventKind::Scan { code, kind } = &event.kind {
+            self.report_scan(step, by, event, (code, *kind)).map(|_| None)?
         } else {
             step.options.occurred_at = Some(event.event.occurred_at);
             let booked = self.book_event(step, by, event);
@@ -57,13 +59,16 @@ impl Inventory {
         by: Attribution<'_>,
         event: &StoreEvent,
     ) -> Result<Option<Conflict>, Refusal> {
-        let line = |(item, qty): (&_, _)| Line { store: event.store.clone(), item: Clone::clone(item), qty };
-        let lines: Vec<Line> = event.items().map(line).collect();
+        let mut lines = Vec::new();
+        for (named, qty) in event.items() {
+            let goods = self.goods_of(named, qty)?.into_iter();
+            lines.extend(goods.map(|(item, qty)| Line { store: event.store.clone(), item, qty }));
+        }
         let merged = merge(&lines)?;
         self.check_hold_limits(merged.len(), None)?;
         self.check_items_are_known(&merged)?;
         let plain = match event.kind {
-            StoreEventKind::Fulfillment { .. } => PlainBooking::Sale,
+            StoreEventKind::Fulfillment { .. } | StoreEventKind::Scan { .. } => PlainBooking::Sale,
             StoreEventKind::Receipt { .. } => PlainBooking::Receipt(ReceiptKind::Delivery),
             StoreEventKind::Return { .. } => PlainBooking::Receipt(ReceiptKind::Return),
             StoreEventKind::Waste { .. } | StoreEventKind::Void { .. } => PlainBooking::Waste,
@@ -74,13 +79,17 @@ impl Inventory {
         let covered = match event.kind {
             StoreEventKind::Fulfillment { order, .. } => Some(self.hand_over(step, by, order, id, &merged)?),
             StoreEventKind::Receipt { transfer, .. } => {
-                Some(self.take_delivery(step, by, transfer, &merged[0])?)
+                Some(cover_each(&merged, |line| self.take_delivery(step, by, transfer, line))?)
             }
-            StoreEventKind::Return { order, .. } => Some(self.take_return(step, by, order, id, &merged[0])?),
+            StoreEventKind::Return { order, .. } => {
+                Some(cover_each(&merged, |line| self.take_return(step, by, order, id, line))?)
+            }
             StoreEventKind::Waste { block: Some(block), .. } => {
-                Some(self.discard(step, by, block, &merged[0])?)
+                Some(cover_each(&merged, |line| self.discard(step, by, block, line))?)
             }
-            StoreEventKind::Waste { block: None, .. } | StoreEventKind::Void { .. } => None,
+            StoreEventKind::Waste { block: None, .. }
+            | StoreEventKind::Void { .. }
+            | StoreEventKind::Scan { .. } => None,
         };
         let (covered, conflict) = covered.unzip();
         let mut has_rest = false;
@@ -250,6 +259,18 @@ impl Inventory {
             }
         }
     }
+}
+
+/// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,
+/// so a later line that the document refuses is not covered.
+fn cover_each(
+    lines: &[MergedLine<'_>],
+    mut cover: impl FnMut(&MergedLine<'_>) -> Result<Covered, Refusal>,
+) -> Result<Covered, Refusal> {
+    let (mut covered, conflict) = cover(&lines[0])?;
+    covered.resize(1, 0);
+    covered.extend(lines[1..].iter().map(|line| cover(line).map_or(0, |(units, _)| units.iter().sum())));
+    Ok((covered, conflict))
 }
 
 /// `line` with another quantity, or `None` if that is 0.

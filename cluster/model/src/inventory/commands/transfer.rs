@@ -1,4 +1,4 @@
-//! Commands on transfers between stores and on expected deliveries from suppliers: ship, receive, close and cancel. Called by
+//! Commands on transfers between stores and on expected deliveries from suppliers: ship, reschedule, receive, close and cancel. Called by
 //! [`Inventory::perform`].
 
 use xxhash_rust::xxh3::{Xxh3, xxh3_128};
@@ -260,7 +260,10 @@ impl Inventory {
         step.check_open_qty(remaining)?;
         let qty = qty.map_or(remaining, Quantity::get);
         if qty > remaining {
-            return Err(Refusal::OverReceipt { transfer: id, remaining });
+            if !step.options.allow_excess {
+                return Err(Refusal::OverReceipt { transfer: id, remaining });
+            }
+            return self.receive_with_excess(step, by, ix, qty);
         }
         if transfer.is_delivery() {
             self.check_overflow(to, signed(qty), self.rows.get(to).received.get() + qty)?;
@@ -274,6 +277,62 @@ impl Inventory {
             self.arrive(step, by, to, qty, id);
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
+    }
+
+    /// Books the arrival of `qty` units, which is more than is in transit. No store has booked the excess out, so it is a receipt.
+    fn receive_with_excess(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, qty: u64) -> Decision {
+        let transfer = self.transfers.get(ix);
+        let (id, to, excess) = (transfer.id, transfer.to, qty - transfer.in_transit());
+        let received = if transfer.is_delivery() { qty } else { excess };
+        let row = self.rows.get(to);
+        if row.removed {
+            return Err(Refusal::UnknownItem { rows: vec![self.row_key(to)], omitted: 0 });
+        }
+        self.check_overflow(to, signed(qty), (row.received.get() + received).max(transfer.qty + excess))?;
+        if !transfer.is_delivery() {
+            self.check_arrival(ix, to, qty)?;
+        }
+        for (kind, units) in [(MovementKind::TransferIn, qty - received), (MovementKind::Received, received)]
+        {
+            if units == 0 {
+                continue;
+            }
+            self.block_arrival(step, by, ix, (to, units));
+            self.book(step, by, to, (kind, signed(units), cause_of(id)), |row| {
+                row.available += signed(units);
+                *(if kind == MovementKind::Received {
+                    &mut row.received
+                } else {
+                    &mut row.transferred_in
+                }) += units;
+            });
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+            (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);
+            transfer.detail.get_or_insert_default().excess += excess;
+        }))
+    }
+
+    /// Changes when an open transfer is expected. Its movement tells the feed, and changes no balance.
+    pub(super) fn reschedule(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: TransferId,
+        expected_at: Option<UtcMillis>,
+    ) -> Decision {
+        let ix = self.known_transfer(id)?;
+        let transfer = self.transfers.get(ix);
+        if transfer.expected_at() == expected_at {
+            return Ok(Success::replayed(OutcomeRef::Transfer(ix), Seq(transfer.last_seq)));
+        }
+        if transfer.status != TransferStatus::Shipped {
+            return Err(conflict(transfer));
+        }
+        self.book(step, by, transfer.to, (MovementKind::Expected, 0, cause_of(id)), |_| {});
+        Ok(self.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
+            transfer.detail.get_or_insert_default().expected_at = expected_at;
+        }))
     }
 
     pub(super) fn close_transfer(
@@ -393,6 +452,7 @@ impl Inventory {
             }
         });
         self.annotate_incoming(step, ix);
+        self.recheck_preorders(step, ix, 0);
         Success::applied(OutcomeRef::Transfer(ix))
     }
 

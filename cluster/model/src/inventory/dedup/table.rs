@@ -154,7 +154,9 @@ impl DedupTable {
 /// releases used, and excludes the leader's ledger look-up, which differs between retries.
 pub fn event_fingerprint(command: &Command) -> u64 {
     if let Command::StoreEvent(event) = command {
-        return fingerprint(&crate::StoreEvent { lookup: None, ..(**event).clone() }.into_command());
+        return fingerprint(
+            &crate::StoreEvent { lookup: None, count_lookup: None, ..(**event).clone() }.into_command(),
+        );
     }
     match command.fact() {
         Some(fact) => fingerprint(&fact.reported().into_command()),

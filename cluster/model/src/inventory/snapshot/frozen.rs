@@ -14,6 +14,7 @@ use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
+use crate::inventory::tables::catalog::CatalogPages;
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
@@ -24,11 +25,12 @@ use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
+use crate::types::detail::TransferExtension;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
-    Actor, ArchiveBounds, ArchivedRecord, BlockedGoods, Config, DeadLetterId, Digest, GroupView, HoldId,
+    Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupView, HoldId,
     HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq,
-    Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
+    SignalBasis, Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -56,6 +58,7 @@ pub struct Frozen {
     pub(crate) extras: RowExtras,
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
+    pub(crate) catalog: CatalogPages,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
     /// Built on first use, because most readers need neither.
@@ -106,9 +109,12 @@ pub(super) enum Chunk {
     ArchiveTail(Vec<ArchivedRecord>),
     /// This and the following variants have the fields of model version 7.
     OrderExtensions(Vec<(OrderId, OrderExtension)>),
-    BlockedTransfers(Vec<(TransferId, BlockedGoods)>),
+    TransferExtensions(Vec<(TransferId, TransferExtension)>),
     LetterTimes(Vec<(DeadLetterId, UtcMillis)>),
     ApiKeyTimes(Vec<(Actor, UtcMillis)>),
+    RowPromises(Vec<(u32, (u64, SignalBasis))>),
+    /// Catalog entries in the order of their slots. A deleted one has only its id.
+    Catalog(Vec<Result<CatalogItem, ItemId>>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -161,6 +167,7 @@ impl Inventory {
             extras: self.extras.clone(),
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
+            catalog: self.catalog.frozen(),
             archive: self.archive.marks(),
             archive_tail: self.archive.after(Seq(0)).cloned().collect(),
             lookups: Arc::default(),
@@ -207,14 +214,17 @@ impl Frozen {
 
     fn version_7_chunks(&self) -> impl Iterator<Item = Chunk> + Send + '_ {
         let orders = self.orders().filter_map(|order| Some((order.id, order.extension.as_deref()?.clone())));
-        let transfers =
-            self.transfers().filter_map(|transfer| Some((transfer.id, transfer.blocked()?.clone())));
+        let transfers = self.transfers().filter_map(|transfer| Some((transfer.id, transfer.extension()?)));
         let letters = self.letters().filter_map(|letter| Some((letter.id, letter.at_utc?)));
         let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
+        let promises = self.extras.iter().filter_map(|(row, extra)| Some((row, extra.promises()?)));
+        let catalog = self.catalog.iter().map(|entry| entry.view().ok_or_else(|| entry.item()));
         batches(orders, encoded_bytes, Chunk::OrderExtensions)
-            .chain(batches(transfers, encoded_bytes, Chunk::BlockedTransfers))
+            .chain(batches(transfers, encoded_bytes, Chunk::TransferExtensions))
             .chain(batches(letters, size_of_val, Chunk::LetterTimes))
             .chain(batches(keys, encoded_bytes, Chunk::ApiKeyTimes))
+            .chain(batches(promises, size_of_val, Chunk::RowPromises))
+            .chain(batches(catalog, encoded_bytes, Chunk::Catalog))
     }
 
     /// The chunks of model version 5. A state that uses none of its features has none.
@@ -460,6 +470,9 @@ impl Frozen {
         }
         for block in self.blocks() {
             add(&mut sums.holds, block.digest());
+        }
+        for entry in self.catalog.iter() {
+            add(&mut sums.registry, entry.digest());
         }
         for (group, stores) in self.groups.iter() {
             add(&mut sums.registry, groups::digest(group, stores));

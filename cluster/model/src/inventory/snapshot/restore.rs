@@ -179,14 +179,17 @@ impl Restorer {
                 orders.change(ix, |order| order.extension = Some(Box::new(extension)));
                 Ok(())
             }),
-            Chunk::BlockedTransfers(goods) => goods.into_iter().try_for_each(|(id, blocked)| {
-                let transfers = &mut self.inventory.transfers;
-                let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's block"))?;
-                transfers.change(ix, |transfer| {
-                    transfer.detail.get_or_insert_default().blocked = Some(Box::new(blocked));
-                });
-                Ok(())
-            }),
+            Chunk::TransferExtensions(extensions) => {
+                extensions.into_iter().try_for_each(|(id, extension)| {
+                    let transfers = &mut self.inventory.transfers;
+                    let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's extension"))?;
+                    transfers.change(ix, |transfer| {
+                        let detail = transfer.detail.get_or_insert_default();
+                        (detail.blocked, detail.excess) = extension;
+                    });
+                    Ok(())
+                })
+            }
             Chunk::LetterTimes(times) => times.into_iter().try_for_each(|(id, at_utc)| {
                 let letters = &mut self.inventory.letters;
                 let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's time"))?;
@@ -197,6 +200,15 @@ impl Restorer {
                 let key =
                     self.inventory.api_keys.remove(&name).ok_or_else(|| invalid("an API key's time"))?;
                 self.load_api_key(ApiKey { at_utc: Some(at_utc), ..key })
+            }),
+            Chunk::RowPromises(rows) => rows.into_iter().try_for_each(|(row, (preordered, signal_basis))| {
+                self.load_extra(row, RowExtra { preordered, signal_basis, ..self.inventory.extras.get(row) })
+            }),
+            Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| {
+                let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
+                check(self.inventory.catalog.slot(id).is_none(), "a catalog entry")?;
+                self.inventory.catalog.set(id, entry.as_ref().ok());
+                Ok(())
             }),
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
                 check(
@@ -320,6 +332,8 @@ impl Restorer {
         {
             return Err(corrupt("its records do not match its digest"));
         }
+        let open: Vec<u32> = self.inventory.orders.open_after(0).map(|(_, ix)| ix).collect();
+        open.into_iter().for_each(|ix| self.inventory.index_claims(ix));
         // If a burst of holds is about to expire, index it now, while no request is waiting.
         self.inventory.holds.advance_to(self.inventory.clock.now);
         Ok(self.inventory)

@@ -8,9 +8,10 @@ use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::transfers::Transfer;
+use crate::types::detail::TransferExtension;
 use crate::{
-    ArchiveId, ArchivedRecord, BlockedGoods, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason,
-    ReferenceKey, Seq, TransferDetail, codec,
+    ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
+    Seq, TransferDetail, codec,
 };
 
 /// A hold with the fields that its own encoding omits.
@@ -52,7 +53,7 @@ enum Encoded {
     Key(DedupRecord),
     Event(DedupRecord),
     ExtendedOrder(Order, Option<Box<OrderDetail>>, StoredHold, Box<OrderExtension>),
-    BlockedTransfer(Transfer, Box<TransferDetail>, Box<BlockedGoods>),
+    ExtendedTransfer(Transfer, TransferDetail, TransferExtension),
 }
 
 impl Body {
@@ -80,13 +81,10 @@ impl Body {
                     Some(extension) => Encoded::ExtendedOrder(order, detail, stored, extension),
                 }
             }
-            Self::Transfer(mut transfer) => {
-                let mut detail = transfer.detail.take();
-                match (detail.as_mut().and_then(|detail| detail.blocked.take()), detail) {
-                    (Some(blocked), Some(detail)) => Encoded::BlockedTransfer(transfer, detail, blocked),
-                    (_, detail) => Encoded::Transfer(transfer, detail),
-                }
-            }
+            Self::Transfer(mut transfer) => match (transfer.extension(), transfer.detail.take()) {
+                (Some(extension), Some(detail)) => Encoded::ExtendedTransfer(transfer, *detail, extension),
+                (_, detail) => Encoded::Transfer(transfer, detail),
+            },
             Self::Key(record) => Encoded::Key(record),
             Self::Event(record) => Encoded::Event(record),
         };
@@ -123,10 +121,10 @@ impl Body {
                 ended_order(Order { detail, extension: Some(extension), ..order }, stored)
             }
             Encoded::Transfer(transfer, detail) => ended_transfer(Transfer { detail, ..transfer }),
-            Encoded::BlockedTransfer(transfer, mut detail, blocked) => {
-                detail.blocked = Some(blocked);
-                ended_transfer(Transfer { detail: Some(detail), ..transfer })
-            }
+            Encoded::ExtendedTransfer(transfer, detail, extension) => ended_transfer(Transfer {
+                detail: Some(Box::new(detail.with_extension(extension))),
+                ..transfer
+            }),
             Encoded::Key(record) => Some(Self::Key(record)),
             Encoded::Event(record) => Some(Self::Event(record)),
         };

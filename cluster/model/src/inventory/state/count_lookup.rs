@@ -10,8 +10,8 @@ use super::Inventory;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::version::TIMED_FACTS_VERSION;
 use crate::{
-    ClusterTime, Command, CountLookup, CountTime, FactKind, MovementKind, PastCount, Record, RowHistory, Seq,
-    UtcMillis,
+    ClusterTime, Command, CountLookup, CountTime, FactKind, ItemRef, MovementKind, PastCount, Record,
+    RowHistory, Seq, StoreEventKind, UtcMillis,
 };
 
 /// The maximum number of a row's movements that the leader reads from the ledger to place one past stock count in the row's
@@ -51,16 +51,21 @@ impl Inventory {
         if self.clock.model_version < TIMED_FACTS_VERSION || !command.needs_lookup() {
             return None;
         }
-        let fact = command.fact()?;
-        let FactKind::Count { as_of_seq, .. } = fact.kind else { return None };
-        let row = self.find_row(fact.store, fact.item).map(|ix| {
+        let (store, item, kind) = if let Command::StoreEvent(event) = command {
+            let StoreEventKind::Scan { code, kind } = &event.kind else { return None };
+            (&event.store, self.resolve(&ItemRef::Code(code.clone())).ok()?.0, *kind)
+        } else {
+            command.fact().map(|fact| (fact.store, fact.item.clone(), fact.kind))?
+        };
+        let FactKind::Count { as_of_seq, .. } = kind else { return None };
+        let row = self.find_row(store, &item).map(|ix| {
             let row = self.rows.get(ix);
             let (number, last_seq) = (row.number.get(), Seq(row.last_seq));
             RowState { number, last_seq, net_changes: row.net_changes(), times: self.timeline.of_row(ix) }
         });
         let clock = self.clock.utc();
         Some(CountQuery {
-            stated: fact.occurred_at.filter(|time| *time <= now),
+            stated: command.occurred_at().filter(|time| *time <= now),
             as_of_seq,
             read_at: self.clock.last_seq,
             ledger_start: self.clock.ledger_start,

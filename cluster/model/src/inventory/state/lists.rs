@@ -3,15 +3,17 @@
 //! Each list walks an ordered index and tests every record. A reader blocks `apply`, so one call examines a bounded number of
 //! records and says where to resume. The node calls again until its page is full.
 
+use std::cell::RefCell;
 use std::fmt;
 use std::str::FromStr;
 
 use super::Inventory;
+use super::allocation::Allocation;
 use crate::inventory::tables::holds::{Hold, HoldSortKey};
 use crate::inventory::tables::orders::Order;
 use crate::{
     ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, OrderStatus, OrderView, Owner, Reference, RowView,
-    StoreId, TransferStatus, TransferView,
+    StoreId, TransferStatus, TransferView, UtcMillis,
 };
 
 /// The number of records that one call examines, which takes about a millisecond.
@@ -117,8 +119,12 @@ pub enum OrderSelection {
     RefundDue,
     /// Orders that reserve stock, whether or not they are paid. Only lines that reserve stock match.
     Open,
-    /// Paid orders with committed units. Only lines with such units match.
+    /// Orders with committed units. Only lines with such units match.
     AwaitingFulfillment,
+    /// Orders of which a store has committed units left to pick, and the goods for all of them.
+    ReadyToPick,
+    /// Orders of which a store has picked all its committed units.
+    Ready,
 }
 
 /// Selects orders.
@@ -129,6 +135,12 @@ pub struct OrderQuery<'a> {
     pub selection: OrderSelection,
     /// The order has exactly this reference.
     pub reference: Option<&'a Reference>,
+    /// The order has exactly this owner.
+    pub owner: Option<&'a Owner>,
+    /// The order was placed before this time, or before model version 7.
+    pub created_before: Option<UtcMillis>,
+    /// One of the stores has had the order ready since before this time.
+    pub ready_before: Option<UtcMillis>,
     /// The order has a line in one of these stores.
     pub stores: Option<&'a [StoreId]>,
     /// That line is for this item.
@@ -166,9 +178,10 @@ impl Inventory {
         let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
         scan(rows[start..].iter().map(|&ix| (number(ix), ix)), limit, |ix| {
             let row = self.rows.get(ix);
-            let is_low = |level: u64| !row.retired && i128::from(row.sellable()) <= i128::from(level);
-            let is_match = (!filter.oversold || row.is_oversold())
-                && (!filter.low_stock || self.extras.get(ix).low_stock_at.is_some_and(is_low))
+            let extra = self.extras.get(ix);
+            let is_low = |level: u64| !row.retired && i128::from(extra.signalled(row)) <= i128::from(level);
+            let is_match = (!filter.oversold || row.is_oversold(extra.preordered))
+                && (!filter.low_stock || extra.low_stock_at.is_some_and(is_low))
                 && self.items.text(row.item).as_str().starts_with(filter.prefix);
             is_match.then(|| self.row_view(ix))
         })
@@ -233,33 +246,55 @@ impl Inventory {
             (None, OrderSelection::All) => Box::new(orders.all_after(after)),
             (None, OrderSelection::Status(status)) => Box::new(orders.with_status_after(status, after)),
             (None, OrderSelection::RefundDue) => Box::new(orders.refund_due_after(after)),
-            (None, OrderSelection::Open | OrderSelection::AwaitingFulfillment) => {
-                Box::new(orders.open_after(after))
-            }
+            (
+                None,
+                OrderSelection::Open
+                | OrderSelection::AwaitingFulfillment
+                | OrderSelection::ReadyToPick
+                | OrderSelection::Ready,
+            ) => Box::new(orders.open_after(after)),
         };
-        let matches = self.order_test(query);
+        let (matches, mut allocation) = (self.order_test(query), Allocation::new(self));
         scan(candidates, limit, |ix| {
             let order = orders.get(ix);
-            matches(order, self.holds.get(self.holds.find(order.hold)?)).then(|| self.order_view(order))
+            matches(order, self.holds.get(self.holds.find(order.hold)?))
+                .then(|| self.order_view_in(order, &mut allocation))
         })
     }
 
     /// A test of whether an order and its hold match `query`.
     pub(super) fn order_test(&self, query: &OrderQuery<'_>) -> impl Fn(&Order, &Hold) -> bool {
-        let is_selected = |order: &Order| match query.selection {
+        let (allocation, in_stores) =
+            (RefCell::new(Allocation::new(self)), self.row_test(query.stores, None));
+        let is_ready = |order: &Order| {
+            order.progress().ready.iter().any(|(store, since)| {
+                query.stores.is_none_or(|stores| stores.contains(store))
+                    && query.ready_before.is_none_or(|before| *since < before)
+            })
+        };
+        let is_selected = move |order: &Order, hold: &Hold| match query.selection {
             OrderSelection::All => true,
             OrderSelection::Status(status) => order.status == status,
             OrderSelection::RefundDue => order.is_refund_due(),
             OrderSelection::Open => order.ended_at.is_none(),
             OrderSelection::AwaitingFulfillment => order.awaits_fulfillment(),
+            OrderSelection::ReadyToPick => {
+                order.awaits_fulfillment() && allocation.borrow_mut().can_be_picked(order, hold, &in_stores)
+            }
+            OrderSelection::Ready => is_ready(order),
         };
-        let only_reserved =
-            matches!(query.selection, OrderSelection::Open | OrderSelection::AwaitingFulfillment);
+        let only_reserved = !matches!(
+            query.selection,
+            OrderSelection::All | OrderSelection::Status(_) | OrderSelection::RefundDue
+        );
         let has_line = self.line_test(query.stores, query.item, only_reserved);
         move |order, hold| {
-            is_selected(order)
-                && query.reference.is_none_or(|reference| order.reference.as_ref() == Some(reference))
+            query.reference.is_none_or(|reference| order.reference.as_ref() == Some(reference))
+                && query.owner.is_none_or(|owner| hold.owner.as_ref() == Some(owner))
+                && query.created_before.is_none_or(|before| order.created_at() < Some(before))
+                && (query.ready_before.is_none() || is_ready(order))
                 && has_line(hold)
+                && is_selected(order, hold)
         }
     }
 
@@ -292,7 +327,12 @@ impl Inventory {
         only_reserved: bool,
     ) -> impl Fn(&Hold) -> bool + use<'_> {
         let is_wanted = self.row_test(stores, item);
-        move |hold| hold.lines.iter().any(|line| (!only_reserved || line.reserved > 0) && is_wanted(line.row))
+        // An emptied cart has no line, and is listed only where no line is asked for.
+        let takes_any = stores.is_none() && item.is_none() && !only_reserved;
+        move |hold| {
+            takes_any
+                || hold.lines.iter().any(|line| (!only_reserved || line.reserved > 0) && is_wanted(line.row))
+        }
     }
 
     /// A test of whether a row slot belongs to one of `stores` and to `item`.

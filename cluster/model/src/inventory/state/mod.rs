@@ -2,9 +2,11 @@
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
+mod allocation;
 mod archive_lookup;
 mod archived;
 mod availability;
+mod catalog;
 mod count_lookup;
 mod history;
 mod lists;
@@ -17,6 +19,7 @@ mod usage;
 
 pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
+pub use catalog::{CatalogFilter, FrozenCatalog};
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use history::{Fetched, History};
 pub use lists::{HoldCursor, HoldFilter, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter};
@@ -41,6 +44,8 @@ use super::tables::transfers::{Transfer, Transfers};
 use super::tables::undo::UndoLog;
 use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
+use crate::inventory::tables::catalog::Catalog;
+use crate::inventory::tables::claims::Claims;
 use crate::version::SHOP_FLOOR_VERSION;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
@@ -57,6 +62,8 @@ pub struct Inventory {
     pub(super) groups: Groups,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
+    pub(super) claims: Claims,
+    pub(super) catalog: Catalog,
     pub(super) subscriptions: RegistryTable<Subscription>,
     pub(super) letters: RegistryTable<DeadLetter>,
     /// The total size of all dead letters in bytes, as counted against their configured size limit.
@@ -96,6 +103,8 @@ impl Inventory {
             holds: Holds::default(),
             transfers: Transfers::default(),
             orders: Orders::default(),
+            claims: Claims::default(),
+            catalog: Catalog::default(),
             subscriptions: RegistryTable::default(),
             letters: RegistryTable::default(),
             letter_bytes: 0,

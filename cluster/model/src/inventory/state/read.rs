@@ -5,6 +5,7 @@
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::Inventory;
+use super::allocation::Allocation;
 use crate::inventory::dedup::StateReader;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::ArchiveMarks;
@@ -13,14 +14,13 @@ use crate::inventory::tables::digest::{self, DigestKind};
 use crate::inventory::tables::holds::{self, Hold};
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
-use crate::inventory::tables::row_extras::RowExtra;
-use crate::inventory::tables::rows::{self, Number, Row};
+use crate::inventory::tables::rows;
 use crate::inventory::tables::transfers::Transfer;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
     ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
-    ItemId, LetterStatus, OrderId, OrderStatus, OrderView, Reason, RowKey, RowView, SecretHash, Seq, StoreId,
-    SubscriptionId, SubscriptionView, TransferId, TransferView, codec,
+    ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
+    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TransferId, TransferView, codec,
 };
 
 /// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
@@ -344,8 +344,22 @@ impl Inventory {
     }
 
     pub(crate) fn order_view(&self, order: &Order) -> OrderView {
-        let hold = self.holds.find(order.hold).expect("an order keeps its hold");
-        order.view(self.hold_view(self.holds.get(hold)))
+        self.order_view_in(order, &mut Allocation::new(self))
+    }
+
+    pub(super) fn order_view_in(&self, order: &Order, allocation: &mut Allocation<'_>) -> OrderView {
+        let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
+        let (mut view, backorders) = (order.view(self.hold_view(hold)), allocation.backorders(order, hold));
+        if !backorders.is_empty() {
+            view.detail.get_or_insert_default().backorders = backorders;
+        }
+        view
+    }
+
+    /// The line with `qty` units of a row, or `None` if that is 0.
+    pub(crate) fn line_on(&self, row: u32, qty: u64) -> Option<Line> {
+        let RowKey { store, item } = self.row_key(row);
+        Some(Line { store, item, qty: Quantity::new(qty).ok()? })
     }
 
     pub(crate) fn transfer_view(&self, transfer: &Transfer) -> TransferView {
@@ -385,7 +399,7 @@ impl StateReader for Inventory {
     fn row_or_blank(&self, key: RowKey) -> RowView {
         match self.find_row(&key.store, &key.item) {
             Some(ix) => self.row_view(ix),
-            None => rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0),
+            None => self.stand_in_view(key),
         }
     }
 

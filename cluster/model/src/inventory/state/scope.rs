@@ -110,6 +110,13 @@ impl<'a> ScopeCheck<'a> {
                 // The source of an expected delivery is its destination.
                 self.history.transfer(transfer).map_or(Ok(()), |transfer| self.store(&transfer.from))?;
             }
+            // Either end may learn of a delay.
+            Target::Transfer(transfer)
+                if matches!(command, Command::Reschedule { .. })
+                    && self
+                        .history
+                        .transfer(transfer)
+                        .is_some_and(|known| self.stores.contains(&known.from)) => {}
             Target::Transfer(transfer) => return self.arrival(transfer),
             Target::Order(order) => self.order(order, command)?,
             // The originals are attached after the node's check, so only `apply` sees them.
@@ -178,12 +185,18 @@ impl<'a> ScopeCheck<'a> {
                 Some(to) => self.store(to),
                 None => self.lines(&request.lines),
             },
+            OrderAction::Pick { cleared, .. } => {
+                cleared.iter().try_for_each(|row| self.store(&row.store))?;
+                self.open_units(order, lines)
+            }
             // An amount draws on the whole order's payment, so stating one needs all of its stores.
             OrderAction::Fulfil { .. }
             | OrderAction::Cancel { .. }
             | OrderAction::CancelLines { amount: None, .. } => self.open_units(order, lines),
             OrderAction::Place { .. }
             | OrderAction::Checkout(_)
+            | OrderAction::Commit
+            | OrderAction::Edit(_)
             | OrderAction::ReplaceLines { .. }
             | OrderAction::ReplaceSourced { .. }
             | OrderAction::Extend { .. }

@@ -42,7 +42,9 @@ pub enum DigestKind {
     ArchivedRecord,
     Retention,
     OrderExtension,
-    BlockedGoods,
+    TransferExtension,
+    RowPromises,
+    CatalogItem,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

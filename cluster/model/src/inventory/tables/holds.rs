@@ -118,6 +118,11 @@ impl Hold {
         self.lines.iter().any(|line| line.reserved > 0)
     }
 
+    /// Whether the hold reserves nothing and has sold nothing. If it has not ended, it is a cart that can be filled again.
+    pub fn is_emptied(&self) -> bool {
+        self.lines.iter().all(|line| line.reserved + line.confirmed == 0)
+    }
+
     /// The row slot and quantity of each line that still reserves stock.
     pub fn reserved_lines(&self) -> impl Iterator<Item = (u32, u64)> {
         self.lines.iter().map(|line| (line.row, line.reserved)).filter(|&(_, qty)| qty > 0)

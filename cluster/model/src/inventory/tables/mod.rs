@@ -5,6 +5,8 @@
 
 pub mod api_keys;
 pub mod archive_tail;
+pub mod catalog;
+pub mod claims;
 pub mod clock;
 pub mod digest;
 mod expiry_index;

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
+use std::sync::LazyLock;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -14,8 +15,8 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
 use crate::{
-    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderStatus, Payment, PaymentId,
-    PaymentState, Reference, Refund, RefundKey, Return, Seq, codec,
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderProgress, OrderStatus,
+    Payment, PaymentId, PaymentState, Reference, Refund, RefundKey, Return, Seq, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -60,6 +61,23 @@ pub struct OrderExtension {
     pub refund_keys: Vec<RefundKey>,
     /// The hash of a request that cancelled the order before payment, if it had a refund id or an amount. No refund records it.
     pub cancellation: Option<u64>,
+    pub created_at: Option<UtcMillis>,
+    pub paid_at: Option<UtcMillis>,
+    /// The order's place in the queues for its rows' goods: the sequence number at which it claimed them.
+    pub place: Option<u64>,
+    /// The rows that the order claimed later, or on which holds without an order are ahead of it. Sorted by row.
+    pub row_places: Vec<RowPlace>,
+    pub progress: Option<Box<OrderProgress>>,
+}
+
+/// Where an order stands in the queue for one row's goods.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RowPlace {
+    pub row: u32,
+    /// The sequence number at which the order claimed the goods. No two orders have the same on one row.
+    pub place: u64,
+    /// If the order had to wait then, the units that holds without an order reserved.
+    pub holds_ahead: u64,
 }
 
 /// A request that replaced an order's lines, and the sequence number of its reply.
@@ -101,9 +119,11 @@ impl Order {
     pub fn view(&self, hold: crate::HoldView) -> crate::OrderView {
         let payments = self.payments.iter().map(|known| known.payment.clone()).collect();
         let mut detail = self.detail.clone();
-        if let Some(extension) = self.extension.as_ref().filter(|extension| !extension.refund_keys.is_empty())
-        {
-            detail.get_or_insert_default().refund_keys.clone_from(&extension.refund_keys);
+        if let Some(extension) = &self.extension {
+            let shown = detail.get_or_insert_default();
+            shown.refund_keys.clone_from(&extension.refund_keys);
+            shown.progress.clone_from(&extension.progress);
+            (shown.created_at, shown.paid_at) = (extension.created_at, extension.paid_at);
         }
         crate::OrderView {
             order: self.id,
@@ -128,9 +148,46 @@ impl Order {
         self.detail.as_ref().is_some_and(|detail| detail.fulfillment == FulfillmentMode::Deferred)
     }
 
-    /// Whether the order is paid and has committed units.
+    /// Whether the order has committed units.
     pub fn awaits_fulfillment(&self) -> bool {
-        self.status == OrderStatus::Paid && self.is_deferred()
+        self.status == OrderStatus::Committed || (self.status == OrderStatus::Paid && self.is_deferred())
+    }
+
+    /// The accepted payments that are not deposits. There is at most one.
+    pub fn final_payments(&self) -> impl Iterator<Item = &Payment> {
+        self.accepted().filter(|payment| !self.progress().deposits.contains(&payment.id))
+    }
+
+    /// The accepted payments, oldest first.
+    pub fn accepted(&self) -> impl DoubleEndedIterator<Item = &Payment> {
+        self.payments
+            .iter()
+            .map(|known| &known.payment)
+            .filter(|payment| payment.state == PaymentState::Accepted)
+    }
+
+    pub fn is_paid(&self) -> bool {
+        self.final_payments().next().is_some()
+    }
+
+    pub fn progress(&self) -> &OrderProgress {
+        static NONE: LazyLock<OrderProgress> = LazyLock::new(OrderProgress::default);
+        self.extension.as_ref().and_then(|extension| extension.progress.as_deref()).unwrap_or_else(|| &NONE)
+    }
+
+    pub fn progress_mut(&mut self) -> &mut OrderProgress {
+        self.extension.get_or_insert_default().progress.get_or_insert_default()
+    }
+
+    pub fn created_at(&self) -> Option<UtcMillis> {
+        self.extension.as_ref()?.created_at
+    }
+
+    pub fn place_on(&self, row: u32) -> RowPlace {
+        let (place, rows) =
+            self.extension.as_ref().map_or((None, &[][..]), |it| (it.place, &it.row_places[..]));
+        let usual = RowPlace { row, place: place.unwrap_or(self.made_seq), holds_ahead: 0 };
+        rows.binary_search_by_key(&row, |known| known.row).map_or(usual, |position| rows[position])
     }
 
     pub fn fulfillments(&self) -> &[Fulfillment] {
@@ -149,11 +206,12 @@ impl Order {
         self.extension.as_ref().map_or(&[], |extension| &extension.replacements)
     }
 
-    /// The number of lines in the order's fulfillments, refunds and returns.
+    /// The number of lines in the order's fulfillments, refunds, returns, edits, cancellations and picks.
     pub fn recorded_lines(&self) -> usize {
         let fulfilled = self.fulfillments().iter().map(|part| part.lines.len());
         let refunded = self.refunds().iter().map(|part| part.lines.len());
-        fulfilled.chain(refunded).chain(self.returns().iter().map(|part| part.lines.len())).sum()
+        let returned = self.returns().iter().map(|part| part.lines.len());
+        fulfilled.chain(refunded).chain(returned).sum::<usize>() + self.progress().recorded_lines()
     }
 
     /// The start of the retention window, or `None` while the order is open or has a refund due.
@@ -165,10 +223,12 @@ impl Order {
     fn accounted_bytes(&self) -> u64 {
         let parts =
             self.payments.len() + self.fulfillments().len() + self.refunds().len() + self.returns().len();
-        let extension = self
-            .extension
-            .as_ref()
-            .map_or(0, |it| 64 + 32 * it.replacements.len() + 96 * it.refund_keys.len());
+        let extension = self.extension.as_ref().map_or(0, |it| {
+            let progress = it.progress.as_ref().map_or(0, |progress| {
+                192 + progress.metadata.bytes() + 128 * (progress.edits.len() + progress.cancellations.len())
+            });
+            144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
+        });
         (384 + 256 * parts + 48 * self.recorded_lines() + extension) as u64
     }
 
@@ -204,7 +264,7 @@ impl Order {
 pub struct Orders {
     orders: Slab<Order>,
     /// The orders of each status, in creation order.
-    by_status: [BTreeSet<(u64, u32)>; OrderStatus::Fulfilled as usize + 1],
+    by_status: [BTreeSet<(u64, u32)>; OrderStatus::Committed as usize + 1],
     /// All orders, in creation order.
     all: SortedSet<(u64, u32)>,
     /// The orders that await payment or fulfillment, in creation order.

@@ -1,13 +1,13 @@
-//! The fields that only some stock rows have: committed and blocked quantities, and a low-stock level.
+//! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level and a signal basis.
 //!
 //! They are kept apart from the rows, so that a row that has none takes at most four more bytes and keeps its digest.
 
 use serde::{Deserialize, Serialize};
 
 use super::digest::{DigestInput, DigestKind};
-use super::rows::RowNames;
-use crate::HoldKind;
+use super::rows::{Row, RowNames};
 use crate::collections::paged::Paged;
+use crate::{HoldKind, SignalBasis};
 
 /// The additional fields of one row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -15,6 +15,11 @@ pub struct RowExtra {
     pub committed: u64,
     pub blocked: u64,
     pub low_stock_at: Option<u64>,
+    /// A snapshot stores this and the signal basis apart from the other fields, whose encoding predates them.
+    #[serde(skip)]
+    pub preordered: u64,
+    #[serde(skip)]
+    pub signal_basis: SignalBasis,
 }
 
 impl RowExtra {
@@ -29,12 +34,26 @@ impl RowExtra {
 
     /// The contribution to the digest, which is 0 if every field has its default.
     pub fn digest(&self, names: RowNames) -> u128 {
-        if *self == Self::default() {
-            return 0;
-        }
-        let mut input = DigestInput::new();
-        input.wide(names.store).wide(names.item).numbers(&[self.committed, self.blocked]);
-        input.optional(self.low_stock_at).hash(DigestKind::RowExtra)
+        let hash = |kind, numbers: &[u64]| {
+            DigestInput::new().wide(names.store).wide(names.item).numbers(numbers).hash(kind)
+        };
+        let (committed, blocked, level) = (self.committed, self.blocked, self.low_stock_at);
+        let released = [committed, blocked, u64::from(level.is_some()), level.unwrap_or_default()];
+        let promises = [self.preordered, self.signal_basis as u64];
+        let released = if released == [0; 4] { 0 } else { hash(DigestKind::RowExtra, &released) };
+        released.wrapping_add(if promises == [0; 2] { 0 } else { hash(DigestKind::RowPromises, &promises) })
+    }
+
+    /// The fields of model version 7, unless they have their defaults.
+    #[inline]
+    pub fn promises(&self) -> Option<(u64, SignalBasis)> {
+        Some((self.preordered, self.signal_basis)).filter(|promises| *promises != Default::default())
+    }
+
+    /// The quantity of `row` that signals and the low-stock list follow.
+    #[inline]
+    pub fn signalled(&self, row: &Row) -> i64 {
+        if self.signal_basis == SignalBasis::Shelf && !row.retired { row.sendable() } else { row.offered() }
     }
 }
 

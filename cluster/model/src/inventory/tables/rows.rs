@@ -93,9 +93,15 @@ impl Row {
         if self.retired { 0 } else { self.sellable() }
     }
 
-    /// Whether more is reserved or sold than the stock and the backorder limit cover.
-    pub fn is_oversold(&self) -> bool {
-        self.available.saturating_add_unsigned(self.backorder_limit.get()) < 0
+    /// Whether more is reserved or sold than the stock, the backorder limit and the pre-ordered units cover.
+    pub fn is_oversold(&self, preordered: u64) -> bool {
+        self.shortage() > self.backorder_limit.get() + preordered
+    }
+
+    /// The units that are reserved or sold beyond those on hand.
+    #[inline]
+    pub fn shortage(&self) -> u64 {
+        self.available.min(0).unsigned_abs()
     }
 
     /// Whether a hold can reserve `qty` units: they are sellable, and the reserved total stays within `MAX_TOTAL`.
@@ -404,7 +410,7 @@ fn list_of<T: Default>(lists: &mut Vec<T>, number: u32) -> &mut T {
 
 /// Builds the public view of a row.
 pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView {
-    let RowExtra { committed, blocked, low_stock_at } = extra;
+    let RowExtra { committed, blocked, low_stock_at, preordered, signal_basis } = extra;
     let incoming = u64::try_from(incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL);
     RowView {
         row: key,
@@ -421,7 +427,7 @@ pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView 
         transferred_in: row.transferred_in.get(),
         transferred_out: row.transferred_out.get(),
         sold: row.sold.get(),
-        detail: RowDetail { committed, blocked, incoming, low_stock_at },
+        detail: RowDetail { committed, blocked, incoming, low_stock_at, preordered, signal_basis },
     }
 }
 

@@ -3,6 +3,7 @@
 //! The transfer and expiry commands change it. It also keeps the per-item totals with which the audit balances transfers.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeBounds;
 
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -12,9 +13,10 @@ use super::orders::after_in;
 use super::rows::RowNames;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
+use crate::types::detail::TransferExtension;
 use crate::{
-    BlockedGoods, ClusterTime, Incoming, Seq, StoreId, TransferDetail, TransferId, TransferStatus, UtcMillis,
-    codec,
+    BlockedGoods, ClusterTime, Incoming, MAX_TOTAL, Seq, StoreId, TransferDetail, TransferId, TransferStatus,
+    UtcMillis, codec,
 };
 
 /// A stored transfer.
@@ -77,6 +79,15 @@ impl Transfer {
         self.detail.as_ref().is_some_and(|detail| detail.is_delivery)
     }
 
+    pub fn extension(&self) -> Option<TransferExtension> {
+        self.detail.as_ref()?.extension()
+    }
+
+    /// The units that arrived beyond those shipped.
+    pub fn excess(&self) -> u64 {
+        self.detail.as_ref().map_or(0, |detail| detail.excess)
+    }
+
     pub fn blocked(&self) -> Option<&BlockedGoods> {
         self.detail.as_ref()?.blocked.as_deref()
     }
@@ -110,7 +121,7 @@ impl Transfer {
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let (from, to) = (names(self.from), names(self.to));
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
-        let blocked = self.blocked().map(|blocked| codec::encode(&(self.id, blocked)));
+        let extension = self.extension().map(|extension| codec::encode(&(self.id, extension)));
         let numbers = [
             self.content,
             self.status as u64,
@@ -130,7 +141,7 @@ impl Transfer {
             .optional(self.ended_at.map(|at| at.0))
             .hash(DigestKind::Transfer)
             .wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::TransferDetail, &bytes)))
-            .wrapping_add(blocked.map_or(0, |bytes| digest::hash(DigestKind::BlockedGoods, &bytes)))
+            .wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::TransferExtension, &bytes)))
     }
 }
 
@@ -261,6 +272,17 @@ impl Transfers {
     /// The transfers with goods in transit to a row, in an order that can differ between members.
     pub fn arriving_at(&self, row: u32) -> impl Iterator<Item = &Transfer> {
         self.arriving.get(&row).into_iter().flat_map(|arrivals| &arrivals.slots).map(|&ix| self.get(ix))
+    }
+
+    /// The expected time and the units in transit of each dated transfer to a row, in an order that can differ between members.
+    pub fn dated_arrivals(&self, row: u32) -> impl Iterator<Item = (UtcMillis, u64)> {
+        self.arriving_at(row).filter_map(|transfer| Some((transfer.expected_at()?, transfer.in_transit())))
+    }
+
+    /// The units that are expected at a row within `times`, capped at `MAX_TOTAL`.
+    pub fn due_within(&self, row: u32, times: impl RangeBounds<UtcMillis>) -> u64 {
+        let due = self.dated_arrivals(row).filter(|(at, _)| times.contains(at));
+        due.fold(0, |sum, (_, qty)| (sum + qty).min(MAX_TOTAL))
     }
 
     /// The creation number and slot of each transfer created after sequence number `after`, in creation order.

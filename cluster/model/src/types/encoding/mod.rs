@@ -29,6 +29,8 @@ macro_rules! by_serde {
 by_serde!(
     crate::ApiKeyAction,
     crate::Booked,
+    crate::CatalogItem,
+    record::Stores,
     crate::Config,
     crate::ConfigChange,
     crate::Fact,

@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::types::detail::MovementExtension;
-use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record};
+use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, StoreId};
 
 /// A record as it is written. [`Stored`] must have the same variants in the same order.
 #[derive(Encode, Serialize)]
@@ -19,6 +19,7 @@ enum Borrowed<'a> {
     DetailedMovement(&'a Movement, &'a MovementDetail),
     DetailedOrder(&'a OrderEvent, &'a OrderEventDetail),
     ExtendedMovement(&'a Movement, &'a MovementDetail, &'a MovementExtension),
+    OrderInStores(&'a OrderEvent, Option<&'a OrderEventDetail>, &'a [StoreId]),
 }
 
 #[derive(BorrowDecode, Deserialize)]
@@ -28,7 +29,12 @@ enum Stored {
     DetailedMovement(Movement, Box<MovementDetail>),
     DetailedOrder(OrderEvent, Box<OrderEventDetail>),
     ExtendedMovement(Movement, Box<MovementDetail>, Box<MovementExtension>),
+    OrderInStores(OrderEvent, Option<Box<OrderEventDetail>>, Stores),
 }
+
+/// Decoded through serde, which does not allocate for a corrupt length.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Stores(Vec<StoreId>);
 
 impl<'a> From<&'a Record> for Borrowed<'a> {
     #[inline]
@@ -41,6 +47,9 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
                     Some(extension) => Self::ExtendedMovement(movement, detail, extension),
                 },
             },
+            Record::Order(event) if !event.stores.is_empty() => {
+                Self::OrderInStores(event, event.detail.as_deref(), &event.stores)
+            }
             Record::Order(event) => match &event.detail {
                 None => Self::Order(event),
                 Some(detail) => Self::DetailedOrder(event, detail),
@@ -59,6 +68,9 @@ impl From<Stored> for Record {
                 Self::Movement(Movement { detail: Some(detail), ..movement })
             }
             Stored::DetailedOrder(event, detail) => Self::Order(OrderEvent { detail: Some(detail), ..event }),
+            Stored::OrderInStores(event, detail, Stores(stores)) => {
+                Self::Order(OrderEvent { detail, stores, ..event })
+            }
             Stored::ExtendedMovement(movement, mut detail, extension) => {
                 detail.extension = Some(extension);
                 Self::Movement(Movement { detail: Some(detail), ..movement })

@@ -6,12 +6,15 @@
 use bincode::de::BorrowDecoder;
 use bincode::de::read::Reader;
 use bincode::error::DecodeError;
+use std::mem::swap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
+use crate::types::detail::TransferExtension;
 use crate::{
-    BlockedGoods, HoldDetail, HoldStatus, OrderDetail, OrderStatus, Outcome, RefundKey, Refusal, Reply,
-    RowDetail, TransferDetail,
+    Backorder, HoldDetail, HoldStatus, OrderDetail, OrderProgress, OrderStatus, Outcome, RefundKey, Refusal,
+    Reply, RowDetail, SignalBasis, TransferDetail, UtcMillis,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -21,33 +24,62 @@ pub(crate) enum OutcomeDetail {
     Hold(HoldDetail),
     Transfer(TransferDetail),
     Order(HoldDetail, Box<OrderDetail>),
-    BlockedTransfer(TransferDetail, Box<BlockedGoods>),
-    KeyedOrder(HoldDetail, Box<OrderDetail>, Vec<RefundKey>),
+    ExtendedTransfer(TransferDetail, TransferExtension),
+    ExtendedOrder(HoldDetail, Box<OrderDetail>, OrderAdditions),
+    ExtendedRow(RowDetail, u64, SignalBasis),
+}
+
+/// The fields that the view of an order gains in model version 7.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct OrderAdditions {
+    refund_keys: Vec<RefundKey>,
+    created_at: Option<UtcMillis>,
+    paid_at: Option<UtcMillis>,
+    progress: Option<Box<OrderProgress>>,
+    backorders: Vec<Backorder>,
+}
+
+impl OrderAdditions {
+    /// Exchanges these fields with those of `detail`, and returns the latter.
+    fn swap(mut self, detail: &mut OrderDetail) -> Self {
+        swap(&mut self.refund_keys, &mut detail.refund_keys);
+        swap(&mut self.created_at, &mut detail.created_at);
+        swap(&mut self.paid_at, &mut detail.paid_at);
+        swap(&mut self.progress, &mut detail.progress);
+        swap(&mut self.backorders, &mut detail.backorders);
+        self
+    }
 }
 
 impl OutcomeDetail {
     fn of(reply: &Reply) -> Option<Self> {
         match reply.result.as_ref().ok()? {
             Outcome::Row(row) | Outcome::Removed(row) if row.detail != RowDetail::default() => {
-                Some(Self::Row(row.detail))
+                let RowDetail { preordered, signal_basis, .. } = row.detail;
+                let is_extended = (preordered, signal_basis) != Default::default();
+                Some(if is_extended {
+                    Self::ExtendedRow(row.detail, preordered, signal_basis)
+                } else {
+                    Self::Row(row.detail)
+                })
             }
             Outcome::Hold(hold) if hold.detail != HoldDetail::default() => {
                 Some(Self::Hold(hold.detail.clone()))
             }
             Outcome::Transfer(transfer) if transfer.detail != TransferDetail::default() => {
-                let mut detail = transfer.detail.clone();
-                Some(match detail.blocked.take() {
+                let detail = transfer.detail.clone();
+                Some(match detail.extension() {
                     None => Self::Transfer(detail),
-                    Some(blocked) => Self::BlockedTransfer(detail, blocked),
+                    Some(extension) => Self::ExtendedTransfer(detail, extension),
                 })
             }
             Outcome::Order(order) => {
                 let (hold, mut detail) = (order.hold.detail.clone(), order.detail.clone()?);
-                let keys = std::mem::take(&mut detail.refund_keys);
-                Some(if keys.is_empty() {
+                let additions = OrderAdditions::default().swap(&mut detail);
+                Some(if additions == OrderAdditions::default() {
                     Self::Order(hold, detail)
                 } else {
-                    Self::KeyedOrder(hold, detail, keys)
+                    Self::ExtendedOrder(hold, detail, additions)
                 })
             }
             _ => None,
@@ -63,11 +95,17 @@ impl OutcomeDetail {
             (Self::Order(hold, detail), Outcome::Order(order)) => {
                 (order.hold.detail, order.detail) = (hold, Some(detail));
             }
-            (Self::BlockedTransfer(detail, blocked), Outcome::Transfer(transfer)) => {
-                transfer.detail = TransferDetail { blocked: Some(blocked), ..detail };
+            (
+                Self::ExtendedRow(detail, preordered, signal_basis),
+                Outcome::Row(row) | Outcome::Removed(row),
+            ) => {
+                row.detail = RowDetail { preordered, signal_basis, ..detail };
             }
-            (Self::KeyedOrder(hold, mut detail, keys), Outcome::Order(order)) => {
-                detail.refund_keys = keys;
+            (Self::ExtendedTransfer(detail, extension), Outcome::Transfer(transfer)) => {
+                transfer.detail = detail.with_extension(extension);
+            }
+            (Self::ExtendedOrder(hold, mut detail, additions), Outcome::Order(order)) => {
+                additions.swap(&mut detail);
                 (order.hold.detail, order.detail) = (hold, Some(detail));
             }
             _ => return None,
@@ -97,9 +135,19 @@ pub fn encode_version_6_replies(mut replies: Vec<Reply>) -> Vec<u8> {
 /// Replaces what a released command can get from model version 7 with the closest reply of version 6.
 fn downgrade_to_version_6(reply: &mut Reply) {
     let refusal = match &mut reply.result {
-        Ok(Outcome::Transfer(transfer)) => return transfer.detail.blocked = None,
+        Ok(Outcome::Transfer(transfer)) => {
+            return (transfer.detail.blocked, transfer.detail.excess) = Default::default();
+        }
+        Ok(Outcome::Row(row) | Outcome::Removed(row)) => {
+            return (row.detail.preordered, row.detail.signal_basis) = Default::default();
+        }
         Ok(Outcome::Order(order)) => {
-            return order.detail.iter_mut().for_each(|detail| detail.refund_keys.clear());
+            order.detail.iter_mut().for_each(|detail| _ = OrderAdditions::default().swap(detail));
+            order.detail.take_if(|detail| **detail == OrderDetail::default());
+            return as_paid(&mut order.status);
+        }
+        Err(Refusal::OrderConflict { state, .. } | Refusal::OrderExists { state, .. }) => {
+            return as_paid(state);
         }
         Ok(_) => return,
         Err(refusal) => refusal,
@@ -115,9 +163,18 @@ fn downgrade_to_version_6(reply: &mut Reply) {
         }
         Refusal::RefundsMixed { remaining, .. } => Refusal::RefundExceedsPayment { remaining: *remaining },
         // To this caller, a row of another store does not exist.
-        Refusal::OutOfScope { .. } => Refusal::UnknownItem { rows: Vec::new(), omitted: 1 },
+        Refusal::OutOfScope { .. } | Refusal::Catalog(_) => {
+            Refusal::UnknownItem { rows: Vec::new(), omitted: 1 }
+        }
         _ => return,
     };
+}
+
+/// To a released client, the closest status to that of a committed order is that of a paid one: both await fulfillment.
+fn as_paid(status: &mut OrderStatus) {
+    if *status == OrderStatus::Committed {
+        *status = OrderStatus::Paid;
+    }
 }
 
 /// Encodes replies for a client that did not ask for details. A released command can meet a record that a newer client made, so

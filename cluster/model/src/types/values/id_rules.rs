@@ -8,15 +8,19 @@ use std::borrow::Cow;
 
 use icu_normalizer::ComposingNormalizerBorrowed;
 
+use super::barcode::GROUP_SEPARATOR;
 use crate::IdError;
 
 /// The maximum length of a store, item, event or payment id, in bytes of UTF-8 after normalization. It keeps rows, ledger records
 /// and URLs small.
 pub const MAX_ID_BYTES: usize = 128;
-/// The maximum length of an actor or owner in bytes, and of every id before model version 4.
+/// The maximum length of an actor in bytes, of an owner before model version 7, and of every id before model version 4.
 pub(crate) const MAX_ASCII_ID_BYTES: usize = 64;
 /// The maximum length of free text in bytes. It is small because the ledger stores the reason of every movement.
 pub(crate) const MAX_TEXT_BYTES: usize = 256;
+
+/// The maximum length of a scanned code in bytes, which fits a GS1 Digital Link with a lot and a serial number.
+pub(crate) const MAX_CODE_BYTES: usize = 512;
 
 /// Longer input is refused without being normalized. Normalization never shrinks text to an eighth.
 const MAX_UNNORMALIZED_BYTES: usize = 8 * MAX_ID_BYTES;
@@ -69,6 +73,8 @@ pub(crate) enum Rule {
     UnicodeId,
     /// Anything but control characters.
     Text,
+    /// Like `Text`, with the separator of GS1 element strings.
+    Code,
 }
 
 impl Rule {
@@ -77,6 +83,7 @@ impl Rule {
             Self::AsciiId => MAX_ASCII_ID_BYTES,
             Self::UnicodeId => MAX_ID_BYTES,
             Self::Text => MAX_TEXT_BYTES,
+            Self::Code => MAX_CODE_BYTES,
         }
     }
 
@@ -106,7 +113,7 @@ impl Rule {
             Some(found) => Err(IdError::Character { what, allowed, found }),
             None => Ok(()),
         };
-        if self != Self::Text && DOT_SEGMENTS.contains(&text) {
+        if matches!(self, Self::AsciiId | Self::UnicodeId) && DOT_SEGMENTS.contains(&text) {
             return refuse("something other than \".\" or \"..\"", Some('.'));
         }
         match self {
@@ -120,6 +127,10 @@ impl Rule {
                 refuse("text without white space at either end", ends.find(|&c| is_among(c, &SPACES)))
             }
             Self::Text => refuse("non-control characters", text.chars().find(|c| c.is_control())),
+            Self::Code => refuse(
+                "non-control characters",
+                text.chars().find(|&c| c.is_control() && c != GROUP_SEPARATOR),
+            ),
         }
     }
 }

@@ -95,7 +95,7 @@ macro_rules! text_id {
 
             /// Validates and copies `text` without normalizing it.
             #[inline]
-            fn verbatim(text: &str) -> Result<Self, IdError> {
+            pub(crate) fn verbatim(text: &str) -> Result<Self, IdError> {
                 if !$rule.is_plain(text) {
                     $rule.check($what, text)?;
                 }
@@ -193,8 +193,8 @@ text_id!(
     Actor, "actor", Rule::AsciiId
 );
 text_id!(
-    /// The caller's label for the owner of a hold, such as a cart id: 1 to 64 bytes.
-    Owner, "owner", Rule::AsciiId
+    /// The caller's label for the owner of a hold, such as a cart or customer id: 1 to 128 bytes of printable text.
+    Owner, "owner", Rule::UnicodeId
 );
 text_id!(
     /// The payment provider's id for a payment: 1 to 128 bytes of printable Unicode.
@@ -228,6 +228,18 @@ text_id!(
 text_id!(
     /// The id of the refund for units that were cancelled after payment: 1 to 128 bytes of printable Unicode.
     RefundId, "refundId", Rule::UnicodeId
+);
+text_id!(
+    /// The caller's id for an edit of an order. It is unique within the order.
+    EditId, "editId", Rule::UnicodeId
+);
+text_id!(
+    /// The name of an item in the catalog: 1 to 256 bytes without control characters.
+    ItemName, "name", Rule::Text
+);
+text_id!(
+    /// A barcode or other code of an item, as it is printed or scanned: 1 to 512 bytes.
+    Code, "code", Rule::Code
 );
 
 macro_rules! uuid_id {
@@ -365,7 +377,7 @@ mod tests {
             ["Main Street", "Köln", "TEE/RED/M", "BOLT#8", "MILK3%", "東京", "a\u{200c}b", &"ö".repeat(64)]
         {
             assert_eq!(ItemId::new(good).unwrap().as_str(), good);
-            assert!(Actor::new(good).is_err() && Owner::new(good).is_err(), "{good:?}");
+            assert!(Actor::new(good).is_err() && Owner::new(good).is_ok(), "{good:?}");
         }
         for bad in ["", " ", ".", "..", " a", "a ", "a\u{a0}", "a\n", &"x".repeat(129), &"ö".repeat(65)] {
             assert!(ItemId::new(bad).is_err(), "{bad:?}");

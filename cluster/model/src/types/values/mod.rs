@@ -1,9 +1,11 @@
 //! Validated values that depend on no command or record: ids, quantities, times, amounts and settings.
 
 pub mod api_key;
+pub mod barcode;
 pub mod config;
 pub mod id_rules;
 pub mod ids;
+pub mod metadata;
 pub mod order;
 pub mod quantity;
 pub mod registry;

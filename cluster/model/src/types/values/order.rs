@@ -21,6 +21,8 @@ pub enum OrderStatus {
     Expired,
     /// A deferred order has no open units left, and at least one was fulfilled.
     Fulfilled,
+    /// Committed without a payment, as for cash on delivery. Its units are on hand and reserved, and can be fulfilled.
+    Committed,
 }
 
 impl OrderStatus {
@@ -28,7 +30,7 @@ impl OrderStatus {
     pub const ALL: [Self; 4] = [Self::Placed, Self::Paid, Self::Cancelled, Self::Expired];
     /// All order statuses that this release supports.
     pub fn all() -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().chain([Self::Fulfilled])
+        Self::ALL.into_iter().chain([Self::Fulfilled, Self::Committed])
     }
 }
 
@@ -123,7 +125,7 @@ pub struct Currency([u8; 3]);
 
 /// The error for a string that is not a valid currency code.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("a currency must be three capital letters, such as EUR")]
+#[error("a currency must be three letters, such as EUR")]
 pub struct CurrencyError;
 
 impl Currency {
@@ -141,6 +143,8 @@ impl FromStr for Currency {
     type Err = CurrencyError;
     fn from_str(text: &str) -> Result<Self, CurrencyError> {
         let code: [u8; 3] = text.as_bytes().try_into().map_err(|_| CurrencyError)?;
+        // Several payment providers send lower case.
+        let code = code.map(|letter| letter.to_ascii_uppercase());
         if code.iter().all(u8::is_ascii_uppercase) { Ok(Self(code)) } else { Err(CurrencyError) }
     }
 }
@@ -181,7 +185,7 @@ mod tests {
         assert_eq!(codec::decode::<Amount>(&codec::encode(&amount)).unwrap(), amount);
         assert_eq!(Amount::new(MAX_TOTAL + 1, euro), Err(AmountError(MAX_TOTAL + 1)));
         assert!(codec::decode::<Amount>(&codec::encode(&(MAX_TOTAL + 1, "EUR"))).is_err());
-        for bad in ["", "eur", "EURO", "E1R", "€"] {
+        for bad in ["", "EURO", "E1R", "€"] {
             assert!(bad.parse::<Currency>().is_err(), "{bad:?}");
             assert!(codec::decode::<Amount>(&codec::encode(&(1_u64, bad))).is_err(), "{bad:?}");
         }

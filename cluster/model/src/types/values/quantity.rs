@@ -22,6 +22,9 @@ pub struct QuantityError(pub u64);
 pub struct Quantity(u64);
 
 impl Quantity {
+    /// One unit.
+    pub const ONE: Self = Self(1);
+
     /// Validates `units`.
     ///
     /// # Errors

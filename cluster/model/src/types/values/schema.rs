@@ -12,9 +12,9 @@ use crate::types::values::id_rules::{
 };
 use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
-    Actor, Currency, DeadLetterId, Description, EventId, FulfillmentId, GroupId, HoldId, ItemId, MAX_TOTAL,
-    OrderId, Owner, PaymentId, Quantity, Reason, Reference, RefundId, ReturnId, Secret, StoreId,
-    SubscriptionId, TransferId, WebhookUrl,
+    Actor, Code, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
+    ItemId, ItemName, MAX_TOTAL, Metadata, OrderId, Owner, PaymentId, Quantity, Reason, Reference, RefundId,
+    ReturnId, Secret, SignalBasis, StoreId, SubscriptionId, TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -40,7 +40,20 @@ schemas! {
     ReturnId = id("The caller's id for a return. Unique within the order.", "rma-1");
     RefundId = id("The id of a refund for cancelled units. It is the refund's idempotency key.", "refund-7731-1");
     Actor = ascii_id("The caller that requested a change.", "till-4");
-    Owner = ascii_id("The owner of a hold, as named by the caller.", "cart-7");
+    Owner = id("The owner of a hold, as named by the caller.", "cart-7");
+    EditId = id("The caller's id for an edit. Unique within the order.", "edit-1");
+    ItemName = text("The name of an item.", "Stoneware mug, blue");
+    Code = json_schema!({
+        "description": "A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link.",
+        "type": "string", "minLength": 1, "maxLength": super::id_rules::MAX_CODE_BYTES,
+        "pattern": "^[^\\x00-\\x1c\\x1e\\x1f\\x7f-\\x9f]+$", "examples": ["4006381333931"],
+    });
+    Metadata = json_schema!({
+        "description": "The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters.",
+        "type": "object", "maxProperties": crate::MAX_METADATA_ENTRIES,
+        "additionalProperties": {"type": "string", "maxLength": crate::MAX_METADATA_VALUE_BYTES},
+        "examples": [{"channel": "web"}],
+    });
     PaymentId = id("The payment provider's id for a payment.", "pi_31");
     Reason = text("A human-readable reason for a change.", "broken");
     Description = text("A human-readable description.", "screens of the store");
@@ -54,9 +67,13 @@ schemas! {
         "description": "A quantity, in the item's own smallest unit.",
         "type": "integer", "minimum": 1, "maximum": MAX_TOTAL,
     });
+    SignalBasis = json_schema!({
+        "description": "The quantity that a row's signals follow.",
+        "type": "string", "enum": ["SELLABLE", "SHELF"],
+    });
     Currency = json_schema!({
-        "description": "A currency's code (ISO 4217).",
-        "type": "string", "pattern": "^[A-Z]{3}$", "examples": ["EUR"],
+        "description": "A currency's code (ISO 4217), in either case. Responses have capitals.",
+        "type": "string", "pattern": "^[A-Za-z]{3}$", "examples": ["EUR"],
     });
     WebhookUrl = json_schema!({
         "description": "The URL that webhook messages are posted to.",

@@ -18,6 +18,29 @@ pub enum Signal {
     LowStockCleared = 8,
 }
 
+/// The quantity of a row that its signals and the low-stock list follow.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+#[non_exhaustive]
+pub enum SignalBasis {
+    /// The sellable quantity.
+    #[default]
+    Sellable,
+    /// The sellable quantity without the backorder limit.
+    Shelf,
+}
+
+impl SignalBasis {
+    /// The name in JSON.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Sellable => "SELLABLE",
+            Self::Shelf => "SHELF",
+        }
+    }
+}
+
 impl Signal {
     /// All signals, in declaration order.
     pub const ALL: &[Self] = &[Self::LowStock, Self::OutOfStock, Self::BackInStock, Self::LowStockCleared];

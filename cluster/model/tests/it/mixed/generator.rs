@@ -1,5 +1,6 @@
 //! Generates random commands of every model version. It reads the state, so that most commands refer to a record that exists.
 
+mod order_life;
 mod shop_floor;
 
 use std::str::FromStr;

@@ -29,7 +29,7 @@ const MAX_REPLIES: usize = 100;
 /// the others.
 const REFUSALS: &str = "UnknownGroup GroupSize Unsourced HoldIsBlock NotABlock ExceedsOrder OverReturn TotalsChanged PartExists \
     UnknownRefund RefundExceedsPayment BatchAborted OutOfScope StockBlocked WriteOffBelowZero HoldChanged OpenQtyChanged \
-    NotReversible AlreadyReversed";
+    NotReversible AlreadyReversed Catalog";
 
 #[derive(Default)]
 struct Run {
@@ -129,8 +129,11 @@ impl Run {
         let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
         assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
 
-        // `OutOfScope` and `StaleLookup` errors are never stored under the idempotency key.
-        let is_stored = !matches!(reply.result, Err(Refusal::OutOfScope { .. } | Refusal::StaleLookup));
+        // These errors are never stored under the idempotency key.
+        let is_stored = !matches!(
+            reply.result,
+            Err(Refusal::OutOfScope { .. } | Refusal::StaleLookup | Refusal::Catalog(_))
+        );
         if request.key.is_some() && is_stored {
             let again = self.apply(&entry);
             assert_eq!(self.twin.apply(&entry), again);
@@ -206,8 +209,17 @@ fn check_retry(request: &Request, first: &Reply, again: &Reply) {
         (Ok(first), Ok(again)) => assert_eq!(std::mem::discriminant(first), std::mem::discriminant(again)),
         // A replayed error may list fewer lines and rows than the original, so compare only its variant.
         (Err(first), Err(again)) if is_abridged(again) => assert_eq!(variant_of(first), variant_of(again)),
+        // A replay takes the unknown row from its command, which does not name the rows behind a kit or a code.
+        (Err(Refusal::UnknownItem { .. }), Err(Refusal::UnknownItem { omitted: 1.., .. })) => {
+            assert!(names_kit_or_code(&request.command), "{request:?} got {first:?}, then {again:?}");
+        }
         (first, again) => assert_eq!(first, again, "{request:?}"),
     }
+}
+
+fn names_kit_or_code(command: &Command) -> bool {
+    let text = format!("{command:?}");
+    text.contains("\"KIT\"") || text.contains("\"code")
 }
 
 fn is_abridged(refusal: &Refusal) -> bool {
@@ -239,7 +251,10 @@ pub fn check_encodings(entry: &Entry, applied: &Applied) {
                 }
             },
             Record::Order(event) => {
-                assert_eq!(event.detail.is_none(), bytes == codec::encode(&(1_u32, event)));
+                assert_eq!(
+                    event.detail.is_none() && event.stores.is_empty(),
+                    bytes == codec::encode(&(1_u32, event))
+                );
             }
         }
     }
@@ -302,6 +317,9 @@ fn play(seed: u64) -> BTreeSet<String> {
         }
         match generator.rng.u8(..30) {
             0 => run.apply_single(keyless(generator.group_command())),
+            8 | 9 if run.live.model_version() >= SHOP_FLOOR_VERSION => {
+                run.apply_single(keyless(generator.catalog_command()));
+            }
             1..8 => {
                 let size = generator.rng.u8(1..6).into();
                 let drawn = std::iter::repeat_with(|| generator.request(&views, &run.live, &run.ledger));

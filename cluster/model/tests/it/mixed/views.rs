@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use holdfast_model::{
     HoldFilter, HoldKind, HoldStatus, HoldView, Incoming, Inventory, MAX_TOTAL, MovementKind, OrderQuery,
     OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
-    TransferFilter, TransferId, TransferView,
+    SignalBasis, TransferFilter, TransferId, TransferView,
 };
 
 use super::generator::{ITEMS, STORES, parsed};
@@ -123,8 +123,11 @@ impl Consumer {
 
     pub fn check(&self, views: &Views, inventory: &Inventory) {
         for row in &views.rows {
-            let is_low = row.detail.low_stock_at.is_some_and(|level| row.sellable() <= level.cast_signed());
-            assert_eq!(self.levels[&row.row], [row.sellable() <= 0, is_low], "the signals of {row:?}");
+            let is_on_shelf = row.detail.signal_basis == SignalBasis::Shelf && !row.retired;
+            let signalled =
+                row.sellable() - if is_on_shelf { row.policy.backorder_limit.cast_signed() } else { 0 };
+            let is_low = row.detail.low_stock_at.is_some_and(|level| signalled <= level.cast_signed());
+            assert_eq!(self.levels[&row.row], [signalled <= 0, is_low], "the signals of {row:?}");
             let incoming =
                 || self.incoming.iter().filter(|((to, _), _)| *to == row.row).map(|(_, incoming)| incoming);
             assert_eq!(

@@ -2,9 +2,10 @@
 
 use holdfast_model::{
     BlockedGoods, Booked, GroupView, HoldDetail, HoldKind, Line, MovementDetail, OrderDetail,
-    OrderEventDetail, OrderPart, PairAvailability, Reversal, RowDetail, Signal, Signals,
+    OrderEventDetail, OrderPart, PairAvailability, Reversal, RowDetail, Signal, SignalBasis, Signals,
 };
 
+use super::order_life::progress_lines;
 use super::{Show, if_some, joined, show_kind, unless_zero};
 
 impl Show for [Line] {
@@ -29,7 +30,15 @@ impl Show for GroupView {
 impl Show for RowDetail {
     fn show(&self) -> String {
         let low = if_some("low at", self.low_stock_at);
-        joined([unless_zero("committed", self.committed), unless_zero("blocked", self.blocked), low], ", ")
+        let basis = if_some("signals on", (self.signal_basis == SignalBasis::Shelf).then_some("shelf"));
+        let parts = [
+            unless_zero("committed", self.committed),
+            unless_zero("blocked", self.blocked),
+            unless_zero("preordered", self.preordered),
+            low,
+            basis,
+        ];
+        joined(parts, ", ")
     }
 }
 
@@ -72,6 +81,8 @@ impl Show for OrderPart {
             Self::Fulfillment(id) => format!("fulfillment {id}"),
             Self::Refund(id) => format!("refund {id}"),
             Self::Return(id) => format!("return {id}"),
+            Self::Edit(id) => format!("edit {id}"),
+            Self::Picks => "picks".to_owned(),
         }
     }
 }
@@ -111,8 +122,14 @@ impl Show for OrderDetail {
                 " ",
             )
         });
+        let progress = self.progress.iter().flat_map(|progress| progress_lines(progress));
+        let others = progress.chain(self.backorders.iter().map(Show::show));
         joined(
-            fulfillments.chain(refunds).chain(returns).map(|line| format!("    {}", line.trim_end())),
+            fulfillments
+                .chain(refunds)
+                .chain(returns)
+                .chain(others)
+                .map(|line| format!("    {}", line.trim_end())),
             "\n",
         )
     }

@@ -1,6 +1,7 @@
 //! Formats the model's replies, records and views as script output.
 
 mod detail;
+mod order_life;
 mod refusal;
 
 use holdfast_model::{
@@ -148,6 +149,8 @@ impl Show for Outcome {
             Self::Group(group) => group.show(),
             Self::GroupDeleted(group) => format!("deleted group {group}"),
             Self::Booked(booked) => booked.show(),
+            Self::CatalogItem(entry) => entry.show(),
+            Self::CatalogItemDeleted(item) => format!("deleted entry {item}"),
         }
     }
 }
@@ -255,6 +258,7 @@ fn show_order_status(status: OrderStatus) -> &'static str {
         OrderStatus::Cancelled => "CANCELLED",
         OrderStatus::Expired => "EXPIRED",
         OrderStatus::Fulfilled => "FULFILLED",
+        OrderStatus::Committed => "COMMITTED",
     }
 }
 
@@ -290,6 +294,7 @@ impl Show for TransferView {
         let parts = [
             unless_zero("under way", self.in_transit()),
             unless_zero("received", self.received),
+            unless_zero("excess", self.detail.excess),
             unless_zero("short", self.shortfall),
             unless_zero("returned", self.returned),
         ];
@@ -368,6 +373,11 @@ impl Show for OrderEvent {
             OrderEventKind::LinesRefunded => "ORDER_LINES_REFUNDED",
             OrderEventKind::Returned => "ORDER_RETURNED",
             OrderEventKind::Reversed => "ORDER_REVERSED",
+            OrderEventKind::Committed => "ORDER_COMMITTED",
+            OrderEventKind::PartlyPaid => "ORDER_PARTLY_PAID",
+            OrderEventKind::Edited => "ORDER_EDITED",
+            OrderEventKind::Picked => "ORDER_PICKED",
+            OrderEventKind::Ready => "ORDER_READY",
         };
         let utc = self.at_utc.0.wrapping_sub_unsigned(self.at.0);
         let status = show_order_status(self.status);

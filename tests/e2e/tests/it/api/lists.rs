@@ -226,7 +226,7 @@ async fn holds_are_found_by_owner_and_transfers_and_movements_by_reference() {
         all_pages(&http, "/movements?reference=PO%208", "movements", "kind").await,
         ["TRANSFER_OUT", "ORDER_PLACED"]
     );
-    for path in ["/holds?owner=a%20b", "/transfers?reference=", "/movements?reference=%00"] {
+    for path in ["/holds?owner=a%00b", "/transfers?reference=", "/movements?reference=%00"] {
         http.get(path).await.expect_problem(400, "malformed");
     }
 }

@@ -8,6 +8,7 @@ pub mod basics;
 pub mod calls;
 pub mod client_ids;
 pub mod feed;
+pub mod feed_orders;
 pub mod fulfillment;
 pub mod json_bodies;
 pub mod late_facts;

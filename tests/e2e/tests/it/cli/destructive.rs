@@ -3,9 +3,9 @@
 use std::process::Stdio;
 
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, eventually};
+use holdfast_e2e::{Cli, Cluster, WAIT_LIMIT, eventually};
 use serde_json::json;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 
 use crate::api::fulfillment::{create, put};
 use crate::cli::support::{Shell, output, text_of};
@@ -154,4 +154,139 @@ async fn the_subscription_limit_is_a_refusal_and_is_not_retried() {
     assert!(text.contains("subscriptions_full") && text.contains("raise maxSubscriptions"), "{text}");
     let refusals = http.get("/refusals").await.expect(200).body;
     assert_eq!(refusals["codes"], json!([{"code": "subscriptions_full", "count": 1}]));
+}
+
+#[tokio::test]
+async fn lower_windows_need_consent_only_if_they_delete_archived_records() {
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let run = async |line: &str, code| output(&mut cli.command(&Vec::from_iter(line.split(' '))), code).await;
+    let lower = "cluster config set keyWindowMs=1m eventWindowMs=1m endedWindowMs=1m";
+    create(&http, "S1", "A", 5).await;
+    run("cluster config set recentHistoryBytes=0", 0).await;
+    let hold = text_of(&cli.json(&["reserve", "S1/A=1"]).await, "holdId");
+    run(&format!("release {hold}"), 0).await;
+    run("sku sale S1/A 1", 0).await;
+    run("sku sale S1/A 1", 0).await;
+    assert_ne!(cli.json(&["cluster", "archive"]).await[0]["archive"]["last"], 0);
+    assert!(run(lower, 0).await.contains("none is deleted now"));
+    run("cluster config set eventWindowMs=30d", 0).await;
+
+    run("ledger trim 6 --yes", 0).await;
+    run("cluster config set eventWindowMs=7d", 0).await;
+    assert!(run(&format!("{lower} --dry-run"), 0).await.contains("archived records are lost"));
+    let text = run(lower, 1).await;
+    assert!(text.contains("archived records now or within an hour") && text.contains("--yes"), "{text}");
+    let refused = put(&http, "/config", json!({"eventWindowMs": 60_000})).await;
+    assert!(refused.expect_problem(422, "setting_out_of_range").body["records"].as_u64() > Some(0));
+    assert_eq!(http.get("/config").await.body["eventWindowMs"], 7 * 86_400_000);
+    assert!(run(&format!("{lower} --yes"), 0).await.contains("archived records are lost"));
+    assert_eq!(http.get("/config").await.body["eventWindowMs"], 60_000);
+}
+
+#[tokio::test]
+async fn a_dry_run_refuses_what_the_cluster_refuses_and_errors_name_the_slip() {
+    let shell = Shell::start().await;
+    for (change, code, part) in [
+        ("keyWindowMs=400", 1, "keyWindowMs must be 60000 to"),
+        ("eventWindowMs=30", 1, "setting_out_of_range"),
+        ("endedWindowMs=0", 1, "setting_out_of_range"),
+        ("endedWindowMs=1h", 1, "endedWindowMs must be 86400000 to"),
+        ("keyWindowMs=2d", 1, "keyWindowMs must be 60000 to 86400000"),
+        ("nosuch=4", 1, "malformed: unknown setting"),
+        ("maxholdlines=4", 1, "did you mean maxHoldLines?"),
+        ("ledgerRetention=400d", 2, "did you mean ledgerRetentionMs?"),
+    ] {
+        for flag in ["", " --dry-run"] {
+            shell.shows(&format!("cluster config set {change}{flag}"), code, &[part]).await;
+        }
+    }
+    for change in ["ledgerRetentionMs=400m", "ledgerRetentionBytes=3mb"] {
+        shell.shows(&format!("cluster config set {change}"), 1, &[change, "Check the unit"]).await;
+    }
+}
+
+/// Starts to remove the store O2 at a terminal, runs the command lines `meanwhile` while it waits for consent, and then gives it.
+/// Returns the exit code and the rest of the output.
+async fn remove_store_during(meanwhile: &[&str]) -> (i32, String) {
+    let mut cluster = Cluster::start(1).await;
+    cluster.leader().await;
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let run = async |line: &str| cli.text(&Vec::from_iter(line.split(' '))).await;
+    for line in ["sku create O2/A 5", "sku create O2/B 0", "group set only O2"] {
+        run(line).await;
+    }
+    let program = current_bin().join("holdfast");
+    let line = format!("'{}' --endpoints {} store remove O2", program.display(), cluster.endpoints()[0]);
+    let mut script = tokio::process::Command::new("script");
+    script.args(["-qec", &line, "/dev/null"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut child = script.kill_on_drop(true).spawn().expect("util-linux is installed");
+    let (mut keyboard, mut screen) =
+        (child.stdin.take().unwrap(), BufReader::new(child.stdout.take().unwrap()));
+    let mut text = String::new();
+    let dialogue = async {
+        while !text.contains("Type yes") {
+            assert_ne!(screen.read_line(&mut text).await.unwrap(), 0, "{text}");
+        }
+        for line in meanwhile {
+            run(line).await;
+        }
+        keyboard.write_all(b"yes\n").await.unwrap();
+        text.clear();
+        screen.read_to_string(&mut text).await.unwrap();
+        child.wait().await.unwrap().code().unwrap()
+    };
+    let code = tokio::time::timeout(WAIT_LIMIT, dialogue).await.expect("the removal ends in time");
+    (code, text)
+}
+
+#[tokio::test]
+async fn a_store_removal_reports_what_was_added_meanwhile() {
+    let (code, text) = remove_store_during(&["sku create O2/late 5"]).await;
+    assert!(code == 1 && text.contains("still exists") && text.contains("row O2/late"), "{text}");
+    let (code, text) = remove_store_during(&["reserve O2/A=1", "block create O2/A=1 --reason dented"]).await;
+    for part in ["after 0 of 2 rows", "row O2/A: 2 reserved", "hold H-", "holdfast block release"] {
+        assert!(code == 1 && text.contains(part) && !text.contains("nothing was applied"), "{text}");
+    }
+}
+
+#[tokio::test]
+async fn a_store_removal_skips_what_is_already_gone() {
+    for meanwhile in ["store remove O2 --yes", "sku retire O2/B --remove"] {
+        let (code, text) = remove_store_during(&[meanwhile]).await;
+        assert!(code == 0 && text.contains("O2"), "{text}");
+    }
+}
+
+#[tokio::test]
+async fn deleting_all_dead_letters_is_announced_and_logged() {
+    let mut cluster = Cluster::start(1).await;
+    let http = cluster.leader_http().await;
+    create(&http, "S1", "A", 1).await;
+    let sync = holdfast_e2e::Sync::start(&cluster, &[]).await;
+    let at = http.get("/movements").await.body["movements"][0]["at"].clone();
+    let event = json!({"eventId": "e1", "occurredAt": at, "type": "SALE", "itemId": "NONE", "qty": 1});
+    sync.http().post("/stores/S1/events", json!([event])).await.expect(207);
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let text = output(&mut cli.command(&["dead-letter", "delete", "--all"]), 0).await;
+    assert!(text.contains("permanently deletes 1 dead letters (1 of store S1)"), "{text}");
+    let is_logged = || cluster.nodes[0].output().contains("a dead letter was deleted");
+    eventually("the deletion is logged", || async { is_logged().then_some(()) }).await;
+}
+
+#[tokio::test]
+async fn status_names_the_node_that_is_low_on_disk_space() {
+    let mut cluster = Cluster::prepare(3, &["--min-free-mib", "0"]);
+    let listing = cluster.listing();
+    (0..2).for_each(|index| cluster.start_node(index));
+    cluster.nodes[2].start(&["--cluster", &listing, "--min-free-mib", "1000000000"]);
+    let is_low = || cluster.nodes[2].output().contains("disk space is low");
+    eventually("the node is low on disk space", || async { is_low().then_some(()) }).await;
+    cluster.leader().await;
+    let cli = Cli::new(&current_bin(), &cluster, &cluster.nodes[0].dir);
+    let nodes = cli.json(&["status"]).await["nodes"].clone();
+    assert_eq!([0, 1, 2].map(|index| nodes[index]["storageLow"].as_bool()), [false, false, true].map(Some));
+    let text = cli.text(&["status"]).await;
+    assert!(text.contains("Node 3 (") && text.matches("low on disk space").count() == 1, "{text}");
 }

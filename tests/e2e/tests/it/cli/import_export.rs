@@ -14,15 +14,15 @@ use crate::api::admin_limits::upgraded_cluster;
 const HEADER: &str = "storeId,itemId,available\n";
 
 /// A one-node cluster, and a client with its own working directory.
-struct Fixture {
+pub struct Fixture {
     _cluster: Cluster,
-    http: Http,
-    cli: Cli,
-    dir: TempDir,
+    pub http: Http,
+    pub cli: Cli,
+    pub dir: TempDir,
 }
 
 impl Fixture {
-    async fn start() -> Self {
+    pub async fn start() -> Self {
         let mut cluster = Cluster::start_with_auth(1, &[]).await;
         let http = cluster.leader_http().await;
         let dir = tempfile::tempdir().unwrap();
@@ -31,16 +31,22 @@ impl Fixture {
         Self { _cluster: cluster, http, cli, dir }
     }
 
-    fn write(&self, name: &str, text: &str) {
+    pub fn of(cluster: Cluster) -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let cli = Cli::new(&current_bin(), &cluster, dir.path());
+        Self { http: cluster.http(0), _cluster: cluster, cli, dir }
+    }
+
+    pub fn write(&self, name: &str, text: &str) {
         std::fs::write(self.dir.path().join(name), text).unwrap();
     }
 
-    fn read(&self, name: &str) -> String {
+    pub fn read(&self, name: &str) -> String {
         std::fs::read_to_string(self.dir.path().join(name)).unwrap()
     }
 
     /// Runs a command line whose arguments contain no spaces, checks its exit code, and returns standard output and error.
-    async fn run(&self, line: &str, code: i32) -> (String, String) {
+    pub async fn run(&self, line: &str, code: i32) -> (String, String) {
         let args: Vec<&str> = line.split(' ').collect();
         let output =
             tokio::time::timeout(WAIT_LIMIT, self.cli.command(&args).output()).await.unwrap().unwrap();
@@ -49,18 +55,18 @@ impl Fixture {
         (stdout, stderr)
     }
 
-    async fn json(&self, line: &str, code: i32) -> Value {
+    pub async fn json(&self, line: &str, code: i32) -> Value {
         serde_json::from_str(&self.run(&format!("-o json {line}"), code).await.0).unwrap()
     }
 
-    async fn on_hand(&self, item: &str) -> i64 {
+    pub async fn on_hand(&self, item: &str) -> i64 {
         self.http.get(&format!("/inventory/S1/items/{item}")).await.expect(200).body["onHand"]
             .as_i64()
             .unwrap()
     }
 
     /// Returns the fields of every row that an export and an import must carry over.
-    async fn rows(&self) -> Vec<[Value; 6]> {
+    pub async fn rows(&self) -> Vec<[Value; 6]> {
         let fields = ["storeId", "itemId", "onHand", "safetyStock", "backorderLimit", "retired"];
         let (text, _) = self.run("export rows --form jsonl", 0).await;
         let rows = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
@@ -78,7 +84,7 @@ fn minutes_ago(minutes: i64) -> String {
     rfc3339(UtcMillis(now - minutes * 60_000))
 }
 
-fn totals<const N: usize>(report: &Value, names: [&str; N]) -> [u64; N] {
+pub fn totals<const N: usize>(report: &Value, names: [&str; N]) -> [u64; N] {
     names.map(|name| report[name].as_u64().unwrap_or_else(|| panic!("{name}: {report}")))
 }
 
@@ -142,6 +148,29 @@ async fn every_run_names_the_stores_that_it_creates() {
     let report = shop.json("import chain.csv --max-listed 1", 0).await;
     let stores = report["newStores"].as_array().unwrap();
     assert!(stores.len() == 19 && !stores.contains(&json!("S1")), "{stores:?}");
+}
+
+#[tokio::test]
+async fn a_doubtful_column_is_read_only_if_it_is_named_or_its_store_exists() {
+    let shop = Fixture::start().await;
+    shop.write(
+        "wide.csv",
+        "Handle,Title,Option1 Name,Option1 Value,SKU,Leeds,Cost,York\ncap,Cap,Size,S,A,3,5,7\n",
+    );
+    let (_, stderr) = shop.run("import wide.csv", 2).await;
+    assert!(stderr.contains("\"York\". Name each location"), "{stderr}");
+    assert!(shop.rows().await.is_empty());
+    assert_eq!(shop.json("import wide.csv --location York", 0).await["newStores"], json!(["York"]));
+    assert_eq!(shop.json("import wide.csv", 0).await["newStores"], json!(["Leeds"]));
+}
+
+#[tokio::test]
+async fn a_new_store_that_resembles_an_existing_one_gives_a_warning() {
+    let shop = Fixture::start().await;
+    shop.run("sku create S1 A 1", 0).await;
+    shop.write("typo.csv", &format!("{HEADER}s1,B,2\nS2,B,2\n"));
+    let warning = "the new store \"s1\" and the existing store \"S1\" differ only in case or punctuation";
+    assert_eq!(shop.json("import typo.csv --dry-run", 0).await["warnings"], json!([warning]));
 }
 
 #[tokio::test]
@@ -291,9 +320,7 @@ async fn an_interrupted_import_is_completed_by_a_rerun() {
 #[tokio::test]
 async fn an_id_that_the_cluster_refuses_rejects_only_its_line() {
     let (_data, cluster) = upgraded_cluster().await;
-    let dir = tempfile::tempdir().unwrap();
-    let cli = Cli::new(&current_bin(), &cluster, dir.path());
-    let shop = Fixture { http: cluster.http(0), _cluster: cluster, cli, dir };
+    let shop = Fixture::of(cluster);
     for mode in ["create", "set"] {
         shop.write("rows.csv", &format!("{HEADER}Köln,A,-1\nU1,{mode},2\n"));
         let report = shop.json(&format!("import rows.csv --mode {mode}"), 1).await;

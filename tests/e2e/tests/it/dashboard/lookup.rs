@@ -114,3 +114,49 @@ async fn every_row_and_every_store_is_listed() {
     browser.until("all stores", "document.querySelectorAll('#stores a').length === 30").await;
     assert_eq!(axe_findings(&browser).await, Vec::<Value>::new());
 }
+
+#[tokio::test]
+async fn an_order_is_found_by_its_owner_and_shows_its_progress() {
+    let Some(browser) = Browser::start().await else { return };
+    let cluster = Cluster::start(1).await;
+    let http = cluster.http(0);
+    for (store, item, available) in [("S1", "A", 5), ("S1", "B", 5), ("S2", "C", 0)] {
+        create(&http, store, item, available).await;
+    }
+    let due = "2999-06-15T12:00:00Z";
+    let delivery = json!({"itemId": "C", "toStoreId": "S2", "qty": 1, "expectedAt": due});
+    http.post("/transfers", delivery).await.expect(201);
+    let order = json!({"fulfillment": "DEFERRED", "owner": "auth0|123", "metadata": {"note": MARKUP}, "lines": [line("S1", "A", 2)]});
+    let id = create_record(&http, "/orders", "orderId", order).await;
+    let commands = json!([
+        {"op": "payOrder", "orderId": id, "paymentId": "gift", "outcome": "SUCCEEDED", "partial": true},
+        {"op": "commitOrder", "orderId": id},
+        {"op": "replaceOrderLines", "orderId": id, "editId": "swap", "acceptUntil": due, "lines": [line("S1", "B", 2), line("S2", "C", 1)]},
+        {"op": "cancelOrder", "orderId": id, "refundId": "less", "lines": [line("S1", "B", 1)]},
+        {"op": "pickOrder", "orderId": id, "lines": [line("S1", "B", 1)]},
+    ]);
+    http.post("/batch", json!({"atomic": true, "commands": commands})).await.expect(200);
+
+    browser.resize(1440, 1000, false).await;
+    browser.open(&format!("http://{}/", cluster.nodes[0].http_address)).await;
+    browser.until("the page has started", "document.querySelector('#nodes .node')").await;
+    assert_eq!(find(&browser, "auth0|123").await[0], id);
+    let shown = browser.run("return document.querySelector('#records .record').textContent;").await;
+    for text in [
+        "committed, unpaid",
+        "gift (partial, accepted)",
+        "swap (+2 S1/B, +1 S2/C, −2 S1/A)",
+        "less (−1 S1/B)",
+        "S1 since",
+        "/06/2999",
+        "PickedBackordered",
+        &format!("note: {MARKUP}"),
+    ] {
+        assert!(shown.as_str().unwrap().contains(text), "{text} is not in {shown}");
+    }
+    for event in ["partly paid", "committed", "edited", "picked", "ready"] {
+        browser.until(event, &format!("document.body.textContent.includes('order {event}')")).await;
+    }
+    // This is too long for an owner, but not for a reference.
+    assert_eq!(find(&browser, &"x".repeat(129)).await, json!([]));
+}

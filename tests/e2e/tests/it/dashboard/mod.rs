@@ -2,6 +2,7 @@
 
 pub mod cluster_view;
 pub mod lookup;
+pub mod pick_list;
 pub mod session;
 pub mod store_page;
 pub mod store_tasks;

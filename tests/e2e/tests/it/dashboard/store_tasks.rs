@@ -99,7 +99,7 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     assert_eq!(page.fields("/inventory/S1/items/POT", &["sellable"]).await, json!([7]));
 
     // Another client fulfils the order while the dialog is open.
-    page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 picked").await;
+    page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 fulfilled").await;
     page.click("[aria-label='Fulfil uncounted']").await;
     page.admin
         .post(&format!("{uncounted}/fulfillments"), json!({"fulfillmentId": "other"}))
@@ -126,8 +126,11 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     page.shows("dialog .said", CHANGED).await;
     assert_eq!(units(&page, &twice, "S1", "POT").await, json!([2, 1, 0]));
     page.cancel().await;
-    page.click("[aria-label='Fulfil short']").await;
-    page.shows("dialog .aside", "short of MUG").await;
+
+    // The only mug left is blocked, so the rest of the short order cannot be handed over.
+    let card = format!("[data-key='{}']", short.trim_start_matches("/orders/"));
+    page.shows(&card, "Waiting for 2, no delivery date").await;
+    page.has(&format!("{card} button"), 0).await;
     page.assert_nothing_was_forbidden().await;
     page.cluster.audit().await;
 }
@@ -336,11 +339,12 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
 async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
     let Some(mut page) = StorePage::start(&[("S1", "TEA", 5), ("S2", "TEA", 0)]).await else { return };
     page.paid_order("WEB-1", &[line("S1", "TEA", 2)]).await;
-    create_block(&page, "TEA", 5).await;
-    page.admin.post(&format!("{TEA}/sale"), json!({"qty": 1})).await.expect(200);
     let key = page.create_key("floor", &["stock"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
     page.click("[data-action=fulfil]").await;
+    // The list offers no fulfillment of blocked units, so they are blocked while the dialog is open.
+    create_block(&page, "TEA", 5).await;
+    page.admin.post(&format!("{TEA}/sale"), json!({"qty": 1})).await.expect(200);
     page.submit().await;
     page.shows("dialog .said", "Nothing was saved. This would take blocked units of TEA").await;
     page.cancel().await;

@@ -1,5 +1,5 @@
-//! Runs the `sh` blocks of docs/guides/fulfillment.md, unchanged and in one shell, against a real cluster. Each line of a `json`
-//! block is an excerpt of the next response.
+//! Runs the `sh` blocks of each guide with recipes, unchanged and in one shell, against a real cluster. Each line of a `json` block is
+//! an excerpt of the next response.
 
 use std::path::Path;
 
@@ -16,7 +16,31 @@ fn blocks(page: &str, language: &str) -> String {
 
 #[tokio::test]
 async fn the_fulfillment_recipes_return_the_documented_responses() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/fulfillment.md");
+    run_recipes("fulfillment.md").await;
+}
+
+#[tokio::test]
+async fn the_preorder_recipes_return_the_documented_responses() {
+    run_recipes("pre-orders.md").await;
+}
+
+#[tokio::test]
+async fn the_order_change_recipes_return_the_documented_responses() {
+    run_recipes("order-changes.md").await;
+}
+
+#[tokio::test]
+async fn the_payment_recipes_return_the_documented_responses() {
+    run_recipes("payments.md").await;
+}
+
+#[tokio::test]
+async fn the_barcode_and_kit_recipes_return_the_documented_responses() {
+    run_recipes("barcodes-and-kits.md").await;
+}
+
+async fn run_recipes(name: &str) {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(name);
     let guide = std::fs::read_to_string(path).expect("the guide can be read");
     let (mut cluster, certificates) = Cluster::prepare_secure(3);
     for index in 0..3 {

@@ -1,4 +1,5 @@
 //! What the backup scheduler deletes: when its destination is full, when its newest chain is corrupt, and after a slip in `--keep`.
+//! Also what a restore deletes when its destination is full.
 
 use std::path::Path;
 
@@ -137,9 +138,35 @@ async fn a_keep_with_the_wrong_unit_deletes_history_only_when_confirmed() {
     let fulls = take_full_backups(&shop, &target, 3).await;
     assert_deletes_nothing(&shop, &target, &["--keep", "14ms"], "--keep 14ms would delete the backups from")
         .await;
+    let as_frequent = ["--full-every", "10ms", "--keep", "14ms"];
+    assert_deletes_nothing(&shop, &target, &as_frequent, "--keep 14ms would delete the backups from").await;
     let mut schedule = Schedule::start(&shop, &target, &["--keep", "14ms", "--accept-data-loss"]);
     let first = schedule.until("a deletion", |event| event["made"].is_null()).await;
     assert_eq!(first["reason"], "expired", "a deletion is announced first: {first}");
     schedule.until("the oldest chain is deleted", |event| event["removed"] == fulls[0].as_str()).await;
     assert_eq!(schedule.stop().await, "");
+}
+
+#[tokio::test]
+async fn a_restore_that_ran_out_of_space_or_was_killed_can_be_run_again() {
+    let Some((mut shop, disk, into)) = shop_on_a_small_disk().await else { return };
+    shop.back_up("full", &[]).await;
+    let (full, members) = (shop.path("full"), (1..=40).map(|id| format!("{id}=n{id}:1/n{id}:2")));
+    let members = Vec::from_iter(members).join(",");
+    let restore = ["restore", &full, "--into", &into, "--cluster", &members];
+    let listed = async || {
+        let inside = disk.inside();
+        let output = Command::new(&inside[0]).args(&inside[1..]).args(["ls", &into]).output().await;
+        String::from_utf8(output.unwrap().stdout).unwrap()
+    };
+    let (code, text) = shop.run(&restore).await;
+    assert!(code == 2 && text.contains("No space left"), "{text}");
+    assert_eq!(listed().await, "");
+
+    let into = shop.path("large");
+    std::fs::create_dir_all(format!("{into}/node-1.partial/stale")).unwrap();
+    let (code, text) = shop.run(&["restore", &full, "--into", &into, "--cluster", "1=n1:1/n1:2"]).await;
+    assert_eq!(code, 0, "{text}");
+    let exists = |name: &str| Path::new(&into).join(name).exists();
+    assert_eq!(["node-1", "node-1/stale", "node-1.partial"].map(exists), [true, false, false]);
 }

@@ -82,7 +82,9 @@ async fn restore_gives_what_it_creates_to_the_owner_of_the_nearest_existing_dire
     shop.trade("a", 5).await;
     shop.back_up("full", &[]).await;
     let (full, home) = (shop.path("full"), PathBuf::from(shop.path("home")));
-    fs::create_dir_all(home.join("blocked/node-2.partial")).unwrap();
+    // A file in the place of the second member's directory makes the restore fail after it has written the first.
+    fs::create_dir_all(home.join("blocked")).unwrap();
+    fs::write(home.join("blocked/node-2.partial"), "").unwrap();
     if !give_to_service(&home) {
         return;
     }
@@ -93,7 +95,7 @@ async fn restore_gives_what_it_creates_to_the_owner_of_the_nearest_existing_dire
         let into = home.join(into);
         let (code, text) =
             shop.run(&["restore", &full, "--cluster", members, "--into", into.to_str().unwrap()]).await;
-        assert!(code == expected && into.join("node-1").is_dir(), "{text}");
+        assert!(code == expected && into.join("node-1").is_dir() == (code == 0), "{text}");
         assert_eq!(not_of_service(&home), [unrelated.as_path()]);
     }
 }

@@ -108,6 +108,7 @@ fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/orders/{orderId}/refund" => json!({"paymentId": "p1"}),
         "/holds/{holdId}/extend" | "/orders/{orderId}/extend" => json!({"ttlSeconds": 60}),
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
+        "/transfers/{transferId}" => json!({"expectedAt": "2099-01-05T08:00:00Z"}),
         "/transfers/{transferId}/close" => json!({"reason": "lost"}),
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),

@@ -12,20 +12,20 @@ use serde_json::{Value, json};
 use crate::api::admin_limits::upgraded_cluster;
 
 const PATH: &str = "/availability";
-const EARLY: &str = "2999-01-01T08:00:00.000Z";
-const LATE: &str = "2999-02-01T08:00:00.000Z";
+pub const EARLY: &str = "2999-01-01T08:00:00.000Z";
+pub const LATE: &str = "2999-02-01T08:00:00.000Z";
 
-async fn create(node: &Http, store: &str, item: &str, available: u64) {
+pub async fn create(node: &Http, store: &str, item: &str, available: u64) {
     let row = json!({"storeId": store, "itemId": item, "available": available});
     node.post("/admin/newSKU", row).await.expect(201);
 }
 
-async fn put(node: &Http, path: &str, body: Value) {
+pub async fn put(node: &Http, path: &str, body: Value) {
     node.send(Method::PUT, path, &[], Some(body)).await.expect(200);
 }
 
 /// Starts a transfer or announces a delivery, and returns its path.
-async fn ship(node: &Http, body: Value) -> String {
+pub async fn ship(node: &Http, body: Value) -> String {
     let transfer = node.post("/transfers", body).await.expect(201).body;
     format!("/transfers/{}", transfer["transferId"].as_str().unwrap())
 }
@@ -40,7 +40,7 @@ async fn read_until(
 }
 
 /// Waits until the sync service has reached the node's sequence number, and compares the two responses.
-async fn assert_same(node: &Http, sync: &Http, query: &Value) -> Value {
+pub async fn assert_same(node: &Http, sync: &Http, query: &Value) -> Value {
     let expected = node.post(PATH, query.clone()).await.expect(200).body;
     let is_current = |response: &HttpResponse| response.body["seq"] == expected["seq"];
     let mut found = read_until(sync, query, "the view has caught up", is_current).await.expect(200).body;

@@ -13,23 +13,58 @@ pub enum Done {
     Ticked,
     Row(RowNumbers),
     Removed(RowNumbers),
-    Hold { hold: Id, seq: Int },
-    Transfer { transfer: Id, seq: Int },
-    Order { order: Id, seq: Int },
-    Subscribed { subscription: Id },
-    Unsubscribed { subscription: Id },
-    DeadLetter { letter: Id },
-    DeadLetterRemoved { letter: Id },
+    Hold {
+        hold: Id,
+        seq: Int,
+    },
+    Transfer {
+        transfer: Id,
+        seq: Int,
+    },
+    Order {
+        order: Id,
+        seq: Int,
+    },
+    Subscribed {
+        subscription: Id,
+    },
+    Unsubscribed {
+        subscription: Id,
+    },
+    DeadLetter {
+        letter: Id,
+    },
+    DeadLetterRemoved {
+        letter: Id,
+    },
     Configured,
-    Trimmed { start: Int },
-    ModelVersion { version: Int },
+    Trimmed {
+        start: Int,
+    },
+    ModelVersion {
+        version: Int,
+    },
     ApiKeyCreated,
     ApiKeyRevoked,
     Group,
     GroupDeleted,
-    Booked { first: Int, seq: Int, conflict: Option<Conflict> },
-    Reversed { row: RowSlot, seq: Int },
+    Booked {
+        first: Int,
+        seq: Int,
+        conflict: Option<Conflict>,
+    },
+    Reversed {
+        row: RowSlot,
+        seq: Int,
+    },
     Voided,
+    CatalogItem,
+    CatalogItemDeleted,
+    /// A sale or receipt that was booked on other rows than the one it named.
+    Resolved {
+        first: Int,
+        seq: Int,
+    },
 }
 
 /// A row's balances immediately after the command.
@@ -65,6 +100,8 @@ impl Done {
             Outcome::ApiKeyCreated(_) => Self::ApiKeyCreated,
             Outcome::ApiKeyRevoked(_) => Self::ApiKeyRevoked,
             Outcome::Group(_) => Self::Group,
+            Outcome::CatalogItem(_) => Self::CatalogItem,
+            Outcome::CatalogItemDeleted(_) => Self::CatalogItemDeleted,
             Outcome::GroupDeleted(_) => Self::GroupDeleted,
             Outcome::Booked(Booked { first_seq, conflict }) => {
                 Self::Booked { first: Int::unsigned(first_seq.0), seq, conflict: *conflict }
@@ -91,6 +128,17 @@ impl Done {
             Self::Group => {
                 let Command::SetGroup { group, stores } = command else { return None };
                 (Outcome::Group(GroupView::new(group, stores)), Seq(0))
+            }
+            Self::CatalogItem => {
+                let Command::PutCatalogItem(item) = command else { return None };
+                (Outcome::CatalogItem(item.clone()), Seq(0))
+            }
+            Self::CatalogItemDeleted => {
+                let Command::DeleteCatalogItem { item } = command else { return None };
+                (Outcome::CatalogItemDeleted(item.clone()), Seq(0))
+            }
+            Self::Resolved { seq, .. } => {
+                (Outcome::Row(state.row_or_blank(rows_named(command, state).into_iter().next()?)), seq.seq())
             }
             Self::GroupDeleted => {
                 let Command::DeleteGroup { group } = command else { return None };

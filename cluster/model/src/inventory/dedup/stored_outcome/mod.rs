@@ -52,6 +52,11 @@ impl StoredOutcome {
         Self(Ok(Done::Voided))
     }
 
+    /// The outcome of an event that named a kit or a code as its item, and wrote the ledger records from `first` to `last`.
+    pub fn resolved(first: Seq, last: Seq) -> Self {
+        Self(Ok(Done::Resolved { first: Int::unsigned(first.0), seq: Int::unsigned(last.0) }))
+    }
+
     pub const fn is_voided(&self) -> bool {
         matches!(self.0, Ok(Done::Voided))
     }
@@ -66,7 +71,7 @@ impl StoredOutcome {
     pub fn records(&self) -> (Seq, Seq) {
         match &self.0 {
             Ok(Done::Row(row)) => (row.seq(), row.seq()),
-            Ok(Done::Booked { first, seq, .. }) => (first.seq(), seq.seq()),
+            Ok(Done::Booked { first, seq, .. } | Done::Resolved { first, seq }) => (first.seq(), seq.seq()),
             _ => (Seq(0), Seq(0)),
         }
     }

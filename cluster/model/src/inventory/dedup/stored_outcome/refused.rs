@@ -343,6 +343,7 @@ impl Refused {
             | Refusal::SubscriptionsFull { .. }
             | Refusal::DeadLettersFull { .. }
             | Refusal::ApiKeysFull { .. }
+            | Refusal::Catalog(_)
             | Refusal::StaleLookup => return None,
         })
     }
@@ -529,6 +530,7 @@ fn part_of(command: &Command) -> Option<OrderPart> {
             Some(OrderPart::Refund(refund.clone()))
         }
         OrderAction::Return(request) => Some(OrderPart::Return(request.id.clone())),
+        OrderAction::Edit(request) => Some(OrderPart::Edit(request.id.clone())),
         _ => None,
     }
 }

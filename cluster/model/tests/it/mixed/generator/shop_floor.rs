@@ -19,11 +19,12 @@ impl Generator {
         ledger: &[Record],
     ) -> Command {
         let occurred_at = UtcMillis(inventory.now().to_utc(0).0 - self.rng.i64(0..20_000));
-        match self.rng.u8(..13) {
+        match self.rng.u8(..19) {
             0 | 1 => self.reversal(ledger).unwrap_or(command),
             2 | 3 => self.store_event(views, occurred_at).unwrap_or(command),
             4..8 => self.qualified(command, views, occurred_at),
             8 if self.chance(3) => self.recall(views).unwrap_or(command),
+            9..15 => self.in_order_life(command, views, occurred_at),
             _ => command,
         }
     }
@@ -51,22 +52,29 @@ impl Generator {
         let (store, kind) = match self.rng.u8(..6) {
             0 => {
                 let Line { store, item, qty } = self.part(&order?.hold.lines, |line| line.granted).pop()?;
-                (store, StoreEventKind::Fulfillment { order: order?.order, items: vec![(item, qty)] })
+                (store, StoreEventKind::Fulfillment { order: order?.order, items: vec![(item.into(), qty)] })
             }
             1 => {
                 let Line { item, qty, .. } = self.part(&order?.hold.lines, |line| line.confirmed).pop()?;
-                (self.store(), StoreEventKind::Return { order: order?.order, item, qty })
+                (self.store(), StoreEventKind::Return { order: order?.order, item: item.into(), qty })
             }
             2 => {
                 let known = self.rng.choice(&views.transfers)?;
                 let (transfer, item) = (known.transfer, known.item.clone());
-                (known.to.clone(), StoreEventKind::Receipt { transfer, item, qty: self.qty() })
+                (known.to.clone(), StoreEventKind::Receipt { transfer, item: item.into(), qty: self.qty() })
             }
             3 => {
                 let blocks = views.holds.iter().filter(|hold| hold.detail.kind == HoldKind::Block);
                 let block = self.rng.choice(blocks.collect::<Vec<_>>())?;
                 let Line { store, item, qty } = self.part(&block.lines, |line| line.granted).pop()?;
-                (store, StoreEventKind::Waste { block: (!self.chance(4)).then_some(block.hold), item, qty })
+                (
+                    store,
+                    StoreEventKind::Waste {
+                        block: (!self.chance(4)).then_some(block.hold),
+                        item: item.into(),
+                        qty,
+                    },
+                )
             }
             _ => (self.store(), StoreEventKind::Void { event: self.name("e", 30) }),
         };

@@ -4,6 +4,7 @@
 mod commands;
 mod events;
 mod money;
+mod promises;
 mod scope;
 
 use std::time::Duration;

@@ -1,0 +1,96 @@
+//! The part of `import` that merges a file's names, barcodes and kits into the catalog. It runs before the stock is written,
+//! because a kit gets no rows.
+
+mod current;
+mod merge;
+mod report;
+mod table;
+
+use std::collections::HashSet;
+use std::time::Duration;
+
+use futures_util::future::select_ok;
+use holdfast_sdk::api::{BatchCommand, Problem};
+use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION};
+use holdfast_sdk::{Client, Error};
+
+use self::current::CurrentCatalog;
+use self::merge::Change;
+pub use self::report::CatalogReport;
+pub use self::table::CatalogTable;
+use super::commands::BATCH;
+use super::table::StockTable;
+use crate::output::Output;
+
+/// How long a node may take to state its model version.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
+/// which cannot be undone.
+pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
+    if client.who_am_i().await?.stores.is_some() {
+        return Ok(Some("the catalog is shared by all stores, and this key is limited to some".to_owned()));
+    }
+    // Versions only rise, so one node that has the catalog is proof even if others lag.
+    let probes = client.endpoints().iter().map(|endpoint| {
+        Box::pin(async move {
+            match tokio::time::timeout(STATUS_TIMEOUT, client.status_of(endpoint)).await {
+                Ok(Ok(status)) if status.model_version >= SHOP_FLOOR_VERSION => Ok(()),
+                _ => Err(()),
+            }
+        })
+    });
+    Ok(select_ok(probes).await.is_err().then(|| {
+        format!(
+            "the catalog needs model version {SHOP_FLOOR_VERSION}, and no node reports it; once every node is upgraded, run holdfast cluster raise-model-version"
+        )
+    }))
+}
+
+/// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards.
+pub async fn apply(
+    client: &Client,
+    out: &Output,
+    file: CatalogTable,
+    stock: &StockTable,
+    report: &mut CatalogReport,
+) -> Result<HashSet<ItemId>, Error> {
+    let current = CurrentCatalog::fetch(client, &file).await?;
+    let (changes, mut kits) = merge::plan(file, current, stock, report);
+    let bar = out.progress(changes.len() as u64, "catalog");
+    if !report.is_dry_run() {
+        // A code may move between two items in either direction, so every entry gives up what it loses first.
+        let reduced: Vec<CatalogItem> = changes.iter().filter_map(Change::reduced).collect();
+        for entries in reduced.chunks(BATCH) {
+            // If one of these is refused, so is the complete entry, which reports it.
+            client.batch_repeatable(&Vec::from_iter(entries.iter().map(put))).await?;
+        }
+    }
+    for changes in changes.chunks(BATCH) {
+        let mut replies = Vec::new();
+        if !report.is_dry_run() {
+            replies = client
+                .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| put(&change.after))))
+                .await?;
+        }
+        for (index, change) in changes.iter().enumerate() {
+            let Some(refusal) = replies.get(index).and_then(|reply| reply.result.as_ref().err()) else {
+                report.record(change);
+                continue;
+            };
+            let (problem, item) = (Problem::from(refusal), &change.after.item);
+            report.problem(change.line, item, format!("{}: {}", problem.code.as_str(), problem.detail));
+            if change.before.as_ref().is_none_or(|before| before.components.is_empty()) {
+                kits.remove(item);
+            }
+        }
+        bar.inc(changes.len() as u64);
+    }
+    bar.finish_and_clear();
+    Ok(kits)
+}
+
+/// Putting an entry twice has no further effect, so it needs no idempotency key.
+fn put(entry: &CatalogItem) -> BatchCommand {
+    BatchCommand { command: Command::PutCatalogItem(Box::new(entry.clone())), idempotency_key: None }
+}

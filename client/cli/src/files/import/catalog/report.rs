@@ -1,0 +1,128 @@
+//! Counts what an import did to the catalog, and prints the result.
+
+use holdfast_files::cell_text::printable;
+use holdfast_sdk::api::CatalogItem;
+use holdfast_sdk::model::{ItemId, Quantity};
+use serde::Serialize;
+
+use super::merge::Change;
+use super::table::CatalogProblem;
+use crate::output::Output;
+use crate::output::failure::CliResult;
+use crate::output::tables::table;
+
+/// An entry that changed, as the report lists it.
+#[derive(Serialize)]
+struct ListedEntry {
+    line: u64,
+    /// `None` if the import creates the entry.
+    before: Option<CatalogItem>,
+    after: CatalogItem,
+}
+
+/// The results for the catalog, in the shape of `-o json`.
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CatalogReport {
+    created: u64,
+    changed: u64,
+    unchanged: u64,
+    /// The number of names, barcodes and kits that were left out.
+    left_out: usize,
+    /// Why the catalog was not imported at all.
+    pub not_imported: Option<String>,
+    /// The first changed entries. A dry run lists new entries too.
+    changes: Vec<ListedEntry>,
+    /// All problems until `finish`, and then the first ones.
+    problems: Vec<CatalogProblem>,
+    #[serde(skip)]
+    dry_run: bool,
+    #[serde(skip)]
+    max_listed: usize,
+}
+
+impl CatalogReport {
+    /// Starts a report with the `problems` that reading the file found.
+    pub fn new(dry_run: bool, max_listed: usize, problems: Vec<CatalogProblem>) -> Self {
+        Self { dry_run, max_listed, problems, ..Self::default() }
+    }
+
+    pub fn is_dry_run(&self) -> bool {
+        self.dry_run
+    }
+
+    pub(super) fn record(&mut self, Change { line, before, after }: &Change) {
+        *if before.is_some() { &mut self.changed } else { &mut self.created } += 1;
+        if (before.is_some() || self.dry_run) && self.changes.len() < self.max_listed {
+            self.changes.push(ListedEntry {
+                line: *line,
+                before: before.as_ref().map(CatalogItem::from),
+                after: after.into(),
+            });
+        }
+    }
+
+    pub(super) fn record_unchanged(&mut self) {
+        self.unchanged += 1;
+    }
+
+    pub(super) fn problem(&mut self, line: u64, item: &ItemId, reason: String) {
+        self.problems.push(CatalogProblem { line, item_id: item.clone(), reason });
+    }
+
+    /// Passes every problem to `visit` in the order of the file, and keeps only the first ones.
+    pub fn finish(&mut self, visit: impl FnMut(&CatalogProblem) -> CliResult) -> CliResult {
+        self.problems.sort_by_key(|problem| problem.line);
+        self.problems.iter().try_for_each(visit)?;
+        self.left_out = self.problems.len();
+        self.problems.truncate(self.max_listed);
+        Ok(())
+    }
+
+    /// Prints the totals and the changes in table format, and the problems on standard error.
+    pub fn print(&self, out: &Output) -> CliResult {
+        if self.not_imported.is_some() {
+            return Ok(());
+        }
+        let Self { created, changed, unchanged, left_out, .. } = self;
+        let would = if self.dry_run { "would be " } else { "" };
+        out.line(&format!(
+            "\ncatalog: {created} entries {would}created, {changed} {would}changed, {unchanged} unchanged, {left_out} values left out"
+        ))?;
+        if !self.changes.is_empty() {
+            let mut list = table(&["item", "line", "before", "after"]);
+            for ListedEntry { line, before, after } in &self.changes {
+                let before = before.as_ref().map_or_else(|| "no entry".to_owned(), describe);
+                list.add_row(vec![after.item_id.to_string(), line.to_string(), before, describe(after)]);
+            }
+            out.line(&list.to_string())?;
+        }
+        let unlisted = changed + if self.dry_run { *created } else { 0 } - self.changes.len() as u64;
+        if unlisted > 0 {
+            out.line(&format!("and {unlisted} more; raise --max-listed to see them"))?;
+        }
+        for CatalogProblem { line, item_id, reason } in &self.problems {
+            out.note(&format!("warning: line {line}, item {item_id}: {}", printable(reason)));
+        }
+        if *left_out > self.problems.len() {
+            out.note(&format!(
+                "warning: {} more values were left out; raise --max-listed to see them",
+                left_out - self.problems.len()
+            ));
+        }
+        Ok(())
+    }
+}
+
+fn describe(entry: &CatalogItem) -> String {
+    let times = |what: &str, qty: Quantity| {
+        if qty == Quantity::ONE { what.to_owned() } else { format!("{what} x{}", qty.get()) }
+    };
+    let mut parts = Vec::from_iter(entry.name.iter().map(ToString::to_string));
+    parts.extend(entry.codes.iter().map(|code| times(code.code.as_str(), code.qty)));
+    if !entry.components.is_empty() {
+        let components = entry.components.iter().map(|part| times(part.item_id.as_str(), part.qty));
+        parts.push(format!("kit of {}", Vec::from_iter(components).join(" + ")));
+    }
+    printable(&parts.join(", ")).into_owned()
+}

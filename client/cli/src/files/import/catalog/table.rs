@@ -1,0 +1,97 @@
+//! Collects what a file says about each item, from all of its lines.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+
+use holdfast_files::columns::CatalogLine;
+use holdfast_sdk::model::{ItemId, MAX_ITEM_PARTS};
+use serde::Serialize;
+
+/// A name, barcode or kit that was left out.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CatalogProblem {
+    pub line: u64,
+    pub item_id: ItemId,
+    pub reason: String,
+}
+
+/// The catalog entries of a file.
+#[derive(Default)]
+pub struct CatalogTable {
+    /// Each item's first line number, and all of its lines merged, in file order.
+    pub entries: Vec<(u64, CatalogLine)>,
+    pub problems: Vec<CatalogProblem>,
+    positions: HashMap<ItemId, usize>,
+}
+
+impl CatalogTable {
+    /// Adds a line. An item has one per store, barcode or component, so repeating a value is no fault, but contradicting it is.
+    pub fn add(&mut self, line: u64, mut stated: CatalogLine) {
+        let position = match self.positions.entry(stated.item.clone()) {
+            Entry::Occupied(position) => *position.get(),
+            Entry::Vacant(position) => {
+                self.entries.push((line, CatalogLine::new(stated.item.clone())));
+                *position.insert(self.entries.len() - 1)
+            }
+        };
+        let (first, entry) = &mut self.entries[position];
+        let faults = &mut stated.faults;
+        match (&entry.name, stated.name) {
+            (None, name) => entry.name = name,
+            (Some(kept), Some(other)) if *kept != other => {
+                faults.push(format!(
+                    "the name {:?} differs from the earlier {:?}, which is used",
+                    other.as_str(),
+                    kept.as_str()
+                ));
+            }
+            _ => {}
+        }
+        // Most items have one code, and all entries are held in memory.
+        entry.codes.reserve_exact(stated.codes.len().saturating_sub(entry.codes.len()));
+        for (code, qty) in stated.codes {
+            let is_full = entry.codes.len() == MAX_ITEM_PARTS;
+            match entry.codes.iter_mut().find(|(known, _)| known.key() == code.key()) {
+                Some((_, known)) if known.or(qty) == qty.or(*known) => *known = known.or(qty),
+                Some(_) => faults
+                    .push(format!("the barcode {:?} already has another number of units", code.as_str())),
+                None if is_full => faults.push(too_many_codes(code.as_str())),
+                None => entry.codes.push((code, qty)),
+            }
+        }
+        for (part, qty) in stated.components {
+            let fault = match entry.components.iter().find(|(known, _)| *known == part) {
+                Some((_, known)) if *known == qty => continue,
+                Some(_) => format!("the component {part} has two quantities"),
+                None if entry.components.len() == MAX_ITEM_PARTS => {
+                    format!("a kit may have {MAX_ITEM_PARTS} components")
+                }
+                None => {
+                    entry.components.push((part, qty));
+                    continue;
+                }
+            };
+            if !std::mem::replace(&mut entry.has_faulty_component, true) {
+                faults.push(format!("{fault}, so the components of the kit on line {first} were left out"));
+            }
+        }
+        entry.replaces_codes |= stated.replaces_codes;
+        entry.replaces_components |= stated.replaces_components;
+        entry.has_faulty_component |= stated.has_faulty_component;
+        let item = &stated.item;
+        self.problems.extend(stated.faults.into_iter().map(|reason| CatalogProblem {
+            line,
+            item_id: item.clone(),
+            reason,
+        }));
+    }
+
+    pub fn contains(&self, item: &ItemId) -> bool {
+        self.positions.contains_key(item)
+    }
+}
+
+pub fn too_many_codes(code: &str) -> String {
+    format!("the barcode {code:?} was left out, because an item may have {MAX_ITEM_PARTS}")
+}

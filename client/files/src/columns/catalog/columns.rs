@@ -1,0 +1,130 @@
+//! Finds the columns that hold names, barcodes and components. They are optional, so a doubt about one never refuses a file.
+
+use crate::columns::header::{Field, Header, is_listed};
+use crate::columns::layout::Layout;
+
+/// Keys of columns that identify the kit in a list of components.
+pub const KIT: &str = "kit kitsku kitid kititemid bundle bundlesku bundleid parentsku";
+
+/// Keys of a plain file's name column, best first.
+const NAMES: [&str; 5] = [
+    "itemname productname articlename artikelname",
+    "name",
+    "title producttitle itemtitle bezeichnung artikelbezeichnung",
+    "item product article",
+    "description itemdescription productdescription",
+];
+/// Keys of columns with the barcodes of single units. A number may follow, as in `Barcode 2` and `EAN13`.
+const CODES: &str = "barcode barcodes codes variantbarcode variantbarcodes itembarcode productbarcode unitbarcode \
+    barcodenumber altbarcode alternatebarcode alternatebarcodes additionalbarcode additionalbarcodes otherbarcodes \
+    ean eans eancode upc upca upccode upcbarcode ean13orjanbarcode gtin isbn eanupc upcean gtinupceanorisbn";
+const CODE_QTY: &str = "codeqty codequantity barcodeqty barcodequantity unitsperscan unitsperbarcode";
+const CASE_CODES: &str = "casebarcode casecode caseean caseupc casegtin outerbarcode outerean cartonbarcode \
+    packbarcode itf14";
+const CASE_QTY: &str = "caseqty casequantity casesize casepack unitspercase qtypercase outerqty cartonqty packqty \
+    packquantity packsize";
+const COMPONENTS: &str = "component components componentsku componentid componentitem componentitemid kitcomponents \
+    skuofincludeditem compositesku";
+const COMPONENT_QTY: &str = "componentqty componentquantity quantityofincludeditem compositequantity qtyperkit \
+    quantityperkit";
+/// Keys of the columns in which shops tell the variants of a product apart.
+const VARIANTS: &str = "option1value option2value option3value variationname variantoptiononevalue \
+    variantoptiontwovalue variantoptionthreevalue";
+
+/// The catalog's columns in a file.
+#[derive(Default)]
+pub struct CatalogColumns {
+    pub name: Option<usize>,
+    /// The column that groups the variants of a product, of which only the first may have a name.
+    pub handle: Option<usize>,
+    /// The columns whose values complete the name of a variant.
+    pub variants: Vec<usize>,
+    pub codes: Vec<usize>,
+    pub code_qty: Option<usize>,
+    pub case_code: Option<usize>,
+    pub case_qty: Option<usize>,
+    pub component: Option<usize>,
+    pub component_qty: Option<usize>,
+    /// Says which columns were left out because they compete.
+    pub doubt: Option<String>,
+}
+
+impl CatalogColumns {
+    /// Finds the columns. `taken` are those that hold the item, the store or the stock. Fails only for a wrong `--column`.
+    pub fn of(header: &Header, layout: Layout, taken: &[usize]) -> Result<Self, String> {
+        let mut doubt = None;
+        let mut find = |field: Field, tiers: &[&str]| {
+            let free = |keys: &&str| {
+                let mut found = header.unclaimed(&[*keys]);
+                found.retain(|column| !taken.contains(column));
+                found
+            };
+            let found = tiers.iter().map(free).find(|found| !found.is_empty()).unwrap_or_default();
+            match header.pick(field, found) {
+                Err(reason) if !header.is_chosen(field) => {
+                    doubt = Some(format!("no {} was read: {reason}", field.name()));
+                    Ok(None)
+                }
+                result => result,
+            }
+        };
+        let name = find(Field::Name, layout.name_keys().unwrap_or(&NAMES))?;
+        let code_qty = find(Field::CodeQty, &[CODE_QTY])?;
+        let case_code = find(Field::CaseCode, &[CASE_CODES])?;
+        let case_qty = if case_code.is_some() { find(Field::CaseQty, &[CASE_QTY])? } else { None };
+        let component = find(Field::Component, &[COMPONENTS])?;
+        let component_qty =
+            if component.is_some() { find(Field::ComponentQty, &[COMPONENT_QTY])? } else { None };
+        let codes = if header.is_chosen(Field::Code) {
+            Vec::from_iter(find(Field::Code, &[])?)
+        } else {
+            code_columns(header, taken, name.is_some())
+        };
+        let has_variants = layout.name_keys().is_some() && name.is_some() && !header.is_chosen(Field::Name);
+        Ok(Self {
+            name,
+            handle: header.position("handle urlhandle").filter(|_| layout != Layout::Plain),
+            variants: if has_variants { header.unclaimed(&[VARIANTS]) } else { Vec::new() },
+            code_qty: code_qty.filter(|_| !codes.is_empty()),
+            codes,
+            case_code,
+            case_qty,
+            component,
+            component_qty,
+            doubt,
+        })
+    }
+
+    /// Returns each column with its field.
+    pub fn fields(&self) -> Vec<(Field, usize)> {
+        let mut fields =
+            Vec::from_iter(self.name.iter().chain(&self.variants).map(|column| (Field::Name, *column)));
+        fields.extend(self.codes.iter().map(|column| (Field::Code, *column)));
+        for (field, column) in [
+            (Field::CodeQty, self.code_qty),
+            (Field::CaseCode, self.case_code),
+            (Field::CaseQty, self.case_qty),
+            (Field::Component, self.component),
+            (Field::ComponentQty, self.component_qty),
+        ] {
+            fields.extend(column.map(|column| (field, column)));
+        }
+        fields
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.name.is_none() && self.codes.is_empty() && self.case_code.is_none() && self.component.is_none()
+    }
+}
+
+/// A barcode that also identifies the item is worth an entry only together with a name.
+fn code_columns(header: &Header, taken: &[usize], has_name: bool) -> Vec<usize> {
+    let is_code = |column: &usize| {
+        let key = header.key(*column);
+        let is_named = is_listed(CODES, key)
+            || is_listed(CODES, key.trim_end_matches(|c: char| c.is_ascii_digit()))
+            || (key == "code" && header.has_spelling("itemId"));
+        is_named && if taken.contains(column) { has_name } else { !header.is_claimed_for_other(*column) }
+    };
+    (0..header.width()).filter(is_code).collect()
+}

@@ -1,0 +1,48 @@
+//! Reads what a file says about its items: names, barcodes and the components of kits. `StockReader` calls it for every record.
+//! A fault in one of these cells never affects the record's stock.
+
+mod barcodes;
+mod columns;
+mod reader;
+
+use holdfast_model::{Code, ItemId, ItemName, Quantity};
+
+pub(super) use self::columns::{CatalogColumns, KIT};
+pub(super) use self::reader::CatalogReader;
+
+/// What one record says about an item's catalog entry.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CatalogLine {
+    /// The item.
+    pub item: ItemId,
+    /// The name, if the record has a usable one.
+    pub name: Option<ItemName>,
+    /// The usable barcodes, each with its number of units if the record states that.
+    pub codes: Vec<(Code, Option<Quantity>)>,
+    /// The components, each with its quantity in one kit. Other records may add more.
+    pub components: Vec<(ItemId, Quantity)>,
+    /// Whether `codes` is the item's whole list, as in Holdfast's own export.
+    pub replaces_codes: bool,
+    /// Whether the record's list of components counts even if it is empty, as in Holdfast's own export.
+    pub replaces_components: bool,
+    /// Whether a component could not be read. A kit that lacks one would sell the wrong goods.
+    pub has_faulty_component: bool,
+    /// The reason for each value that was left out.
+    pub faults: Vec<String>,
+}
+
+impl CatalogLine {
+    /// Returns a line that says nothing about `item`.
+    pub const fn new(item: ItemId) -> Self {
+        Self {
+            item,
+            name: None,
+            codes: Vec::new(),
+            components: Vec::new(),
+            replaces_codes: false,
+            replaces_components: false,
+            has_faulty_component: false,
+            faults: Vec::new(),
+        }
+    }
+}

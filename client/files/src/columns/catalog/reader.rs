@@ -1,0 +1,266 @@
+//! Reads the catalog's cells of the current record.
+
+use holdfast_model::{Code, ItemId, ItemName, MAX_CATALOG_CODE_BYTES, Quantity};
+use serde_json::Value;
+
+use super::barcodes::{self, Barcode};
+use super::{CatalogColumns, CatalogLine};
+use crate::cell_text::unquote_padded;
+use crate::columns::ids::{SPREADSHEET_ERRORS, is_one_of, is_placeholder, product_code};
+use crate::columns::layout::Layout;
+use crate::columns::number::is_digits;
+use crate::columns::plan::Plan;
+use crate::columns::source::Source;
+use crate::columns::warnings::quoted;
+use crate::input::{CellKind, UNCALCULATED};
+
+/// What shops call the variant of a product that has only one.
+const ONLY_VARIANT: [&str; 3] = ["", "Default Title", "Regular"];
+
+/// Remembers what exports leave out of the further records of a product or a kit.
+#[derive(Default)]
+pub struct CatalogReader {
+    /// The last record that had a name: its handle, and that name.
+    product: Option<(String, String)>,
+    /// The item to which a record with a component but no item belongs.
+    kit: Option<ItemId>,
+    /// Whether the last record had a component of a kit that may continue on the next.
+    is_in_kit: bool,
+}
+
+impl CatalogReader {
+    /// Returns what the current record says about the item in the column `item`, if anything.
+    pub fn read(&mut self, source: &mut Source, plan: &Plan, item: usize) -> Option<CatalogLine> {
+        let columns = &plan.catalog;
+        let name = self.name(source, plan, item);
+        let is_continuation = source.text(item).is_empty();
+        let item = if is_continuation {
+            self.kit.clone()?
+        } else {
+            self.kit = None;
+            let id = source.check_names_something(item).and_then(|()| source.item(item)).ok()?;
+            // Loyverse counts the stock of an item that is produced, so that is no kit.
+            let production = source.header.position("useproduction").map(|column| source.flag(column));
+            self.kit = (production != Some(Ok(true))).then(|| id.clone());
+            id
+        };
+        let mut line = CatalogLine::new(item);
+        let is_exact = plan.layout == Layout::HoldfastCatalog;
+        if !is_continuation {
+            match name {
+                Ok(name) => line.name = name,
+                Err(fault) => line.faults.push(fault),
+            }
+            read_codes(source, columns, is_exact, &mut line);
+        }
+        if let Some(column) = columns.component.filter(|_| self.kit.is_some()) {
+            match components(source, column, columns.component_qty) {
+                Ok(components) => {
+                    line.components = components;
+                    line.replaces_components = is_exact && source.text(column).starts_with('[');
+                }
+                Err(fault) => {
+                    line.has_faulty_component = true;
+                    line.faults.push(format!("{fault}, so the kit's components were left out"));
+                }
+            }
+        }
+        self.is_in_kit = !line.components.is_empty() && columns.component_qty.is_some();
+        (line != CatalogLine::new(line.item.clone())).then_some(line)
+    }
+
+    /// Handles an unreadable record, which may have been a component of the kit above it or the start of another kit.
+    pub fn interrupt(&mut self) -> Option<CatalogLine> {
+        let mut line = CatalogLine::new(self.kit.take().filter(|_| self.is_in_kit)?);
+        line.has_faulty_component = true;
+        line.faults.push("this line may hold a component, so the kit's components were left out".to_owned());
+        Some(line)
+    }
+
+    fn name(&mut self, source: &Source, plan: &Plan, item: usize) -> Result<Option<ItemName>, String> {
+        let columns = &plan.catalog;
+        let mut name = match columns.name {
+            Some(column) if plan.layout == Layout::HoldfastCatalog => exact_name(source, column)?,
+            Some(column) => tidy_name(source, column)?,
+            None if plan.reads_name_from_item => {
+                let text = source.text(item);
+                product_code(text).and(text.split_once("] ")).map_or("", |(_, name)| name).to_owned()
+            }
+            None => String::new(),
+        };
+        if let Some(handle) = columns.handle.map(|column| source.text(column)).filter(|text| !text.is_empty())
+        {
+            match &self.product {
+                Some((known, title)) if name.is_empty() && known == handle => name.clone_from(title),
+                _ => self.product = Some((handle.to_owned(), name.clone())),
+            }
+        }
+        if name.is_empty() {
+            return Ok(None);
+        }
+        let variant = columns.variants.iter().map(|column| source.text(*column));
+        let variant: Vec<&str> = variant.filter(|value| !is_one_of(&ONLY_VARIANT, value)).collect();
+        if !variant.is_empty() {
+            name = format!("{name} - {}", variant.join(" / "));
+        }
+        ItemName::new(&name)
+            .map(Some)
+            .map_err(|error| format!("the name {} was left out: {error}", quoted(&name)))
+    }
+}
+
+/// Returns a cell's text, unless its type rules out a name or a code.
+fn usable_text(source: &Source, column: usize) -> Result<String, String> {
+    let header = source.header.name(column);
+    match source.record.cell(column).map(|cell| cell.kind) {
+        Some(CellKind::Uncalculated) => Err(format!("{header} {UNCALCULATED}")),
+        Some(CellKind::Other | CellKind::Date | CellKind::Boolean) => {
+            Err(format!("{header} {} is not text", quoted(source.text(column))))
+        }
+        Some(CellKind::Text | CellKind::Number) | None => Ok(source.unescaped(column).into_owned()),
+    }
+}
+
+fn exact_name(source: &Source, column: usize) -> Result<String, String> {
+    let text = usable_text(source, column)?;
+    Ok(if source.unescapes {
+        unquote_padded(&text).to_owned()
+    } else {
+        source.record.cell(column).map_or("", |cell| cell.text).to_owned()
+    })
+}
+
+fn tidy_name(source: &Source, column: usize) -> Result<String, String> {
+    let text = usable_text(source, column)?;
+    if SPREADSHEET_ERRORS.contains(&text.as_str()) {
+        return Err(format!("{} {} is a spreadsheet error", source.header.name(column), quoted(&text)));
+    }
+    let lines = text.split(['\n', '\r', '\t']).map(str::trim).filter(|line| !line.is_empty());
+    Ok(if is_placeholder(&text) { String::new() } else { Vec::from_iter(lines).join(" ") })
+}
+
+fn read_codes(source: &mut Source, columns: &CatalogColumns, is_exact: bool, line: &mut CatalogLine) {
+    let units = columns.codes.iter().map(|column| (*column, columns.code_qty, false));
+    for (column, qty, is_case) in
+        units.chain(columns.case_code.map(|column| (column, columns.case_qty, true)))
+    {
+        let is_list = source.text(column).starts_with('[');
+        let listed =
+            match if is_list { json_list(source, column, "code") } else { code_list(source, column, qty) } {
+                Ok(listed) => listed,
+                Err(fault) => {
+                    line.faults.push(fault);
+                    continue;
+                }
+            };
+        line.replaces_codes |= is_exact && is_list;
+        for (text, qty) in listed {
+            let code = if is_case && qty.is_none() {
+                Err("has no number of units; add a column such as Case qty".to_owned())
+            } else {
+                code(source, column, &text, source.raw || (is_exact && is_list))
+            };
+            match code {
+                Ok(code) => line.codes.push((code, qty)),
+                Err(why) => {
+                    line.faults.push(format!("{} {} {why}", source.header.name(column), quoted(&text)));
+                }
+            }
+        }
+    }
+    // A list with a gap must not remove the code that was meant.
+    line.replaces_codes &= line.faults.is_empty();
+}
+
+/// The members of a list in one cell, each with its quantity if it has one.
+type Listed = Vec<(String, Option<Quantity>)>;
+
+fn code_list(source: &mut Source, column: usize, qty: Option<usize>) -> Result<Listed, String> {
+    let text = usable_text(source, column)?;
+    let codes = barcodes::split(&text);
+    let qty = qty.filter(|qty| !codes.is_empty() && !source.text(*qty).is_empty());
+    let qty = qty.map(|qty| quantity(source, qty)).transpose();
+    let qty = qty.map_err(|fault| format!("the barcode {} was left out: {fault}", quoted(&text)))?;
+    Ok(codes.into_iter().map(|code| (code.to_owned(), qty)).collect())
+}
+
+fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Result<Code, String> {
+    let key = source.header.key(column);
+    let must_be_gtin = ["ean", "upc", "gtin"].iter().any(|kind| key.contains(kind)) && !key.contains("isbn");
+    let checked =
+        if is_trusted { Barcode::AsWritten(text.to_owned()) } else { barcodes::check(text, must_be_gtin)? };
+    let code = match checked {
+        Barcode::AsWritten(code) => code,
+        Barcode::ZeroRestored(code) => {
+            let line = source.record.line();
+            source.warnings.once("leading zero", || {
+                format!("line {line}: the barcode {text} is a UPC without its leading zero, and was read as {code}, as were all like it")
+            });
+            code
+        }
+    };
+    if code.len() > MAX_CATALOG_CODE_BYTES {
+        return Err(format!("is longer than {MAX_CATALOG_CODE_BYTES} bytes"));
+    }
+    Code::new(code).map_err(|error| format!("is not a code: {error}"))
+}
+
+/// Reads one component with the quantity beside it, a JSON list, or a list such as `MUG:2; POT`.
+fn components(
+    source: &mut Source,
+    column: usize,
+    qty: Option<usize>,
+) -> Result<Vec<(ItemId, Quantity)>, String> {
+    let id =
+        |text: &str| ItemId::new(text).map_err(|error| format!("the component {}: {error}", quoted(text)));
+    let listed = match source.text(column) {
+        text if text.is_empty() || is_placeholder(text) => return Ok(Vec::new()),
+        text if text.starts_with('[') => json_list(source, column, "itemId")?,
+        _ if qty.is_none() && source.header.key(column).ends_with('s') => {
+            let text = usable_text(source, column)?;
+            let parts = text.split([';', '|', ',', '\n']).map(str::trim).filter(|part| !part.is_empty());
+            parts.map(listed_component).collect::<Result<_, _>>()?
+        }
+        _ => {
+            let qty = qty.map_or(Ok(Quantity::ONE), |qty| quantity(source, qty))?;
+            return Ok(vec![(source.id(column, id)?, qty)]);
+        }
+    };
+    listed.into_iter().map(|(text, qty)| Ok((id(&text)?, qty.unwrap_or(Quantity::ONE)))).collect()
+}
+
+fn listed_component(text: &str) -> Result<(String, Option<Quantity>), String> {
+    let split = text.rsplit_once([':', '*']).or_else(|| text.rsplit_once(" x"));
+    let Some((item, qty)) = split.filter(|(_, qty)| is_digits(qty.trim())) else {
+        return Ok((text.to_owned(), None));
+    };
+    let qty = qty.trim().parse().ok().and_then(|units| Quantity::new(units).ok());
+    let qty = qty.ok_or_else(|| format!("the component {} has no valid quantity", quoted(text)))?;
+    Ok((item.trim().to_owned(), Some(qty)))
+}
+
+/// Reads a JSON array of texts, or of objects that have the text as `member` and may have a `qty`.
+fn json_list(source: &Source, column: usize, member: &str) -> Result<Listed, String> {
+    let entry = |value: &Value| {
+        let text = match value.get(member).unwrap_or(value) {
+            Value::String(text) => text.clone(),
+            other => other.as_u64()?.to_string(),
+        };
+        let qty = match &value["qty"] {
+            Value::Null => None,
+            qty => Some(Quantity::new(qty.as_u64()?).ok()?),
+        };
+        Some((text, qty))
+    };
+    let text = source.text(column);
+    let values = serde_json::from_str::<Vec<Value>>(text).ok();
+    values.and_then(|values| values.iter().map(entry).collect()).ok_or_else(|| {
+        let header = source.header.name(column);
+        format!("{header} {} is not a JSON list of {member} and a positive qty", quoted(text))
+    })
+}
+
+fn quantity(source: &mut Source, column: usize) -> Result<Quantity, String> {
+    let units = source.unsigned(column)?;
+    Quantity::new(units).map_err(|error| format!("{}: {error}", source.header.name(column)))
+}

@@ -1,0 +1,69 @@
+//! The catalog: the names, barcodes and components of items.
+
+use holdfast_api::routes::CatalogRoute;
+use holdfast_api::{CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, Retire};
+use holdfast_model::{Code, Command, ItemId, ItemName, Quantity};
+
+use crate::routes::write::at;
+use crate::transport::url::{Url, path};
+use crate::{Client, Error};
+
+/// Selects catalog entries. An entry must meet every condition that is set. To find a barcode, use [`Client::item_with_code`].
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct CatalogQuery {
+    /// Words, each of which starts a word of the item's name.
+    pub words: Option<ItemName>,
+    /// Selects only kits.
+    pub kits: bool,
+    /// The `next` of the previous page.
+    pub after: Option<u64>,
+    /// The page size. Without it, the node's default applies.
+    pub limit: Option<usize>,
+}
+
+impl CatalogQuery {
+    /// The request for the query's conditions, with `limit` as its page size and no position.
+    pub(crate) fn url(&self, limit: Option<usize>) -> Url {
+        Url(path(CatalogRoute::List, &[]))
+            .with("q", self.words.as_ref())
+            .with("kits", self.kits.then_some(true))
+            .with("limit", limit)
+    }
+}
+
+/// The catalog.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Returns an item's catalog entry. An item without one is refused with `unknown_item`, even if it has rows.
+    pub async fn catalog_item(&self, item: &ItemId) -> Result<CatalogItem, Error> {
+        self.get(&path(CatalogRoute::Get, &[item])).await
+    }
+
+    /// Creates or replaces an item's catalog entry. What `entry` leaves out is removed.
+    pub async fn put_catalog_item(&self, item: ItemId, entry: CatalogEntry) -> Result<CatalogItem, Error> {
+        let address = at(CatalogRoute::Put, &[&item]);
+        self.execute(address, &entry, entry.clone().into_command(item)).await
+    }
+
+    /// Deletes an item's catalog entry, which frees its codes. Its rows stay.
+    pub async fn delete_catalog_item(&self, item: &ItemId) -> Result<(), Error> {
+        let command = Command::DeleteCatalogItem { item: item.clone() };
+        let _: CatalogItemRef = self.execute(at(CatalogRoute::Delete, &[item]), &Retire {}, command).await?;
+        Ok(())
+    }
+
+    /// Returns a page of catalog entries, in the order in which they were first put. [`Client::catalog_items`] streams all pages.
+    pub async fn catalog(&self, query: &CatalogQuery) -> Result<CatalogPage, Error> {
+        self.get(&query.url(query.limit).with("after", query.after).0).await
+    }
+
+    /// Returns the item that has the barcode `code`, and the number of its units that one scan stands for.
+    pub async fn item_with_code(&self, code: &Code) -> Result<Option<(CatalogItem, Quantity)>, Error> {
+        let url = Url(path(CatalogRoute::List, &[])).with("code", Some(code));
+        let page: CatalogPage = self.get(&url.0).await?;
+        Ok(page.items.into_iter().next().map(|item| (item, page.code_qty.unwrap_or(Quantity::ONE))))
+    }
+}

@@ -1,0 +1,77 @@
+//! The routes of the catalog, with their batch operations and OpenAPI descriptions.
+
+use holdfast_model::{Command, ItemId};
+
+use super::bodies::CatalogEntry;
+use crate::wire::operation::operations;
+use crate::wire::parameters::Retire;
+use crate::wire::route::{ANY_ROLE, STOCK, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes for the catalog. Every caller may read it, because a till needs it to name what it has scanned.
+    CatalogRoute {
+        List: ("GET", "/catalog", ANY_ROLE, NoStore),
+        Get: ("GET", "/catalog/{itemId}", ANY_ROLE, NoStore),
+        Put: ("PUT", "/catalog/{itemId}", STOCK, AllStores),
+        Delete: ("DELETE", "/catalog/{itemId}", STOCK, AllStores),
+    }
+}
+
+operations! {
+    catalog_commands:
+
+    Command::PutCatalogItem(_) =>
+        "putCatalogItem" ["itemId" item: ItemId] (body: CatalogEntry) => body.into_command(item);
+    Command::DeleteCatalogItem { .. } =>
+        "deleteCatalogItem" ["itemId" item: ItemId] (_: Retire) => Command::DeleteCatalogItem { item };
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi {
+    use holdfast_model::ItemName;
+
+    use super::CatalogRoute;
+    use crate::catalog::{CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage};
+    use crate::openapi::Document;
+    use crate::problem::ErrorCode as Code;
+    use crate::wire::route::Route;
+
+    /// Adds the catalog operations.
+    pub fn describe_catalog(document: &mut Document) {
+        document.tag("Catalog");
+        for &route in CatalogRoute::ALL {
+            match route {
+                CatalogRoute::List => document
+                    .operation(route, "catalog", "Find catalog entries by barcode or by name")
+                    .query::<holdfast_model::Code>(
+                        "code",
+                        "Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link.",
+                    )
+                    .query::<ItemName>("q", "Only items with a word in their name that starts with each of these words.")
+                    .query::<bool>("kits", "Only kits.")
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<CatalogPage>(200, "A page of entries, which is empty if none matches.")
+                    .refuses(&[Code::Overloaded]),
+                CatalogRoute::Get => document
+                    .operation(route, "catalogItem", "Get an item's catalog entry")
+                    .looks()
+                    .answers::<CatalogItem>(200, "The entry.")
+                    .refuses(&[Code::UnknownItem]),
+                CatalogRoute::Put => document
+                    .operation(route, "putCatalogItem", "Create or replace an item's catalog entry")
+                    .takes::<CatalogEntry>()
+                    .changes()
+                    .answers::<CatalogItem>(200, "The entry.")
+                    .refuses(&[Code::CodeInUse, Code::KitConflict, Code::InvalidCatalogItem, Code::CatalogFull]),
+                CatalogRoute::Delete => document
+                    .operation(route, "deleteCatalogItem", "Delete an item's catalog entry, and keep its rows")
+                    .changes()
+                    .answers::<CatalogItemRef>(200, "The item.")
+                    .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType]),
+            };
+        }
+    }
+}

@@ -1,0 +1,60 @@
+//! The problems of requests that contradict the catalog.
+
+use holdfast_model::{CatalogRefusal, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS};
+
+use crate::{ErrorCode as Code, Problem};
+
+pub(super) fn problem(cause: &CatalogRefusal) -> Problem {
+    let (code, detail, item) = match cause {
+        CatalogRefusal::UnknownItem(item) => {
+            (Code::UnknownItem, format!("the catalog has no entry for {item}"), Some(item))
+        }
+        CatalogRefusal::UnknownCode(code) => {
+            (Code::UnknownCode, format!("no item in the catalog has the code {:?}", code.as_str()), None)
+        }
+        CatalogRefusal::CodeInUse(code, item) => (
+            Code::CodeInUse,
+            format!("the code {:?} belongs to {item}; remove it there first", code.as_str()),
+            Some(item),
+        ),
+        CatalogRefusal::RepeatedCode(code) => (
+            Code::InvalidCatalogItem,
+            format!("the code {:?} is listed twice, perhaps in two forms of one GTIN", code.as_str()),
+            None,
+        ),
+        CatalogRefusal::RepeatedComponent(item) => {
+            (Code::InvalidCatalogItem, format!("the component {item} is listed twice"), Some(item))
+        }
+        CatalogRefusal::TooLarge => (
+            Code::InvalidCatalogItem,
+            format!(
+                "an item may have {MAX_ITEM_PARTS} components, and as many codes of up to {MAX_CATALOG_CODE_BYTES} bytes"
+            ),
+            None,
+        ),
+        CatalogRefusal::NestedKit(item) => (
+            Code::KitConflict,
+            format!("{item} would be both a kit and a component, and kits do not nest"),
+            Some(item),
+        ),
+        CatalogRefusal::HasRows(item) => (
+            Code::KitConflict,
+            format!("{item} has stock rows, so it cannot become a kit; remove them first"),
+            Some(item),
+        ),
+        CatalogRefusal::IsKit(item) => (
+            Code::KitConflict,
+            format!("{item} is a kit, which has no rows; name its components instead"),
+            Some(item),
+        ),
+        CatalogRefusal::Full => {
+            let detail = format!("the limit is {MAX_CATALOG_ITEMS} items, including deleted ones");
+            return Problem::new(Code::CatalogFull, detail).with("limit", MAX_CATALOG_ITEMS);
+        }
+    };
+    let problem = Problem::new(code, detail);
+    match item {
+        Some(item) => problem.with("itemId", item.as_str()),
+        None => problem,
+    }
+}

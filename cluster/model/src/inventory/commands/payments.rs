@@ -1,0 +1,238 @@
+//! An order's payments: the one that buys it, deposits, failures and their refunds. Also commits an order without a payment. Called by
+//! `order`.
+
+use super::refunds::{unclaimed, unused_refund_id};
+use super::reserve::hash_of;
+use super::step::{Attribution, Step};
+use super::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::{
+    Amount, HoldId, OrderEventKind, OrderId, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome,
+    PaymentState, Refusal, Seq,
+};
+
+/// The fields of [`OrderAction::Pay`].
+pub struct PaymentReport<'a> {
+    pub payment: &'a PaymentId,
+    pub outcome: PaymentOutcome,
+    pub amount: Option<Amount>,
+    pub reacquire: bool,
+    /// The hold that the buyer saw, if the report names one.
+    pub hold: Option<HoldId>,
+}
+
+impl PaymentReport<'_> {
+    fn in_state(&self, state: PaymentState) -> Payment {
+        Payment { id: self.payment.clone(), state, amount: self.amount }
+    }
+}
+
+impl Inventory {
+    pub(super) fn pay_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        paying: &PaymentReport<'_>,
+    ) -> Decision {
+        let ix = self.known_order(step, id)?;
+        if let Some(known) = self.orders.get(ix).payment(paying.payment) {
+            let (state, amount) = (known.payment.state, known.payment.amount);
+            let had_failed = state == PaymentState::Failed;
+            let is_same = had_failed == (paying.outcome == PaymentOutcome::Failed);
+            let is_deposit = self.orders.get(ix).progress().deposits.contains(paying.payment);
+            if is_same && amount == paying.amount && (had_failed || is_deposit == step.options.partial) {
+                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq)));
+            }
+            // A failed payment may succeed later. Any other change to a known payment is refused.
+            if is_same || !had_failed {
+                return Err(Refusal::PaymentExists { payment: paying.payment.clone(), state });
+            }
+        }
+        match paying.outcome {
+            PaymentOutcome::Succeeded if step.options.partial => self.record_deposit(step, by, ix, paying),
+            PaymentOutcome::Succeeded => self.record_successful_payment(step, by, ix, paying),
+            PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying)?,
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Sells or commits the order's goods, or marks the payment for a refund if it cannot. It never refuses, because the buyer has
+    /// already paid.
+    fn record_successful_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        paying: &PaymentReport<'_>,
+    ) {
+        let hold = self.hold_of(ix);
+        let order = self.orders.get(ix);
+        let is_deferred = order.is_deferred();
+        #[cfg(feature = "planted-bugs")]
+        let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
+        let status = order.status;
+        let is_sold = match status {
+            // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
+            OrderStatus::Committed => true,
+            OrderStatus::Fulfilled => !order.is_paid(),
+            _ if paying.hold.is_some_and(|seen| seen != order.hold) => false,
+            // The deposits were given back, so the rest of the price cannot buy the order.
+            OrderStatus::Expired if !order.progress().deposits.is_empty() => false,
+            OrderStatus::Placed if is_deferred => true,
+            OrderStatus::Expired if is_deferred && paying.reacquire => self.reopen(step, by, hold).is_ok(),
+            OrderStatus::Placed => self.sell_parts(step, by, hold, None).is_ok(),
+            OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None).is_ok(),
+            OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled => false,
+        };
+        if is_sold {
+            if is_deferred && matches!(status, OrderStatus::Placed | OrderStatus::Expired) {
+                self.commit(step, by, hold);
+            }
+            if status == OrderStatus::Expired {
+                self.queue_order(ix, |_| true);
+            }
+            let paid_at = self.has_version_7().then(|| self.clock.utc().0);
+            let payment = paying.in_state(PaymentState::Accepted);
+            let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+            self.change_order(ix, |order| {
+                if status == OrderStatus::Fulfilled {
+                    order.ended_at = Some(now);
+                } else {
+                    order.set_status(OrderStatus::Paid, now, seq);
+                    order.ended_at.take_if(|_| is_deferred);
+                }
+                if paid_at.is_some() {
+                    order.extension.get_or_insert_default().paid_at = paid_at;
+                }
+                order.upsert_payment(payment.clone(), seq);
+            });
+            self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
+        } else {
+            if self.has_version_7() {
+                self.claim_payment_key(step, ix, paying.payment);
+            }
+            let payment = paying.in_state(PaymentState::RefundDue);
+            self.record_payment(step, by, ix, payment, OrderEventKind::RefundDue);
+        }
+    }
+
+    fn record_failed_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        paying: &PaymentReport<'_>,
+    ) -> Result<(), Refusal> {
+        let limit = self.config.max_order_payments;
+        if self.orders.get(ix).payments.len() as u64 >= limit {
+            return Err(Refusal::TooManyPayments { limit });
+        }
+        let payment = paying.in_state(PaymentState::Failed);
+        self.record_payment(step, by, ix, payment, OrderEventKind::PaymentFailed);
+        Ok(())
+    }
+
+    pub(super) fn refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        payment: &PaymentId,
+    ) -> Decision {
+        let ix = self.known_order(step, id)?;
+        let known = self.orders.get(ix).payment(payment);
+        let known = known.ok_or_else(|| Refusal::UnknownPayment { order: id, payment: payment.clone() })?;
+        match known.payment.state {
+            PaymentState::RefundDue => {}
+            PaymentState::Refunded => return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq))),
+            state @ (PaymentState::Failed | PaymentState::Accepted) => {
+                return Err(Refusal::RefundNotDue { payment: payment.clone(), state });
+            }
+        }
+        let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
+        let now = self.clock.now;
+        self.record_payment(step, by, ix, refunded, OrderEventKind::Refunded);
+        self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Adds or updates a payment and emits its event.
+    fn record_payment(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        payment: Payment,
+        kind: OrderEventKind,
+    ) {
+        let seq = self.clock.last_seq.next();
+        self.change_order(ix, |order| order.upsert_payment(payment.clone(), seq));
+        self.emit_order_event(step, by, ix, kind, Some(&payment));
+    }
+
+    /// Records a partial payment. It is accepted after the final payment too, because reports arrive in any order. It sells
+    /// nothing, so it does not matter which lines the buyer saw.
+    fn record_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, paying: &PaymentReport<'_>) {
+        let (order, now) = (self.orders.get(ix), self.clock.now);
+        let is_accepted = !matches!(order.status, OrderStatus::Cancelled | OrderStatus::Expired);
+        self.change_order(ix, |order| {
+            order.progress_mut().deposits.push(paying.payment.clone());
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        if is_accepted {
+            self.record_payment(
+                step,
+                by,
+                ix,
+                paying.in_state(PaymentState::Accepted),
+                OrderEventKind::PartlyPaid,
+            );
+        } else {
+            self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));
+        }
+    }
+
+    /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
+    pub(super) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+        let deposits: Vec<Payment> = self.orders.get(ix).accepted().cloned().collect();
+        for deposit in deposits {
+            let order = self.orders.get(ix);
+            if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
+                self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
+            } else if let Some(rest) = unclaimed(order, &deposit).filter(|rest| rest.minor_units() > 0) {
+                let content = hash_of(&deposit.id);
+                let id = unused_refund_id(order, content);
+                self.record_refunds(step, by, ix, (id, content), Vec::new(), vec![(deposit.id, Some(rest))]);
+            }
+        }
+    }
+
+    /// A deposit's refund always has a key of its own. An expiry has no look-up that could tell whether another order has used its id.
+    fn refund_deposit(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, deposit: Payment) {
+        self.assign_refund_key(ix, Owed::Payment(deposit.id.clone()), 0);
+        self.record_payment(step, by, ix, deposit, OrderEventKind::RefundDue);
+    }
+
+    /// Commits a deferred order without a payment.
+    pub(super) fn commit_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
+        let ix = self.known_order(step, id)?;
+        let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
+        let was_committed = order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
+        if was_committed || order.awaits_fulfillment() {
+            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
+        }
+        if order.status != OrderStatus::Placed || !order.is_deferred() {
+            return Err(Refusal::OrderConflict { order: id, state: order.status });
+        }
+        self.check_conditions(step, hold, None)?;
+        self.commit(step, by, hold);
+        let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
+        self.change_order(ix, |order| {
+            (order.status, order.status_seq) = (OrderStatus::Committed, seq.0);
+            order.progress_mut().committed_at = Some(now);
+        });
+        self.emit_order_event(step, by, ix, OrderEventKind::Committed, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+}

@@ -1,0 +1,165 @@
+//! Reads the catalog: single items, codes, the goods that a kit or a code stands for, and searches by name.
+
+use icu_normalizer::DecomposingNormalizerBorrowed;
+
+use super::{Inventory, Page};
+use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages};
+use crate::inventory::tables::row_extras::RowExtra;
+use crate::inventory::tables::rows::{self, Number, Row};
+use crate::{CatalogItem, CatalogRefusal, Code, ItemId, ItemRef, Quantity, Refusal, RowKey, RowView};
+
+/// An immutable copy of the catalog, which can be searched without blocking `apply`. It shares the state's pages.
+#[derive(Clone)]
+pub struct FrozenCatalog {
+    entries: CatalogPages,
+    /// A hash of the whole catalog. A reader that keeps a copy compares it to learn of a change.
+    pub digest: u128,
+    /// Like `digest`, for the kits alone.
+    pub kits_digest: u128,
+}
+
+/// Selects catalog items. An item must meet every condition that is set.
+#[derive(Debug, Clone, Default)]
+#[non_exhaustive]
+pub struct CatalogFilter {
+    /// Each of these words starts a word of the item's name, whatever its case and accents.
+    pub words: String,
+    /// The item is a kit.
+    pub only_kits: bool,
+}
+
+impl FrozenCatalog {
+    /// Up to `limit` matching items, in the order in which they were first put. It may read the whole catalog.
+    #[must_use]
+    pub fn find(&self, filter: &CatalogFilter, after: Option<u64>, limit: usize) -> Page<CatalogItem> {
+        let (mut query, mut name) = (String::new(), String::new());
+        fold(&filter.words, &mut query);
+        let words: Vec<&str> =
+            query.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).collect();
+        if words.is_empty() && !filter.words.trim().is_empty() {
+            return Page { items: Vec::new(), next: None };
+        }
+        let mut matches = |entry: &CatalogEntry| {
+            let Some(text) = entry.name().filter(|_| !filter.only_kits || entry.components.is_some()) else {
+                return false;
+            };
+            if !words.is_empty() {
+                fold(text, &mut name);
+            }
+            words.iter().all(|word| starts_word(&name, word))
+        };
+        let start = after.map_or(0, |after| u32::try_from(after).unwrap_or(u32::MAX).saturating_add(1));
+        let slots = start..u32::try_from(self.entries.len()).unwrap_or(u32::MAX);
+        let mut found = slots.filter(|&ix| matches(self.entries.get(ix)));
+        let page: Vec<u32> = found.by_ref().take(limit).collect();
+        let next = found.next().and(page.last()).map(|&ix| u64::from(ix));
+        Page { items: page.into_iter().filter_map(|ix| self.entries.get(ix).view()).collect(), next }
+    }
+}
+
+/// Writes `text` to `folded` in lower case and without accents.
+fn fold(text: &str, folded: &mut String) {
+    folded.clear();
+    if text.is_ascii() {
+        folded.push_str(text);
+        return folded.make_ascii_lowercase();
+    }
+    let decomposed = DecomposingNormalizerBorrowed::new_nfkd().normalize(text);
+    let letters = decomposed.chars().filter(|c| !('\u{300}'..='\u{36f}').contains(c));
+    folded.extend(letters.flat_map(char::to_uppercase).flat_map(char::to_lowercase));
+}
+
+/// Scripts without case, such as Chinese, often have no spaces either, so a word may start at any of their letters.
+fn starts_word(name: &str, word: &str) -> bool {
+    let continues = |c: char| c.is_lowercase() || c.is_ascii_digit();
+    name.match_indices(word).any(|(at, _)| !word.starts_with(continues) || !name[..at].ends_with(continues))
+}
+
+impl Inventory {
+    /// An item's catalog entry.
+    #[must_use]
+    pub fn catalog_item(&self, item: &ItemId) -> Option<CatalogItem> {
+        self.catalog.get(item)
+    }
+
+    /// The item that has a code in any of its forms, and the number of units that one scan stands for.
+    #[must_use]
+    pub fn item_with_code(&self, code: &Code) -> Option<(CatalogItem, Quantity)> {
+        let (entry, qty) = self.catalog.find_code(code.as_str())?;
+        Some((entry.view()?, qty))
+    }
+
+    /// The number of items in the catalog.
+    #[must_use]
+    pub fn catalog_count(&self) -> u64 {
+        self.catalog.count()
+    }
+
+    /// Copies the catalog. That takes about as long as a snapshot of as many rows does, which is microseconds.
+    #[must_use]
+    pub fn freeze_catalog(&self) -> FrozenCatalog {
+        let catalog = &self.catalog;
+        FrozenCatalog {
+            entries: catalog.frozen(),
+            digest: catalog.digest(),
+            kits_digest: catalog.kits_digest(),
+        }
+    }
+
+    /// The item that a store means, and the units that one of them stands for. An id wins over a code that is spelled like it, and
+    /// an unknown id is tried as a code, because many tills have only one field for both.
+    pub(crate) fn resolve(&self, named: &ItemRef) -> Result<(ItemId, u64), Refusal> {
+        let by_code = |code: &str| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty.get()));
+        match named {
+            ItemRef::Id(item) if self.is_item(item) => Ok((item.clone(), 1)),
+            ItemRef::Id(item) => Ok(by_code(item.as_str()).unwrap_or_else(|| (item.clone(), 1))),
+            ItemRef::Code(code) => by_code(code.as_str())
+                .or_else(|| {
+                    Some((ItemId::verbatim(code.as_str()).ok().filter(|item| self.is_item(item))?, 1))
+                })
+                .ok_or_else(|| CatalogRefusal::UnknownCode(code.clone()).into()),
+        }
+    }
+
+    fn is_item(&self, item: &ItemId) -> bool {
+        self.has_rows(item) || self.catalog.components(item).is_some()
+    }
+
+    pub(crate) fn has_rows(&self, item: &ItemId) -> bool {
+        self.items.find(item.as_str()).is_some_and(|item| !self.rows.of_item(item).is_empty())
+    }
+
+    /// The stocked items in `qty` of `item`: a kit's components, and otherwise the item itself.
+    pub(crate) fn components_of(&self, item: &ItemId, qty: u64) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
+        let times = |per: u64| {
+            let total = per.checked_mul(qty).and_then(|total| Quantity::new(total).ok());
+            total.ok_or(Refusal::QuantityOutOfRange { row: None })
+        };
+        match self.catalog.components(item) {
+            Some(components) => {
+                components.iter().map(|(part, per)| Ok((part.clone(), times(per.get())?))).collect()
+            }
+            None => Ok(vec![(item.clone(), times(1)?)]),
+        }
+    }
+
+    /// The view that stands in for a row that does not exist, in the reply to a sale or receipt that named a kit or a code. A kit's
+    /// balances are the whole kits that its components make up. Any other such view is blank.
+    pub(crate) fn stand_in_view(&self, key: RowKey) -> RowView {
+        let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
+        let Ok((item, _)) = self.resolve(&ItemRef::Id(view.row.item.clone())) else { return view };
+        let Some(components) = self.catalog.components(&item) else {
+            return self.row(&view.row.store, &item).unwrap_or(view);
+        };
+        let (mut available, mut on_hand) = (i64::MAX, i64::MAX);
+        for (part, per) in components.iter() {
+            let Some(ix) = self.find_row(&view.row.store, part) else { return view };
+            let (row, per) = (self.rows.get(ix), rows::signed(per.get()));
+            available = available.min(row.available.div_euclid(per));
+            on_hand = on_hand.min(row.on_hand().div_euclid(per));
+            view.last_seq.0 = view.last_seq.0.max(row.last_seq);
+        }
+        (view.available, view.reserved) = (available, on_hand.abs_diff(available));
+        view
+    }
+}

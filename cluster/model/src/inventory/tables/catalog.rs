@@ -1,0 +1,190 @@
+//! The catalog table, indexed by item and by code. The catalog commands change it.
+//!
+//! An entry keeps all its text in one allocation, because a catalog has millions. A deleted entry keeps its slot, so that a slot is
+//! the same on every member and can serve as a cursor.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use xxhash_rust::xxh3::xxh3_64;
+
+use super::digest::{self, DigestKind};
+use crate::collections::index::Index;
+use crate::collections::paged::Paged;
+use crate::types::values::barcode::key_of;
+use crate::{CatalogItem, Code, ItemId, ItemName, Quantity, codec};
+
+/// A kit's components, each with its quantity in one kit.
+pub type Components = Arc<[(ItemId, Quantity)]>;
+
+/// Catalog entries in pages of 4 KiB.
+pub type CatalogPages = Paged<CatalogEntry, 127>;
+
+/// A stored catalog entry.
+#[derive(Clone)]
+pub struct CatalogEntry {
+    /// Lines of text: the item's id, its name, and each code with a tab and its quantity. A deleted entry has only the first. None of
+    /// these types allows a line feed or a tab.
+    text: Arc<str>,
+    pub components: Option<Components>,
+}
+
+impl CatalogEntry {
+    fn of(item: &CatalogItem) -> Self {
+        let mut text = format!("{}\n{}", item.item, item.name.as_ref().map_or("", ItemName::as_str));
+        text.extend(item.codes.iter().map(|(code, qty)| format!("\n{code}\t{}", qty.get())));
+        let components = (!item.components.is_empty()).then(|| item.components.as_slice().into());
+        Self { text: text.into(), components }
+    }
+
+    pub fn id(&self) -> &str {
+        self.text.split('\n').next().unwrap_or_default()
+    }
+
+    pub fn item(&self) -> ItemId {
+        ItemId::verbatim(self.id()).expect("the id was valid when it was stored")
+    }
+
+    /// The name, which is empty if the item has none, or `None` if the entry is deleted.
+    pub fn name(&self) -> Option<&str> {
+        self.text.split('\n').nth(1)
+    }
+
+    fn codes(&self) -> impl Iterator<Item = (&str, Quantity)> {
+        self.text.split('\n').skip(2).filter_map(|line| {
+            let (code, qty) = line.split_once('\t')?;
+            Some((code, Quantity::new(qty.parse().ok()?).ok()?))
+        })
+    }
+
+    /// The entry's public form, or `None` if it is deleted.
+    pub fn view(&self) -> Option<CatalogItem> {
+        Some(CatalogItem {
+            item: self.item(),
+            name: ItemName::verbatim(self.name()?).ok(),
+            codes: self.codes().filter_map(|(code, qty)| Some((Code::verbatim(code).ok()?, qty))).collect(),
+            components: self.components.as_deref().unwrap_or_default().to_vec(),
+        })
+    }
+
+    /// The entry's contribution to the digest. A deleted entry has one too, because it determines the slots of later entries.
+    pub fn digest(&self) -> u128 {
+        digest::hash(DigestKind::CatalogItem, &codec::encode(&(&*self.text, self.components.as_deref())))
+    }
+}
+
+/// The table of catalog entries and its indexes.
+#[derive(Default)]
+pub struct Catalog {
+    entries: CatalogPages,
+    by_item: Index,
+    by_code: Index,
+    /// For each item that is a component, the number of kits that have it.
+    kits_with: BTreeMap<ItemId, u32>,
+    live: u64,
+    /// The sums of the digests of all entries, and of the kits.
+    digests: (u128, u128),
+}
+
+fn hash(text: &str) -> u64 {
+    xxh3_64(text.as_bytes())
+}
+
+impl Catalog {
+    /// The slot of an item's entry, even if it is deleted.
+    pub fn slot(&self, item: &ItemId) -> Option<u32> {
+        self.by_item.find(hash(item.as_str()), |ix| self.entries.get(ix).id() == item.as_str())
+    }
+
+    pub fn get(&self, item: &ItemId) -> Option<CatalogItem> {
+        self.entries.get(self.slot(item)?).view()
+    }
+
+    #[inline]
+    pub fn has_kits(&self) -> bool {
+        !self.kits_with.is_empty()
+    }
+
+    /// The components of `item`, if it is a kit.
+    #[inline]
+    pub fn components(&self, item: &ItemId) -> Option<&Components> {
+        if self.has_kits() { self.entries.get(self.slot(item)?).components.as_ref() } else { None }
+    }
+
+    pub fn is_component(&self, item: &ItemId) -> bool {
+        self.kits_with.contains_key(item)
+    }
+
+    /// The entry that has `code` in any form, and the number of units that the code stands for.
+    pub fn find_code(&self, code: &str) -> Option<(&CatalogEntry, Quantity)> {
+        let key = key_of(code);
+        let qty_in = |ix: u32| self.entries.get(ix).codes().find(|(code, _)| key_of(code) == key);
+        let ix = self.by_code.find(hash(&key), |ix| qty_in(ix).is_some())?;
+        Some((self.entries.get(ix), qty_in(ix)?.1))
+    }
+
+    /// Stores the entry of `id`, or deletes it. The caller has checked that no other item has its codes.
+    pub fn set(&mut self, id: &ItemId, item: Option<&CatalogItem>) {
+        let deleted = || CatalogEntry { text: id.as_str().into(), components: None };
+        let entry = item.map_or_else(deleted, CatalogEntry::of);
+        let ix = if let Some(ix) = self.slot(id) {
+            self.remove_from_indexes(ix);
+            *self.entries.get_mut(ix) = entry;
+            ix
+        } else {
+            let ix = self.entries.push(entry);
+            self.by_item.insert(hash(id.as_str()), ix);
+            ix
+        };
+        self.add_to_indexes(ix);
+    }
+
+    fn add_to_indexes(&mut self, ix: u32) {
+        let entry = self.entries.get(ix);
+        entry.codes().for_each(|(code, _)| self.by_code.insert(hash(&key_of(code)), ix));
+        self.live += u64::from(entry.name().is_some());
+        self.digests.0 = self.digests.0.wrapping_add(entry.digest());
+        let Some(components) = &entry.components else { return };
+        self.digests.1 = self.digests.1.wrapping_add(entry.digest());
+        components.iter().for_each(|(item, _)| *self.kits_with.entry(item.clone()).or_default() += 1);
+    }
+
+    fn remove_from_indexes(&mut self, ix: u32) {
+        let entry = self.entries.get(ix);
+        entry.codes().for_each(|(code, _)| self.by_code.remove(hash(&key_of(code)), ix));
+        self.live -= u64::from(entry.name().is_some());
+        self.digests.0 = self.digests.0.wrapping_sub(entry.digest());
+        let Some(components) = &entry.components else { return };
+        self.digests.1 = self.digests.1.wrapping_sub(entry.digest());
+        for (item, _) in components.iter() {
+            match self.kits_with.get_mut(item) {
+                Some(kits) if *kits > 1 => *kits -= 1,
+                _ => _ = self.kits_with.remove(item),
+            }
+        }
+    }
+
+    /// The number of entries that are not deleted.
+    pub fn count(&self) -> u64 {
+        self.live
+    }
+
+    pub fn slot_count(&self) -> u64 {
+        self.entries.len() as u64
+    }
+
+    /// The table's contribution to the digest.
+    pub fn digest(&self) -> u128 {
+        self.digests.0
+    }
+
+    /// The part of [`Self::digest`] that comes from kits.
+    pub fn kits_digest(&self) -> u128 {
+        self.digests.1
+    }
+
+    /// A copy of the entries without the indexes, which shares their pages.
+    pub fn frozen(&self) -> CatalogPages {
+        self.entries.clone()
+    }
+}

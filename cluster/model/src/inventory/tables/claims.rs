@@ -1,0 +1,66 @@
+//! For each row, the queue of open orders that claim its goods. Reads use it to tell which orders wait.
+//!
+//! It is an index: it follows from the orders and their holds, decides no outcome, and is rebuilt on restore. Holds without an
+//! order are left out, so that a plain reservation pays nothing for it.
+
+use std::collections::BTreeMap;
+
+use smallvec::SmallVec;
+
+/// An order's open units on one row.
+#[derive(Clone, Copy)]
+pub struct RowClaim {
+    pub row: u32,
+    /// The order's place in the row's queue.
+    pub place: u64,
+    pub reserved: u64,
+    /// The reserved units that are not set aside yet. Picked units have their goods, so they are ahead of the queue.
+    pub unpicked: u64,
+}
+
+pub type RowClaims = SmallVec<[RowClaim; 1]>;
+
+#[derive(Default)]
+pub struct Claims {
+    /// The unpicked units, by row and then by the order's place in the queue.
+    queue: BTreeMap<(u32, u64), u64>,
+    /// By order slot, its claims.
+    of_order: BTreeMap<u32, RowClaims>,
+    /// By row, the units that orders reserve.
+    totals: BTreeMap<u32, u64>,
+}
+
+impl Claims {
+    /// Replaces the claims of the order in slot `order`.
+    pub fn set(&mut self, order: u32, claims: RowClaims) {
+        self.remove(order);
+        for claim in &claims {
+            self.queue.insert((claim.row, claim.place), claim.unpicked);
+            *self.totals.entry(claim.row).or_default() += claim.reserved;
+        }
+        if !claims.is_empty() {
+            self.of_order.insert(order, claims);
+        }
+    }
+
+    pub fn remove(&mut self, order: u32) {
+        let Some(claims) = self.of_order.remove(&order) else { return };
+        for claim in claims {
+            self.queue.remove(&(claim.row, claim.place));
+            match self.totals.get_mut(&claim.row) {
+                Some(total) if *total > claim.reserved => *total -= claim.reserved,
+                _ => _ = self.totals.remove(&claim.row),
+            }
+        }
+    }
+
+    /// The units of a row that orders reserve.
+    pub fn total(&self, row: u32) -> u64 {
+        self.totals.get(&row).copied().unwrap_or_default()
+    }
+
+    /// The place and the unpicked units of each claim on `row` that is ahead of the place `end`, the last one first.
+    pub fn backwards_from(&self, row: u32, end: u64) -> impl Iterator<Item = (u64, u64)> {
+        self.queue.range((row, 0)..(row, end)).rev().map(|(&(_, place), &qty)| (place, qty))
+    }
+}

@@ -1,0 +1,77 @@
+//! The catalog: an item's name, the codes by which it is scanned, and the components of a kit. An entry is optional, and holds for
+//! every store.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{Code, ItemId, ItemName, Quantity};
+
+/// The most items that the catalog can have had. A deleted item counts until it is put back.
+pub const MAX_CATALOG_ITEMS: u64 = 10_000_000;
+
+/// The most codes of one item, and the most components of one kit. It bounds the rows that one line can take.
+pub const MAX_ITEM_PARTS: usize = 64;
+
+/// The longest code in the catalog, in bytes. A scanned code may be longer, because it can contain a lot number or a link.
+pub const MAX_CATALOG_CODE_BYTES: usize = 128;
+
+/// An item's entry in the catalog.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CatalogItem {
+    /// The item that is described.
+    pub item: ItemId,
+    /// The name that people know it by.
+    pub name: Option<ItemName>,
+    /// Each code, with the number of units that one scan of it stands for.
+    pub codes: Vec<(Code, Quantity)>,
+    /// For a kit, each component with its quantity in one kit. A kit has no rows.
+    pub components: Vec<(ItemId, Quantity)>,
+}
+
+impl CatalogItem {
+    /// An entry without a name, codes or components.
+    #[must_use]
+    pub const fn new(item: ItemId) -> Self {
+        Self { item, name: None, codes: Vec::new(), components: Vec::new() }
+    }
+}
+
+/// How a store event names its goods.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ItemRef {
+    /// By the item's id.
+    Id(ItemId),
+    /// By a code, which `apply` looks up in the catalog.
+    Code(Code),
+}
+
+impl From<ItemId> for ItemRef {
+    fn from(item: ItemId) -> Self {
+        Self::Id(item)
+    }
+}
+
+/// Why the catalog refuses a command.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CatalogRefusal {
+    /// The item has no entry.
+    UnknownItem(ItemId),
+    /// No item has the code.
+    UnknownCode(Code),
+    /// The code belongs to this other item.
+    CodeInUse(Code, ItemId),
+    /// The entry lists the code twice, perhaps in two forms of one GTIN.
+    RepeatedCode(Code),
+    /// The entry lists the component twice.
+    RepeatedComponent(ItemId),
+    /// The entry exceeds [`MAX_ITEM_PARTS`] or [`MAX_CATALOG_CODE_BYTES`].
+    TooLarge,
+    /// The item would be both a kit and a component.
+    NestedKit(ItemId),
+    /// The item has rows, so it cannot become a kit.
+    HasRows(ItemId),
+    /// The item is a kit, so it cannot have a row.
+    IsKit(ItemId),
+    /// The catalog has [`MAX_CATALOG_ITEMS`] items.
+    Full,
+}

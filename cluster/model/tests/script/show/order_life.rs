@@ -1,0 +1,53 @@
+//! Formats catalog entries, and an order's deposits, edits, picks and backorders.
+
+use holdfast_model::{Backorder, CatalogItem, OrderProgress};
+
+use super::{Show, if_some, joined};
+
+impl Show for CatalogItem {
+    fn show(&self) -> String {
+        let codes = self.codes.iter().map(|(code, qty)| format!("code {code}*{}", qty.get()));
+        let parts = self.components.iter().map(|(item, qty)| format!("part {item}*{}", qty.get()));
+        joined(
+            [format!("entry {}", self.item), if_some("name", self.name.as_ref())]
+                .into_iter()
+                .chain(codes)
+                .chain(parts),
+            ", ",
+        )
+    }
+}
+
+impl Show for Backorder {
+    fn show(&self) -> String {
+        joined(
+            [
+                format!("backordered {}={}", self.row.show(), self.qty),
+                if_some("until", self.expected_at.map(|at| at.0)),
+            ],
+            " ",
+        )
+    }
+}
+
+pub fn progress_lines(progress: &OrderProgress) -> Vec<String> {
+    let labels = progress.metadata.as_map().iter().map(|(key, value)| format!("label {key}={value}"));
+    let deposits = progress.deposits.iter().map(|payment| format!("deposit {payment}"));
+    let edits = progress.edits.iter().map(|edit| {
+        let refund = if_some("refund", edit.refund.as_ref());
+        format!(
+            "edit {} {} added [{}] removed [{}] {refund}",
+            edit.id,
+            edit.seq.show(),
+            edit.added.show(),
+            edit.removed.show()
+        )
+    });
+    let cancellations = progress
+        .cancellations
+        .iter()
+        .map(|part| format!("cancelled without a refund {} {}", part.seq.show(), part.lines.show()));
+    let picks = (!progress.picks.is_empty()).then(|| format!("picked {}", progress.picks.show()));
+    let ready = progress.ready.iter().map(|(store, since)| format!("ready in {store} since {}", since.0));
+    labels.chain(deposits).chain(edits).chain(cancellations).chain(picks).chain(ready).collect()
+}

@@ -1,0 +1,106 @@
+//! Handlers for `/catalog`: the names, barcodes and components of items.
+
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use holdfast_api::routes::CatalogRoute;
+use holdfast_api::{CatalogEntry, CatalogItem, CatalogPage, ErrorCode, Problem, Retire};
+use holdfast_http::query::id;
+use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::{CatalogFilter, CatalogRefusal, Code, Command, Inventory, ItemId, ItemName, Refusal};
+use tokio::time::timeout;
+
+use crate::blocking::blocking;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// The routes that search, read, put and delete catalog entries.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        CatalogRoute::List => endpoint(list),
+        CatalogRoute::Get => endpoint(entry),
+        CatalogRoute::Put => endpoint(put),
+        CatalogRoute::Delete => endpoint(delete),
+    })
+}
+
+async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["code", "q", "kits", "after", "limit"])?;
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    let code = params.id::<Code>("code")?;
+    let words = params
+        .id::<ItemName>("q")
+        .map_err(|_| malformed("q must have 1 to 256 bytes, and no control characters"))?;
+    let only_kits = choice(&params, "kits", [("true", true), ("false", false)])?.unwrap_or(false);
+    if code.is_some() && (words.is_some() || only_kits || after.is_some()) {
+        return Err(malformed("code finds one item, so it cannot be combined with q, kits or after").into());
+    }
+    await_consistency(&app, &params).await?;
+    if let Some(code) = code {
+        return Ok(json(200, &by_code(&app, &code)));
+    }
+    let mut filter = CatalogFilter::default();
+    (filter.words, filter.only_kits) = (words.map(|words| words.to_string()).unwrap_or_default(), only_kits);
+    Ok(json(200, &search(&app, filter, after, limit).await?))
+}
+
+fn by_code(app: &App, code: &Code) -> CatalogPage {
+    let found = app.replica().read(|inventory| inventory.item_with_code(code));
+    let mut page = CatalogPage::new(found.iter().map(|(entry, _)| entry.into()).collect(), None);
+    page.code_qty = found.map(|(_, qty)| qty);
+    page
+}
+
+/// A search may read the whole catalog. It works on a copy, and searches take turns on one blocking thread, so writes wait neither for
+/// a lock nor for a core.
+async fn search(
+    app: &App,
+    filter: CatalogFilter,
+    after: Option<u64>,
+    limit: usize,
+) -> Result<CatalogPage, Problem> {
+    let turn = timeout(app.request_timeout(), app.catalog_search_turn().lock_owned()).await;
+    let turn = turn
+        .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many catalog searches are waiting; retry"))?;
+    let catalog = app.replica().read(Inventory::freeze_catalog);
+    blocking(move || {
+        let (_turn, page) = (turn, catalog.find(&filter, after, limit));
+        let mut page = CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next);
+        page.kits_digest = filter.only_kits.then(|| format!("{:032x}", catalog.kits_digest));
+        page
+    })
+    .await
+}
+
+async fn entry(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
+    let item: ItemId = id(&item)?;
+    let params = parse_query(&uri, &[])?;
+    await_consistency(&app, &params).await?;
+    let found = app.replica().read(|inventory| inventory.catalog_item(&item));
+    let entry = found.ok_or_else(|| Problem::from(&Refusal::from(CatalogRefusal::UnknownItem(item))))?;
+    Ok(json(200, &CatalogItem::from(&entry)))
+}
+
+async fn put(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let item = id(&item)?;
+    // Other routes read no body as `{}`, which here would erase the entry.
+    if buffered.body.trim_ascii().is_empty() {
+        return Err(malformed(
+            "the body is missing; send {} for an entry without a name, codes or components",
+        )
+        .into());
+    }
+    let body: CatalogEntry = buffered.json()?;
+    let request = keyed(body.into_command(item), "catalog", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn delete(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let item = id(&item)?;
+    let Retire {} = buffered.json()?;
+    let request = keyed(Command::DeleteCatalogItem { item }, "catalog/delete", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
