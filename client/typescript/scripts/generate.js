@@ -112,7 +112,8 @@ function compact(source) {
  */
 function releasedStoreEvent(anyEvent) {
   const { properties, required } = /** @type {{ properties: Schema, required: string[] }} */ (anyEvent);
-  const kept = Object.entries(properties).filter(([name]) => !["lines", "blockId", "voidsEventId"].includes(name));
+  const newer = ["lines", "blockId", "voidsEventId", "code"];
+  const kept = Object.entries(properties).filter(([name]) => !newer.includes(name));
   return {
     ...anyEvent,
     description: "A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event.",

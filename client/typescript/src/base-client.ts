@@ -127,7 +127,7 @@ export class BaseClient {
     options: WriteOptions,
     ids: RequestIds = {},
   ): Promise<ApiResponse<RouteResponse<R>>> {
-    const [, method, template] = /^(GET|POST|PUT|DELETE) (\/\S*)$/.exec(route) ?? [];
+    const [, method, template] = /^(GET|POST|PUT|PATCH|DELETE) (\/\S*)$/.exec(route) ?? [];
     if (method === undefined || template === undefined) {
       throw new InvalidArgumentError(
         `a route is a method and a path, such as "GET /config", got ${JSON.stringify(route)}`,

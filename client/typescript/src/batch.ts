@@ -4,18 +4,18 @@ import type * as api from "./generated.js";
 
 type RowOp = "createSku" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "reactivate" | "remove";
 type HoldOp = "reserve" | "replaceHoldLines" | "confirm" | "release" | "extend" | "block" | "releaseBlock" | "writeOff";
+type OrderVerb = "place" | "commit" | "pay" | "pick" | "cancel" | "refund" | "extend" | "fulfil" | "return";
 
 type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &
-  Record<"transfer" | `${"receive" | "close" | "cancel"}Transfer`, api.Transfer> &
-  Record<
-    "replaceOrderLines" | `${"place" | "pay" | "cancel" | "refund" | "extend" | "fulfil" | "return"}Order`,
-    api.Order
-  > &
+  Record<"transfer" | `${"receive" | "change" | "close" | "cancel"}Transfer`, api.Transfer> &
+  Record<"replaceOrderLines" | `${OrderVerb}Order`, api.Order> &
   Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
   Record<"deadLetter" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {
     setGroup: api.Group;
     deleteGroup: api.GroupRef;
+    putCatalogItem: api.CatalogItem;
+    deleteCatalogItem: api.CatalogItemRef;
   };
 
 /** A command that was applied. `body` is the response that it would have had on its own. */

@@ -118,7 +118,7 @@ export class Client extends StockClient {
     return this.write("POST /holds/{holdId}/extend", { path: { holdId }, body: { ttlSeconds } }, "key", options);
   }
 
-  /** Replaces the lines of an open hold, all or nothing. */
+  /** Replaces the lines of an open hold, all or nothing. With no lines, it stays open and reserves nothing. */
   replaceHoldLines(holdId: string, body: api.NewHoldLines, options?: WriteOptions): Promise<api.Hold> {
     return this.write("PUT /holds/{holdId}/lines", { path: { holdId }, body }, "key", options);
   }
@@ -180,7 +180,10 @@ export class Client extends StockClient {
     );
   }
 
-  /** Replaces an unpaid order's lines, or moves the open units of a paid deferred order to other stores. */
+  /**
+   * Replaces an unpaid order's lines, or moves the open units of a paid or committed deferred order to other stores.
+   * With an `editId`, it may also substitute, add or remove open units, and make a refund due.
+   */
   replaceOrderLines(orderId: string, body: api.ReplaceOrderLines, options?: WriteOptions): Promise<api.Order> {
     return this.write("PUT /orders/{orderId}/lines", { path: { orderId }, body }, { holdId: newHoldId }, options);
   }
@@ -195,12 +198,22 @@ export class Client extends StockClient {
     return this.write("POST /orders/{orderId}/payment", { path: { orderId }, body }, "inherent", options);
   }
 
-  /** Records that all open units of a paid order have left their stores, or only the given lines. */
+  /** Commits a deferred order without a payment, as for cash on delivery. It no longer expires. */
+  commitOrder(orderId: string, body: api.CommitOrder = {}, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/commit", { path: { orderId }, body }, "key", options);
+  }
+
+  /** Records that all open units are set aside, or sets the picked total of each given line. No balance changes. */
+  pickOrder(orderId: string, body: api.OrderPicks = {}, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/picks", { path: { orderId }, body }, "key", options);
+  }
+
+  /** Records that all open units of a paid or committed order have left their stores, or only the given lines. */
   fulfilOrder(orderId: string, body: api.NewFulfillment, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/fulfillments", { path: { orderId }, body }, "inherent", options);
   }
 
-  /** Cancels all open units, or only the given lines. After payment, this records a refund that is due. */
+  /** Cancels all open units, or only the given lines. After payment, a refund is due unless `refund` is false. */
   cancelOrder(orderId: string, body: api.CancelOrder = {}, options?: WriteOptions): Promise<api.Order> {
     return this.write(
       "POST /orders/{orderId}/cancel",

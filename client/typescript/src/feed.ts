@@ -19,9 +19,10 @@ export type StockSignal = NonNullable<NewSubscription["signals"]>[number];
 export interface FeedQuery {
   /** A cursor (`epoch.seq`) or a sequence number. Without it, the feed starts when the iteration does. */
   after?: string | number | undefined;
+  /** Keeps these stores' movements, and their order events if `kinds` names those. */
   stores?: readonly string[] | undefined;
   items?: readonly string[] | undefined;
-  /** Kinds of record, such as `SOLD`. */
+  /** Kinds of record, such as `SOLD` or `ORDER_READY`. */
   kinds?: readonly string[] | undefined;
   /** Keeps only the movements that carry one of these signals. */
   signals?: readonly StockSignal[] | undefined;

@@ -35,9 +35,11 @@ export interface components {
       asOfSeq?: number | null;
       /** The block that has the units of a `WASTE`. */
       blockId?: HoldId | null;
+      /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
+      code?: Code | null;
       counted?: number | null;
       eventId: EventId;
-      /** The item. Every type but `FULFILLMENT` and `VOID` needs it. */
+      /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
       itemId?: ItemId | null;
       /** The units that left in a `FULFILLMENT`. */
       lines?: EventLine[] | null;
@@ -123,8 +125,10 @@ export interface components {
       /** The pairs that have no row. */
       unknown: UnknownPair[];
     };
-    /** Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and `groupId` is required. A repeated id counts once. */
+    /** Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and `groupId` is required. A repeated id counts once, and a kit once for each component. */
     AvailabilityQuery: {
+      /** If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** A group whose stores are read. */
       groupId?: GroupId | null;
       /** The items. */
@@ -137,7 +141,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; op: "replaceOrderLines"; orderId: OrderId; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -175,8 +179,60 @@ export interface components {
       lines?: LineBody[] | null;
       /** A free-text reason. */
       reason?: Reason | null;
+      /** With `false`, the stock is freed and nothing is owed, as after a chargeback. */
+      refund?: boolean | null;
       /** The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated. */
       refundId?: RefundId | null;
+    };
+    /** A barcode of an item in the catalog. */
+    CatalogCode: {
+      /** The code. */
+      code: Code;
+      /** The number of units that one scan stands for. */
+      qty: Quantity;
+    };
+    /** A part of a kit in the catalog. */
+    CatalogComponent: {
+      /** The item that is stocked. */
+      itemId: ItemId;
+      /** Its number of units in one kit. */
+      qty: Quantity;
+    };
+    /** Creates or replaces an item's catalog entry. What it leaves out is removed. */
+    CatalogEntry: {
+      /** The item's barcodes, of up to 128 bytes each. A code belongs to one item. */
+      codes?: ItemCode[];
+      /** The contents of a kit. A kit has no rows, and cannot be a component. */
+      components?: Component[];
+      /** The name that people know the item by. */
+      name?: ItemName | null;
+    };
+    /** An item's catalog entry. */
+    CatalogItem: {
+      /** The barcodes, as they were put. */
+      codes: CatalogCode[];
+      /** The contents of a kit. It is empty for an item that is stocked itself. */
+      components: CatalogComponent[];
+      /** The item. */
+      itemId: ItemId;
+      /** The name, or null if it has none. */
+      name: ItemName | null;
+    };
+    /** The item whose catalog entry was deleted. */
+    CatalogItemRef: {
+      /** The item. */
+      itemId: ItemId;
+    };
+    /** One page of catalog entries. */
+    CatalogPage: {
+      /** If an item was found by `code`, the number of its units that one scan of that code stands for. */
+      codeQty?: Quantity | null;
+      /** The entries, in the order in which they were first put. */
+      items: CatalogItem[];
+      /** With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog. */
+      kitsDigest?: string | null;
+      /** The value of `after` for the next page, or null on the last page. */
+      next: number | null;
     };
     /** Closes a transfer whose remaining units will not arrive. */
     Close: {
@@ -184,6 +240,20 @@ export interface components {
       ifOpenQty?: number | null;
       /** The reason for the shortfall. */
       reason: Reason;
+    };
+    /** A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link. */
+    Code: string;
+    /** Commits a deferred order without a payment, as for cash on delivery or an invoice. */
+    CommitOrder: {
+      /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
+      ifHoldId?: HoldId | null;
+    };
+    /** A part of a kit. */
+    Component: {
+      /** The item that is stocked. */
+      itemId: ItemId;
+      /** Its number of units in one kit. */
+      qty: Quantity;
     };
     /** Confirms a hold's line as sold. The store and item are in the path. */
     Confirm: {
@@ -225,7 +295,7 @@ export interface components {
       /** An external reference, such as a document number. */
       reference?: Reference | null;
     };
-    /** A currency's code (ISO 4217). */
+    /** A currency's code (ISO 4217), in either case. Responses have capitals. */
     Currency: string;
     /** A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked. */
     Cursor: string;
@@ -288,6 +358,8 @@ export interface components {
       /** The digest of the transfers. */
       transfers: string;
     };
+    /** The caller's id for an edit. Unique within the order. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
+    EditId: string;
     /** Releases or writes off blocked units. */
     EndBlock: {
       /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
@@ -303,13 +375,16 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
     /** Units of one item that the store handed over. */
     EventLine: {
-      itemId: ItemId;
+      /** A barcode from the catalog, in place of `itemId`. `qty` is then multiplied by the code's quantity. */
+      code?: Code | null;
+      /** The item. A line needs it or `code`. */
+      itemId?: ItemId | null;
       qty: Quantity;
       /** If given, it must be the reporting store. */
       storeId?: StoreId | null;
@@ -418,14 +493,20 @@ export interface components {
     HoldId: string;
     /** The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted. */
     HoldLine: {
+      /** For an order, the part of `reserved` for which there are no goods yet. Absent if there are goods for all of it. */
+      backordered?: number | null;
       /** The quantity confirmed as sold. */
       confirmed: number;
+      /** When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them. */
+      expectedAt?: string | null;
       /** The quantity freed when the hold expired. */
       expired: number;
       /** The quantity that was actually reserved. It is less than `requested` if the hold was only partly filled. */
       granted: number;
       /** The item that this line reserves. */
       itemId: string;
+      /** For an order, the part of `reserved` that is set aside. Absent if none is. */
+      picked?: number | null;
       /** The quantity released. */
       released: number;
       /** The quantity that the client asked to reserve. */
@@ -468,8 +549,17 @@ export interface components {
       /** The sum of `sellable` over the stores where it is positive. */
       total: number;
     };
+    /** A barcode of an item. */
+    ItemCode: {
+      /** The code. The forms of one GTIN, such as UPC-A and EAN-13, are the same code. */
+      code: Code;
+      /** The number of units that one scan stands for, such as 12 for a case. The default is 1. */
+      qty?: Quantity | null;
+    };
     /** An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     ItemId: string;
+    /** The name of an item. */
+    ItemName: string;
     /** An item whose total in the new lines differs from the order's. */
     ItemTotal: {
       /** The item. */
@@ -544,6 +634,8 @@ export interface components {
       /** Whether the member counts towards the quorum. */
       voter: boolean;
     };
+    /** The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters. */
+    Metadata: { [key: string]: string; };
     /** A ledger record of one change to one stock row. */
     Movement: {
       /** The actor that sent the command. */
@@ -578,6 +670,8 @@ export interface components {
       onHand: number;
       /** The order that the hold belongs to, or that the units were returned from. */
       orderId?: string | null;
+      /** The row's pre-ordered quantity after the movement. Absent if it is 0. */
+      preordered?: number | null;
       /** The sequence number of the row's previous movement, or 0 if this is the first. */
       prevSeq: number;
       /** The number of units that the movement concerns. Its meaning depends on `kind`. */
@@ -598,6 +692,8 @@ export interface components {
       safetyStock?: number | null;
       /** The record's sequence number in the ledger. */
       seq: number;
+      /** `SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise. */
+      signalBasis?: string | null;
       /** The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or `LOW_STOCK_CLEARED`. Absent if there are none. */
       signals?: string[];
       /** The store of the row that changed. */
@@ -696,6 +792,8 @@ export interface components {
     };
     /** Reserves stock in a new hold. Each line names a store or a group of stores. */
     NewHold: {
+      /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** Whether to reserve as much of each line as is available, instead of all or nothing. */
       allowPartial?: boolean;
       /** Whether several stores may share a group line that no single store can supply. */
@@ -711,9 +809,11 @@ export interface components {
     };
     /** Replaces what an open hold reserves, all or nothing. Its own units count as available to it. */
     NewHoldLines: {
+      /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** Whether several stores may share a group line that no single store can supply. */
       allowSplit?: boolean;
-      /** The lines that the hold reserves afterwards. */
+      /** The lines that the hold reserves afterwards. With none, it stays open and reserves nothing. */
       lines: SourcedLineBody[];
     };
     /** Takes back units that have left with an order. */
@@ -807,6 +907,14 @@ export interface components {
     };
     /** An order as the API returns it, with its lines and payments. */
     Order: {
+      /** The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none. */
+      cancellations?: OrderCancellation[];
+      /** When the order was committed without a payment, in RFC 3339. */
+      committedAt?: string | null;
+      /** When the order was placed, in RFC 3339. Absent on orders from before model version 7. */
+      createdAt?: string | null;
+      /** The edits, oldest first. Absent if there are none. */
+      edits?: OrderEdit[];
       /** The payment deadline in RFC 3339, or null if there is none. */
       expiresAt: string | null;
       /** Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate. */
@@ -819,12 +927,18 @@ export interface components {
       holdId: string;
       /** The ordered items and their quantities, one line per stock row. */
       lines: HoldLine[];
+      /** The caller's labels. Absent if there are none. */
+      metadata?: { [key: string]: string; };
       /** The id that identifies this order in request paths. */
       orderId: string;
       /** The owner that the stock is reserved for. */
       owner: string | null;
+      /** When the payment that is not `partial` was accepted, in RFC 3339. */
+      paidAt?: string | null;
       /** The order's payments, in the order in which they were first reported. */
       payments: Payment[];
+      /** The stores that have picked all of their open units. Absent if there are none. */
+      ready?: ReadyStore[];
       /** An external reference, such as a document number. */
       reference: string | null;
       /** Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`. */
@@ -833,8 +947,30 @@ export interface components {
       refunds?: Refund[];
       /** The returns, oldest first. Absent if there are none. */
       returns?: Return[];
-      /** `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`. */
+      /** `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `COMMITTED` or `FULFILLED`. */
       status: string;
+    };
+    /** Committed units that were cancelled without a refund. */
+    OrderCancellation: {
+      /** The cancelled units. */
+      lines: OrderUnits[];
+      /** The `refundId` of the request, by which a retry is recognised. */
+      refundId: string;
+      /** The sequence number of the order event that recorded it. */
+      seq: number;
+    };
+    /** A change to the open units of an order. */
+    OrderEdit: {
+      /** The open units that the order gained. */
+      added: OrderUnits[];
+      /** The caller's id for the edit. */
+      editId: string;
+      /** The refund that the edit made due. If it spans several payments, this is the first. */
+      refundId?: string | null;
+      /** The open units that it lost. */
+      removed: OrderUnits[];
+      /** The sequence number of the order event that recorded it. */
+      seq: number;
     };
     /** A ledger record of one change to one order. */
     OrderEvent: {
@@ -846,13 +982,15 @@ export interface components {
       at: string;
       /** The ISO 4217 code of the payment's currency, such as `EUR`. */
       currency?: string | null;
+      /** The edit that the event records. */
+      editId?: string | null;
       /** The fulfillment that the event records. */
       fulfillmentId?: string | null;
       /** The id of the order's hold after the event. */
       holdId: string;
-      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED` or `ORDER_REVERSED`. */
+      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`. */
       kind: string;
-      /** The units of that fulfillment, refund or return. */
+      /** The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and `ORDER_READY` those of the store that is ready. */
       lines?: OrderUnits[];
       /** The order that changed. */
       orderId: string;
@@ -868,8 +1006,10 @@ export interface components {
       returnId?: string | null;
       /** The record's sequence number in the ledger. */
       seq: number;
-      /** The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. */
+      /** The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. */
       status: string;
+      /** The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7. */
+      storeIds?: string[];
     };
     /** An order. */
     OrderId: string;
@@ -879,6 +1019,13 @@ export interface components {
       next: number | null;
       /** The orders, in creation order. */
       orders: Order[];
+    };
+    /** Says how many open units of a committed or paid order are set aside. No balance changes. */
+    OrderPicks: {
+      /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
+      ifHoldId?: HoldId | null;
+      /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+      lines?: PickLine[] | null;
     };
     /** A quantity of an item in a store, in a fulfillment, refund or return. */
     OrderUnits: {
@@ -898,7 +1045,7 @@ export interface components {
       /** By how many units the row is oversold. If it is 0, no order is at risk. */
       shortBy: number;
     };
-    /** The owner of a hold, as named by the caller. */
+    /** The owner of a hold, as named by the caller. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     Owner: string;
     /** Reports the result of a payment attempt. */
     PayOrder: {
@@ -910,6 +1057,8 @@ export interface components {
       holdId?: HoldId | null;
       /** `SUCCEEDED` or `FAILED`. */
       outcome: "SUCCEEDED" | "FAILED";
+      /** Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the order ends unpaid. */
+      partial?: boolean;
       /** The payment provider's id for the payment. */
       paymentId: PaymentId;
       /** Whether an expired order should reserve its stock again, if the stock is still there. */
@@ -923,6 +1072,8 @@ export interface components {
       currency?: string | null;
       /** The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`. */
       idempotencyKey?: string | null;
+      /** Whether it is a deposit or a gift card that covers only part of the price. Absent if not. */
+      partial?: boolean;
       /** The payment provider's id for the payment. */
       paymentId: string;
       /** `FAILED`, `ACCEPTED`, `REFUND_DUE` or `REFUNDED`. */
@@ -930,8 +1081,19 @@ export interface components {
     };
     /** The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     PaymentId: string;
+    /** The picked units of one row. */
+    PickLine: {
+      /** The item. For a kit, name each component. */
+      itemId: ItemId;
+      /** How many open units are now set aside in total. 0 puts them all back. */
+      qty: number;
+      /** The store that has picked them. */
+      storeId: StoreId;
+    };
     /** Places an order. Exactly one of `lines` and `fromHoldId` is required. */
     PlaceOrder: {
+      /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** Whether several stores may share a group line that no single store can supply. */
       allowSplit?: boolean;
       /** An open hold that becomes the order's hold without releasing its stock. */
@@ -942,6 +1104,8 @@ export interface components {
       holdId?: HoldId | null;
       /** The ordered lines. */
       lines?: SourcedLineBody[] | null;
+      /** The caller's labels, which the order keeps. */
+      metadata?: Metadata | null;
       /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. */
       orderId?: OrderId | null;
       /** The caller's label for the order's owner. */
@@ -961,6 +1125,8 @@ export interface components {
       lowStockAt?: number | null;
       /** The number of units that holds may not reserve. */
       safetyStock?: number | null;
+      /** What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit. */
+      signalBasis?: SignalBasis | null;
     };
     /** An error response, with the data that a client needs to handle it. */
     Problem: {
@@ -998,6 +1164,8 @@ export interface components {
       inTransit?: number;
       /** In `failures`, the command's position in the batch, from 0. */
       index?: number;
+      /** The item that the catalog lacks, or whose entry the request contradicts. */
+      itemId?: string;
       /** The items whose totals differ from the paid order's. */
       items?: ItemTotal[];
       /** How far the sync service's view is behind the cluster. */
@@ -1034,6 +1202,8 @@ export interface components {
       queued?: number;
       /** The transfer's units that have arrived. */
       received?: number;
+      /** The archived records that a change of settings would delete. */
+      records?: number;
       /** The transfer's units that are still in transit. */
       remaining?: number;
       /** The amount that can still be refunded, in minor units of `currency`. */
@@ -1081,6 +1251,13 @@ export interface components {
       /** Whether all checks pass. */
       ready: boolean;
     };
+    /** A store that has picked all of its open units of an order. */
+    ReadyStore: {
+      /** Since when, in RFC 3339. */
+      readyAt: string;
+      /** The store. */
+      storeId: string;
+    };
     /** A human-readable reason for a change. */
     Reason: string;
     /** Records a receipt of goods. */
@@ -1100,6 +1277,8 @@ export interface components {
     };
     /** Records the receipt of a transfer at its destination. */
     ReceiveTransfer: {
+      /** Whether `qty` may exceed what is in transit. All of it is booked. */
+      allowExcess?: boolean;
       /** If given, the request is refused unless this many units are in transit. */
       ifOpenQty?: number | null;
       /** When the goods arrived, in RFC 3339. */
@@ -1176,16 +1355,26 @@ export interface components {
       /** A free-text reason. */
       reason?: Reason | null;
     };
-    /** Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals. */
+    /** Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless there is an `editId`. */
     ReplaceOrderLines: {
+      /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** Whether several stores may share a group line that no single store can supply. */
       allowSplit?: boolean;
+      /** The amount that an edit gives back, in minor units. It requires `editId` and `currency`. */
+      amountMinor?: number | null;
+      /** The currency of the amount. */
+      currency?: Currency | null;
+      /** The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent. */
+      editId?: EditId | null;
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
       /** The lines that the order reserves afterwards. */
       lines: SourcedLineBody[];
+      /** Why the order was edited. It requires `editId`. */
+      reason?: Reason | null;
     };
     /** The result of replaying a dead letter. */
     ReplayResult: EventResult | {
@@ -1201,8 +1390,12 @@ export interface components {
     };
     /** Creates a single-line hold. The store and item are in the path. */
     Reserve: {
+      /** If given, the hold may also take incoming units that are due by this time, in RFC 3339. */
+      acceptUntil?: string | null;
       /** If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`. */
       allowPartial?: boolean;
+      /** Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role. */
+      force?: boolean;
       /** The hold id. Generated if absent. */
       holdId?: HoldId | null;
       /** The owner that the stock is reserved for. */
@@ -1281,6 +1474,24 @@ export interface components {
         path: { holdId: HoldId; };
         body?: EndBlock;
         response: Hold;
+      };
+      "GET /catalog": {
+        query?: { code?: Code; q?: ItemName; kits?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        response: CatalogPage;
+      };
+      "DELETE /catalog/{itemId}": {
+        path: { itemId: ItemId; };
+        response: CatalogItemRef;
+      };
+      "GET /catalog/{itemId}": {
+        path: { itemId: ItemId; };
+        query?: { consistency?: Consistency; };
+        response: CatalogItem;
+      };
+      "PUT /catalog/{itemId}": {
+        path: { itemId: ItemId; };
+        body: CatalogEntry;
+        response: CatalogItem;
       };
       "GET /cluster": { response: Status; };
       "POST /cluster/backup/stored": { response: unknown; };
@@ -1479,7 +1690,7 @@ export interface components {
       };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
-        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: OrderPage;
       };
       "POST /orders": { body: PlaceOrder; response: Order; };
@@ -1491,6 +1702,11 @@ export interface components {
       "POST /orders/{orderId}/cancel": {
         path: { orderId: OrderId; };
         body?: CancelOrder;
+        response: Order;
+      };
+      "POST /orders/{orderId}/commit": {
+        path: { orderId: OrderId; };
+        body?: CommitOrder;
         response: Order;
       };
       "POST /orders/{orderId}/extend": {
@@ -1511,6 +1727,11 @@ export interface components {
       "POST /orders/{orderId}/payment": {
         path: { orderId: OrderId; };
         body: PayOrder;
+        response: Order;
+      };
+      "POST /orders/{orderId}/picks": {
+        path: { orderId: OrderId; };
+        body?: OrderPicks;
         response: Order;
       };
       "POST /orders/{orderId}/refund": {
@@ -1557,6 +1778,11 @@ export interface components {
       "GET /transfers/{transferId}": {
         path: { transferId: TransferId; };
         query?: { consistency?: Consistency; };
+        response: Transfer;
+      };
+      "PATCH /transfers/{transferId}": {
+        path: { transferId: TransferId; };
+        body: TransferChange;
         response: Transfer;
       };
       "POST /transfers/{transferId}/cancel": {
@@ -1653,8 +1879,10 @@ export interface components {
       onHand: number;
       /** The quantity on hand when the row was created. */
       opening: number;
-      /** Whether more is reserved or sold than the stock and the backorder limit cover. */
+      /** Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover. */
       oversold: boolean;
+      /** The promised units that rest on dated deliveries. Absent if there are none. */
+      preordered?: number | null;
       /** The total received from deliveries and returns. */
       received: number;
       /** The units reserved by open holds. */
@@ -1665,6 +1893,8 @@ export interface components {
       safetyStock: number;
       /** The units that a new hold could reserve now. It is 0 for a retired row. */
       sellable: number;
+      /** `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise. */
+      signalBasis?: string | null;
       /** The total units sold since the row was created. */
       sold: number;
       /** The store that keeps this stock. */
@@ -1715,8 +1945,10 @@ export interface components {
       lowStockAt?: number | null;
       /** Units physically in the store, according to the recorded movements. Negative when goods are owed. */
       onHand: number;
-      /** Whether reservations and sales exceed the stock plus the backorder limit. */
+      /** Whether reservations and sales exceed the stock, the backorder limit and `preordered` together. */
       oversold: boolean;
+      /** The promised units that rest on dated deliveries. Absent if there are none. */
+      preordered?: number | null;
       /** Units reserved by holds. */
       reserved: number;
       /** Whether the row is retired and accepts no new holds. */
@@ -1725,6 +1957,8 @@ export interface components {
       safetyStock: number;
       /** Units that a new hold could reserve. Always 0 for a retired row. */
       sellable: number;
+      /** `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise. */
+      signalBasis?: string | null;
       /** The ID of the store that holds this stock. */
       storeId: string;
       /** The row's version number, which increases whenever the row changes. */
@@ -1772,6 +2006,8 @@ export interface components {
       /** The line's store. Absent if the line names a group. */
       storeId?: string;
     };
+    /** The quantity that a row's signals follow. */
+    SignalBasis: "SELLABLE" | "SHELF";
     /** A message broker that the feed is published to. */
     SinkBody: {
       /** Every record up to this cursor has been published. Null until the sink has found where to start. */
@@ -1821,6 +2057,8 @@ export interface components {
     SourcedLineBody: {
       /** Whether several stores of the group may share the line. It overrides the request's `allowSplit`. */
       allowSplit?: boolean | null;
+      /** Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and the `stock` role, and can leave the row oversold. */
+      force?: boolean;
       /** The group from which the cluster chooses a store. */
       groupId?: GroupId | null;
       /** The item to reserve. */
@@ -1854,8 +2092,10 @@ export interface components {
       lowStockAt?: number | null;
       /** Units physically in the store, according to the recorded movements. Negative when goods are owed. */
       onHand: number;
-      /** Whether reservations and sales exceed the stock plus the backorder limit. */
+      /** Whether reservations and sales exceed the stock, the backorder limit and `preordered` together. */
       oversold: boolean;
+      /** The promised units that rest on dated deliveries. Absent if there are none. */
+      preordered?: number | null;
       /** Units reserved by holds. */
       reserved: number;
       /** Whether the row is retired and accepts no new holds. */
@@ -1866,6 +2106,8 @@ export interface components {
       sellable: number;
       /** The sequence number of the last feed record applied to the view. */
       seq: number;
+      /** `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise. */
+      signalBasis?: string | null;
       /** The ID of the store that holds this stock. */
       storeId: string;
       /** The row's version number, which increases whenever the row changes. */
@@ -2031,10 +2273,12 @@ export interface components {
       /** All subscriptions of the store. */
       subscriptions: SubscriptionBody[];
     };
-    /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty. */
+    /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess. */
     Transfer: {
       /** For goods from a block, the `holdId` of the block that their latest arrival created. */
       blockId?: string | null;
+      /** The part of `received` that arrived beyond `qty`. Absent if there is none. */
+      excess?: number | null;
       /** When the goods are expected, in RFC 3339. */
       expectedAt?: string | null;
       /** The block that the goods were shipped from. They are then not incoming. */
@@ -2063,6 +2307,11 @@ export interface components {
       toStoreId: string;
       /** The id that identifies this transfer when it is received, closed or cancelled. */
       transferId: string;
+    };
+    /** Changes an open transfer or delivery. */
+    TransferChange: {
+      /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
+      expectedAt: string | null;
     };
     /** A transfer between two stores. */
     TransferId: string;
@@ -2150,7 +2399,16 @@ export type BatchOutcome = components['schemas']['BatchOutcome'];
 export type BatchResult = components['schemas']['BatchResult'];
 export type Cancel = components['schemas']['Cancel'];
 export type CancelOrder = components['schemas']['CancelOrder'];
+export type CatalogCode = components['schemas']['CatalogCode'];
+export type CatalogComponent = components['schemas']['CatalogComponent'];
+export type CatalogEntry = components['schemas']['CatalogEntry'];
+export type CatalogItem = components['schemas']['CatalogItem'];
+export type CatalogItemRef = components['schemas']['CatalogItemRef'];
+export type CatalogPage = components['schemas']['CatalogPage'];
 export type Close = components['schemas']['Close'];
+export type Code = components['schemas']['Code'];
+export type CommitOrder = components['schemas']['CommitOrder'];
+export type Component = components['schemas']['Component'];
 export type Confirm = components['schemas']['Confirm'];
 export type ConfirmHold = components['schemas']['ConfirmHold'];
 export type Consistency = components['schemas']['Consistency'];
@@ -2164,6 +2422,7 @@ export type DeadLetterPage = components['schemas']['DeadLetterPage'];
 export type DeadLetterRef = components['schemas']['DeadLetterRef'];
 export type Description = components['schemas']['Description'];
 export type Digest = components['schemas']['Digest'];
+export type EditId = components['schemas']['EditId'];
 export type EndBlock = components['schemas']['EndBlock'];
 export type Epoch = components['schemas']['Epoch'];
 export type ErrorCode = components['schemas']['ErrorCode'];
@@ -2189,7 +2448,9 @@ export type HoldLine = components['schemas']['HoldLine'];
 export type HoldList = components['schemas']['HoldList'];
 export type IncomingTransfer = components['schemas']['IncomingTransfer'];
 export type ItemAvailability = components['schemas']['ItemAvailability'];
+export type ItemCode = components['schemas']['ItemCode'];
 export type ItemId = components['schemas']['ItemId'];
+export type ItemName = components['schemas']['ItemName'];
 export type ItemTotal = components['schemas']['ItemTotal'];
 export type LedgerRecord = components['schemas']['LedgerRecord'];
 export type LedgerStart = components['schemas']['LedgerStart'];
@@ -2199,6 +2460,7 @@ export type LineBody = components['schemas']['LineBody'];
 export type Live = components['schemas']['Live'];
 export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
+export type Metadata = components['schemas']['Metadata'];
 export type Movement = components['schemas']['Movement'];
 export type MovementPage = components['schemas']['MovementPage'];
 export type MovementsBody = components['schemas']['MovementsBody'];
@@ -2219,21 +2481,26 @@ export type NewTransfer = components['schemas']['NewTransfer'];
 export type NodeState = components['schemas']['NodeState'];
 export type Nodes = components['schemas']['Nodes'];
 export type Order = components['schemas']['Order'];
+export type OrderCancellation = components['schemas']['OrderCancellation'];
+export type OrderEdit = components['schemas']['OrderEdit'];
 export type OrderEvent = components['schemas']['OrderEvent'];
 export type OrderId = components['schemas']['OrderId'];
 export type OrderPage = components['schemas']['OrderPage'];
+export type OrderPicks = components['schemas']['OrderPicks'];
 export type OrderUnits = components['schemas']['OrderUnits'];
 export type OrdersAtRisk = components['schemas']['OrdersAtRisk'];
 export type Owner = components['schemas']['Owner'];
 export type PayOrder = components['schemas']['PayOrder'];
 export type Payment = components['schemas']['Payment'];
 export type PaymentId = components['schemas']['PaymentId'];
+export type PickLine = components['schemas']['PickLine'];
 export type PlaceOrder = components['schemas']['PlaceOrder'];
 export type Policy = components['schemas']['Policy'];
 export type Problem = components['schemas']['Problem'];
 export type Quantity = components['schemas']['Quantity'];
 export type RaiseModelVersion = components['schemas']['RaiseModelVersion'];
 export type Ready = components['schemas']['Ready'];
+export type ReadyStore = components['schemas']['ReadyStore'];
 export type Reason = components['schemas']['Reason'];
 export type Receive = components['schemas']['Receive'];
 export type ReceiveTransfer = components['schemas']['ReceiveTransfer'];
@@ -2265,6 +2532,7 @@ export type RowRef = components['schemas']['RowRef'];
 export type Sale = components['schemas']['Sale'];
 export type Secret = components['schemas']['Secret'];
 export type ShortLine = components['schemas']['ShortLine'];
+export type SignalBasis = components['schemas']['SignalBasis'];
 export type SinkBody = components['schemas']['SinkBody'];
 export type SinkList = components['schemas']['SinkList'];
 export type SnapshotEnd = components['schemas']['SnapshotEnd'];
@@ -2285,6 +2553,7 @@ export type SubscriptionPage = components['schemas']['SubscriptionPage'];
 export type SubscriptionRef = components['schemas']['SubscriptionRef'];
 export type Subscriptions = components['schemas']['Subscriptions'];
 export type Transfer = components['schemas']['Transfer'];
+export type TransferChange = components['schemas']['TransferChange'];
 export type TransferId = components['schemas']['TransferId'];
 export type TransferLeadership = components['schemas']['TransferLeadership'];
 export type TransferPage = components['schemas']['TransferPage'];

@@ -29,5 +29,6 @@ export type { CallOptions, ClientOptions, ReadOptions, WriteOptions } from "./op
 export type { Paginated } from "./pages.js";
 export type { ApiResponse } from "./response.js";
 export type { Snapshot, SnapshotQuery } from "./snapshot.js";
+export type { CodeMatch } from "./stock-client.js";
 export { type WebhookHeaders, newWebhookSecret, verifyWebhook } from "./webhooks.js";
 export type { WithHoldOptions } from "./with-hold.js";

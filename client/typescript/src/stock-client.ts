@@ -1,5 +1,7 @@
-// The typed methods for rows, facts, availability and transfers. Each write declares what makes it safe to retry.
+// The typed methods for rows, facts, availability, the catalog and transfers. Each write declares what makes it safe
+// to retry.
 import { BaseClient, type ListQuery, keyUnless } from "./base-client.js";
+import { InvalidArgumentError } from "./errors.js";
 import type * as api from "./generated.js";
 import { newTransferId } from "./ids.js";
 import type { ReadOptions, WriteOptions } from "./options.js";
@@ -7,6 +9,12 @@ import type { Paginated } from "./pages.js";
 
 /** A group may have 1,000 stores. */
 const GROUP_PAGE_SIZE = 100;
+
+/** The item that a barcode belongs to. One scan stands for `qty` of its units. */
+export interface CodeMatch {
+  item: api.CatalogItem;
+  qty: number;
+}
 
 export class StockClient extends BaseClient {
   // Rows and facts
@@ -88,7 +96,7 @@ export class StockClient extends BaseClient {
     );
   }
 
-  /** Sets a row's safety stock, backorder limit and low-stock level. An absent field stays unchanged. */
+  /** Sets a row's safety stock, backorder limit, low-stock level and signal basis. An absent field stays unchanged. */
   setPolicy(storeId: string, itemId: string, body: api.Policy, options?: WriteOptions): Promise<api.Row> {
     return this.write(
       "PUT /inventory/{storeId}/items/{itemId}/policy",
@@ -148,6 +156,37 @@ export class StockClient extends BaseClient {
     return this.write("DELETE /groups/{groupId}", { path: { groupId } }, "key", options);
   }
 
+  // The catalog
+
+  /** Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed. */
+  putCatalogItem(itemId: string, body: api.CatalogEntry, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("PUT /catalog/{itemId}", { path: { itemId }, body }, "key", options);
+  }
+
+  catalogItem(itemId: string, options?: ReadOptions): Promise<api.CatalogItem> {
+    return this.read("GET /catalog/{itemId}", { path: { itemId } }, options);
+  }
+
+  /** Looks up a scanned barcode. Returns undefined if no item has it. */
+  async itemWithCode(code: string, options?: ReadOptions): Promise<CodeMatch | undefined> {
+    // An absent parameter would list the whole catalog, and its first entry would pass for the match.
+    if (typeof code !== "string") throw new InvalidArgumentError(`code must be a string, got ${typeof code}`);
+    const { items, codeQty } = await this.read("GET /catalog", { query: { code } }, options);
+    return items[0] && { item: items[0], qty: codeQty ?? 1 };
+  }
+
+  /** Catalog entries, in the order in which they were first put. `q` searches their names. */
+  catalog(query: ListQuery<"GET /catalog"> = {}, options?: ReadOptions): Paginated<api.CatalogItem, api.CatalogPage> {
+    // An empty search box matches everything, but the cluster refuses an empty `q`.
+    const q = query.q === "" ? undefined : query.q;
+    return this.list("GET /catalog", { query: { ...query, q } }, (page) => page.items, options);
+  }
+
+  /** Deletes an item's catalog entry, and keeps its rows. */
+  deleteCatalogItem(itemId: string, options?: WriteOptions): Promise<api.CatalogItemRef> {
+    return this.write("DELETE /catalog/{itemId}", { path: { itemId } }, "key", options);
+  }
+
   // Transfers
 
   /** Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery. */
@@ -164,7 +203,12 @@ export class StockClient extends BaseClient {
     return this.list("GET /transfers", { query }, (page) => page.transfers, options);
   }
 
-  /** Records the arrival of all units in transit, or of `qty`. */
+  /** Changes when an open transfer or delivery is expected. Null makes it undated, so it cannot be pre-ordered. */
+  changeTransfer(transferId: string, body: api.TransferChange, options?: WriteOptions): Promise<api.Transfer> {
+    return this.write("PATCH /transfers/{transferId}", { path: { transferId }, body }, "key", options);
+  }
+
+  /** Records the arrival of all units in transit, or of `qty`, which may exceed them with `allowExcess`. */
   receiveTransfer(transferId: string, body: api.ReceiveTransfer = {}, options?: WriteOptions): Promise<api.Transfer> {
     return this.write(
       "POST /transfers/{transferId}/receive",

@@ -64,8 +64,16 @@ export async function leaderOf(client: Client): Promise<Member> {
   };
 }
 
-/** A proxy that terminates TLS in front of a node. It applies each request, and loses the response to the first `losses` writes. */
-export async function lossyProxy(t: TestContext, node: string, losses: number): Promise<Server> {
+/**
+ * A proxy that terminates TLS in front of a node. It applies each request, and loses the response to the first `losses`
+ * writes. `beforeRetry` runs between such a write and its retry.
+ */
+export async function lossyProxy(
+  t: TestContext,
+  node: string,
+  losses: number,
+  beforeRetry?: () => Promise<unknown>,
+): Promise<Server> {
   const dispatcher = new Agent({ connect: { ca: readFileSync(environment("HOLDFAST_CA")) } });
   t.after(() => dispatcher.destroy());
   const authorization = `Bearer ${readFileSync(environment("HOLDFAST_API_KEY_FILE"), "utf8").trim()}`;
@@ -78,7 +86,11 @@ export async function lossyProxy(t: TestContext, node: string, losses: number): 
       headers: { authorization, "content-type": "application/json", ...(key && { "idempotency-key": String(key) }) },
     });
     const text = await upstream.text();
-    if (method !== "GET" && losses-- > 0) response.destroy();
-    else response.writeHead(upstream.status).end(text);
+    if (method !== "GET" && losses-- > 0) {
+      await beforeRetry?.();
+      response.destroy();
+    } else {
+      response.writeHead(upstream.status).end(text);
+    }
   });
 }
