@@ -86,7 +86,7 @@ class Handler(BaseHTTPRequestHandler):
                 self.rfile.read(1)
             request.is_abandoned = True
 
-    do_GET = do_POST = do_PUT = do_DELETE = respond  # noqa: N815
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = respond  # noqa: N815
 
     def handle(self) -> None:
         with suppress(ConnectionError):

@@ -59,7 +59,7 @@ def keep_released_store_event(document: bytes) -> bytes:
     parsed = json.loads(document)
     schemas = parsed["components"]["schemas"]
     event = schemas["AnyStoreEvent"] = schemas["StoreEvent"]
-    newer = ("lines", "blockId", "voidsEventId")
+    newer = ("lines", "blockId", "voidsEventId", "code")
     schemas["StoreEvent"] = {
         **event,
         "description": "A sale, receipt, return or count. `AnyStoreEvent` has every type of event.",

@@ -4,6 +4,7 @@ from holdfast import types
 from holdfast._async.client import AsyncClient
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
 from holdfast._core.calls import path_segment
+from holdfast._core.catalog import CodeMatch
 from holdfast._core.streams import FeedEvent
 from holdfast._sync.client import Client
 from holdfast._sync.streams import Feed, Snapshot
@@ -43,6 +44,7 @@ __all__ = [
     "BatchAbortedError",
     "Client",
     "ClientClosedError",
+    "CodeMatch",
     "ConflictError",
     "CursorAheadError",
     "CursorCompactedError",

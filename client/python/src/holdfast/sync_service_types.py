@@ -4,6 +4,13 @@ from __future__ import annotations
 
 from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, final
 
+Code: TypeAlias = str
+"""A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link."""
+
+
+Consistency: TypeAlias = Literal["linearizable", "local"]
+
+
 Cursor: TypeAlias = str
 """
 A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is
@@ -132,6 +139,12 @@ ErrorCode: TypeAlias = Literal[
     "record_changed",
     "not_reversible",
     "already_reversed",
+    "edit_exists",
+    "unknown_code",
+    "code_in_use",
+    "kit_conflict",
+    "invalid_catalog_item",
+    "catalog_full",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -239,6 +252,12 @@ request may have taken effect.
 - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again.
 - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead.
 - `already_reversed`: The movement was already reversed, for another reason.
+- `edit_exists`: The order has an edit with this `editId` and other content.
+- `unknown_code`: No item in the catalog has the code.
+- `code_in_use`: The code belongs to another item, which `itemId` names.
+- `kit_conflict`: A kit would have a row, or would be a component.
+- `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit.
+- `catalog_full`: The catalog has reached its limit of 10 million items.
 """
 
 
@@ -291,6 +310,10 @@ class IncomingTransfer(TypedDict):
 
 ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+ItemName: TypeAlias = str
+"""The name of an item."""
 
 
 @final
@@ -386,6 +409,8 @@ class Movement(TypedDict):
     """The row's quantity on hand after the movement."""
     orderId: NotRequired[str | None]
     """The order that the hold belongs to, or that the units were returned from."""
+    preordered: NotRequired[int | None]
+    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
     prevSeq: int
     """The sequence number of the row's previous movement, or 0 if this is the first."""
     qty: int
@@ -406,6 +431,8 @@ class Movement(TypedDict):
     """The safety stock that a policy change set."""
     seq: int
     """The record's sequence number in the ledger."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
     signals: NotRequired[list[str]]
     """
     The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
@@ -508,7 +535,9 @@ class RowBody(TypedDict):
     onHand: int
     """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
     oversold: bool
-    """Whether reservations and sales exceed the stock plus the backorder limit."""
+    """Whether reservations and sales exceed the stock, the backorder limit and `preordered` together."""
+    preordered: NotRequired[int | None]
+    """The promised units that rest on dated deliveries. Absent if there are none."""
     reserved: int
     """Units reserved by holds."""
     retired: bool
@@ -517,6 +546,8 @@ class RowBody(TypedDict):
     """Units kept back as a buffer, which holds may not reserve."""
     sellable: int
     """Units that a new hold could reserve. Always 0 for a retired row."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
     storeId: str
     """The ID of the store that holds this stock."""
     version: int
@@ -604,7 +635,9 @@ class StateBody(TypedDict):
     onHand: int
     """Units physically in the store, according to the recorded movements. Negative when goods are owed."""
     oversold: bool
-    """Whether reservations and sales exceed the stock plus the backorder limit."""
+    """Whether reservations and sales exceed the stock, the backorder limit and `preordered` together."""
+    preordered: NotRequired[int | None]
+    """The promised units that rest on dated deliveries. Absent if there are none."""
     reserved: int
     """Units reserved by holds."""
     retired: bool
@@ -615,6 +648,8 @@ class StateBody(TypedDict):
     """Units that a new hold could reserve. Always 0 for a retired row."""
     seq: int
     """The sequence number of the last feed record applied to the view."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
     storeId: str
     """The ID of the store that holds this stock."""
     version: int
@@ -748,9 +783,11 @@ WebhookUrl: TypeAlias = str
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
-    `groupId` is required. A repeated id counts once.
+    `groupId` is required. A repeated id counts once, and a kit once for each component.
     """
 
+    acceptUntil: NotRequired[str | None]
+    """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
     groupId: NotRequired[GroupId | None]
     """A group whose stores are read."""
     itemIds: list[ItemId]
@@ -760,10 +797,61 @@ class AvailabilityQuery(TypedDict):
 
 
 @final
+class CatalogCode(TypedDict):
+    """A barcode of an item in the catalog."""
+
+    code: Code
+    """The code."""
+    qty: Quantity
+    """The number of units that one scan stands for."""
+
+
+@final
+class CatalogComponent(TypedDict):
+    """A part of a kit in the catalog."""
+
+    itemId: ItemId
+    """The item that is stocked."""
+    qty: Quantity
+    """Its number of units in one kit."""
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    itemId: ItemId
+    """The item."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    kitsDigest: NotRequired[str | None]
+    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+
+
+@final
 class EventLine(TypedDict):
     """Units of one item that the store handed over."""
 
-    itemId: ItemId
+    code: NotRequired[Code | None]
+    """A barcode from the catalog, in place of `itemId`. `qty` is then multiplied by the code's quantity."""
+    itemId: NotRequired[ItemId | None]
+    """The item. A line needs it or `code`."""
     qty: Quantity
     storeId: NotRequired[StoreId | None]
     """If given, it must be the reporting store."""
@@ -817,6 +905,8 @@ class Problem(TypedDict):
     """The row's quantity in transit."""
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
+    itemId: NotRequired[str]
+    """The item that the catalog lacks, or whose entry the request contradicts."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -853,6 +943,8 @@ class Problem(TypedDict):
     """The number of commands waiting on the overloaded node."""
     received: NotRequired[int]
     """The transfer's units that have arrived."""
+    records: NotRequired[int]
+    """The archived records that a change of settings would delete."""
     remaining: NotRequired[int]
     """The transfer's units that are still in transit."""
     remainingMinor: NotRequired[int]
@@ -981,10 +1073,12 @@ class AnyStoreEvent(TypedDict):
     asOfSeq: NotRequired[int | None]
     blockId: NotRequired[HoldId | None]
     """The block that has the units of a `WASTE`."""
+    code: NotRequired[Code | None]
+    """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
     eventId: EventId
     itemId: NotRequired[ItemId | None]
-    """The item. Every type but `FULFILLMENT` and `VOID` needs it."""
+    """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
     lines: NotRequired[list[EventLine] | None]
     """The units that left in a `FULFILLMENT`."""
     occurredAt: str

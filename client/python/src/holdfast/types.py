@@ -88,11 +88,15 @@ class BatchResult(TypedDict):
     """One outcome for each command, in order."""
 
 
+Code: TypeAlias = str
+"""A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link."""
+
+
 Consistency: TypeAlias = Literal["linearizable", "local"]
 
 
 Currency: TypeAlias = str
-"""A currency's code (ISO 4217)."""
+"""A currency's code (ISO 4217), in either case. Responses have capitals."""
 
 
 Cursor: TypeAlias = str
@@ -178,6 +182,10 @@ class Digest(TypedDict):
     """The digest of all parts together."""
     transfers: str
     """The digest of the transfers."""
+
+
+EditId: TypeAlias = str
+"""The caller's id for an edit. Unique within the order. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
 Epoch: TypeAlias = str
@@ -287,6 +295,12 @@ ErrorCode: TypeAlias = Literal[
     "record_changed",
     "not_reversible",
     "already_reversed",
+    "edit_exists",
+    "unknown_code",
+    "code_in_use",
+    "kit_conflict",
+    "invalid_catalog_item",
+    "catalog_full",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -394,6 +408,12 @@ request may have taken effect.
 - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again.
 - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead.
 - `already_reversed`: The movement was already reversed, for another reason.
+- `edit_exists`: The order has an edit with this `editId` and other content.
+- `unknown_code`: No item in the catalog has the code.
+- `code_in_use`: The code belongs to another item, which `itemId` names.
+- `kit_conflict`: A kit would have a row, or would be a component.
+- `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit.
+- `catalog_full`: The catalog has reached its limit of 10 million items.
 """
 
 
@@ -443,14 +463,20 @@ HoldId: TypeAlias = str
 class HoldLine(TypedDict):
     """The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted."""
 
+    backordered: NotRequired[int | None]
+    """For an order, the part of `reserved` for which there are no goods yet. Absent if there are goods for all of it."""
     confirmed: int
     """The quantity confirmed as sold."""
+    expectedAt: NotRequired[str | None]
+    """When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them."""
     expired: int
     """The quantity freed when the hold expired."""
     granted: int
     """The quantity that was actually reserved. It is less than `requested` if the hold was only partly filled."""
     itemId: str
     """The item that this line reserves."""
+    picked: NotRequired[int | None]
+    """For an order, the part of `reserved` that is set aside. Absent if none is."""
     released: int
     """The quantity released."""
     requested: int
@@ -481,6 +507,10 @@ class IncomingTransfer(TypedDict):
 
 ItemId: TypeAlias = str
 """An item that stores sell. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+ItemName: TypeAlias = str
+"""The name of an item."""
 
 
 @final
@@ -537,6 +567,10 @@ class MemberState(TypedDict):
     """Whether the member counts towards the quorum."""
 
 
+Metadata: TypeAlias = dict[str, str]
+"""The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters."""
+
+
 @final
 class Movement(TypedDict):
     """A ledger record of one change to one stock row."""
@@ -580,6 +614,8 @@ class Movement(TypedDict):
     """The row's quantity on hand after the movement."""
     orderId: NotRequired[str | None]
     """The order that the hold belongs to, or that the units were returned from."""
+    preordered: NotRequired[int | None]
+    """The row's pre-ordered quantity after the movement. Absent if it is 0."""
     prevSeq: int
     """The sequence number of the row's previous movement, or 0 if this is the first."""
     qty: int
@@ -600,6 +636,8 @@ class Movement(TypedDict):
     """The safety stock that a policy change set."""
     seq: int
     """The record's sequence number in the ledger."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise."""
     signals: NotRequired[list[str]]
     """
     The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
@@ -630,7 +668,7 @@ class OrderUnits(TypedDict):
 
 
 Owner: TypeAlias = str
-"""The owner of a hold, as named by the caller."""
+"""The owner of a hold, as named by the caller. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
 @final
@@ -643,6 +681,8 @@ class Payment(TypedDict):
     """The ISO 4217 code of the payment's currency, such as `EUR`."""
     idempotencyKey: NotRequired[str | None]
     """The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`."""
+    partial: NotRequired[bool]
+    """Whether it is a deposit or a gift card that covers only part of the price. Absent if not."""
     paymentId: str
     """The payment provider's id for the payment."""
     status: str
@@ -651,20 +691,6 @@ class Payment(TypedDict):
 
 PaymentId: TypeAlias = str
 """The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
-
-
-@final
-class Policy(TypedDict):
-    """Changes a row's policy. An absent member stays unchanged."""
-
-    backorderLimit: NotRequired[int | None]
-    """The number of units that may be sold before they are in stock."""
-    expectedVersion: NotRequired[int | None]
-    """If set, the request is refused unless the row has this version."""
-    lowStockAt: NotRequired[int | None]
-    """The sellable quantity at or below which the row is low on stock. Null removes the level."""
-    safetyStock: NotRequired[int | None]
-    """The number of units that holds may not reserve."""
 
 
 Quantity: TypeAlias = int
@@ -689,6 +715,16 @@ class Ready(TypedDict):
     """Whether all checks pass."""
 
 
+@final
+class ReadyStore(TypedDict):
+    """A store that has picked all of its open units of an order."""
+
+    readyAt: str
+    """Since when, in RFC 3339."""
+    storeId: str
+    """The store."""
+
+
 Reason: TypeAlias = str
 """A human-readable reason for a change."""
 
@@ -697,6 +733,8 @@ Reason: TypeAlias = str
 class ReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
     occurredAt: NotRequired[str | None]
@@ -786,8 +824,12 @@ class Release(TypedDict):
 class Reserve(TypedDict):
     """Creates a single-line hold. The store and item are in the path."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    force: NotRequired[bool]
+    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
     holdId: NotRequired[HoldId | None]
     """The hold id. Generated if absent."""
     owner: NotRequired[Owner | None]
@@ -865,7 +907,9 @@ class Row(TypedDict):
     opening: int
     """The quantity on hand when the row was created."""
     oversold: bool
-    """Whether more is reserved or sold than the stock and the backorder limit cover."""
+    """Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover."""
+    preordered: NotRequired[int | None]
+    """The promised units that rest on dated deliveries. Absent if there are none."""
     received: int
     """The total received from deliveries and returns."""
     reserved: int
@@ -876,6 +920,8 @@ class Row(TypedDict):
     """The units that holds can never reserve."""
     sellable: int
     """The units that a new hold could reserve now. It is 0 for a retired row."""
+    signalBasis: NotRequired[str | None]
+    """`SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise."""
     sold: int
     """The total units sold since the row was created."""
     storeId: str
@@ -942,6 +988,10 @@ class ShortLine(TypedDict):
     """The quantity that the line asks for."""
     storeId: NotRequired[str]
     """The line's store. Absent if the line names a group."""
+
+
+SignalBasis: TypeAlias = Literal["SELLABLE", "SHELF"]
+"""The quantity that a row's signals follow."""
 
 
 @final
@@ -1105,10 +1155,12 @@ class SubscriptionRef(TypedDict):
 
 @final
 class Transfer(TypedDict):
-    """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty."""
+    """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
 
     blockId: NotRequired[str | None]
     """For goods from a block, the `holdId` of the block that their latest arrival created."""
+    excess: NotRequired[int | None]
+    """The part of `received` that arrived beyond `qty`. Absent if there is none."""
     expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339."""
     fromBlockId: NotRequired[str | None]
@@ -1137,6 +1189,14 @@ class Transfer(TypedDict):
     """The destination store."""
     transferId: str
     """The id that identifies this transfer when it is received, closed or cancelled."""
+
+
+@final
+class TransferChange(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: str | None
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
 
 
 TransferId: TypeAlias = str
@@ -1286,9 +1346,11 @@ class AuditLine2(TypedDict):
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
-    `groupId` is required. A repeated id counts once.
+    `groupId` is required. A repeated id counts once, and a kit once for each component.
     """
 
+    acceptUntil: NotRequired[str | None]
+    """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
     groupId: NotRequired[GroupId | None]
     """A group whose stores are read."""
     itemIds: list[ItemId]
@@ -1424,6 +1486,8 @@ class BatchCommandPolicy(TypedDict):
     op: Literal["policy"]
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
+    signalBasis: NotRequired[SignalBasis | None]
+    """What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit."""
     storeId: StoreId
 
 
@@ -1492,6 +1556,11 @@ class BatchCommandPayOrder(TypedDict):
     orderId: OrderId
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
+    partial: NotRequired[bool]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
     paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
@@ -1520,6 +1589,17 @@ class BatchCommandExtendOrder(TypedDict):
     orderId: OrderId
     ttlSeconds: int
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+@final
+class BatchCommandCommitOrder(TypedDict):
+    """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    op: Literal["commitOrder"]
+    orderId: OrderId
 
 
 @final
@@ -1561,6 +1641,8 @@ class BatchCommandTransfer(TypedDict):
 class BatchCommandReceiveTransfer(TypedDict):
     """Records the receipt of a transfer at its destination."""
 
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
@@ -1569,6 +1651,17 @@ class BatchCommandReceiveTransfer(TypedDict):
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
+    transferId: TransferId
+
+
+@final
+class BatchCommandChangeTransfer(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: str | None
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["changeTransfer"]
     transferId: TransferId
 
 
@@ -1675,6 +1768,15 @@ class BatchCommandRemoveDeadLetter(TypedDict):
 
 
 @final
+class BatchCommandDeleteCatalogItem(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    op: Literal["deleteCatalogItem"]
+
+
+@final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
@@ -1685,6 +1787,62 @@ class Cancel(TypedDict):
 
 
 @final
+class CatalogCode(TypedDict):
+    """A barcode of an item in the catalog."""
+
+    code: Code
+    """The code."""
+    qty: Quantity
+    """The number of units that one scan stands for."""
+
+
+@final
+class CatalogComponent(TypedDict):
+    """A part of a kit in the catalog."""
+
+    itemId: ItemId
+    """The item that is stocked."""
+    qty: Quantity
+    """Its number of units in one kit."""
+
+
+@final
+class CatalogItem(TypedDict):
+    """An item's catalog entry."""
+
+    codes: list[CatalogCode]
+    """The barcodes, as they were put."""
+    components: list[CatalogComponent]
+    """The contents of a kit. It is empty for an item that is stocked itself."""
+    itemId: ItemId
+    """The item."""
+    name: ItemName | None
+    """The name, or null if it has none."""
+
+
+@final
+class CatalogItemRef(TypedDict):
+    """The item whose catalog entry was deleted."""
+
+    itemId: ItemId
+    """The item."""
+
+
+@final
+class CatalogPage(TypedDict):
+    """One page of catalog entries."""
+
+    codeQty: NotRequired[Quantity | None]
+    """If an item was found by `code`, the number of its units that one scan of that code stands for."""
+    items: list[CatalogItem]
+    """The entries, in the order in which they were first put."""
+    kitsDigest: NotRequired[str | None]
+    """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+
+
+@final
 class Close(TypedDict):
     """Closes a transfer whose remaining units will not arrive."""
 
@@ -1692,6 +1850,24 @@ class Close(TypedDict):
     """If given, the request is refused unless this many units are in transit."""
     reason: Reason
     """The reason for the shortfall."""
+
+
+@final
+class CommitOrder(TypedDict):
+    """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
+
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+
+
+@final
+class Component(TypedDict):
+    """A part of a kit."""
+
+    itemId: ItemId
+    """The item that is stocked."""
+    qty: Quantity
+    """Its number of units in one kit."""
 
 
 @final
@@ -1805,6 +1981,16 @@ class HoldList(TypedDict):
     """The value of `after` for the next page, or null on the last page."""
     total: int
     """The number of matching holds on all pages."""
+
+
+@final
+class ItemCode(TypedDict):
+    """A barcode of an item."""
+
+    code: Code
+    """The code. The forms of one GTIN, such as UPC-A and EAN-13, are the same code."""
+    qty: NotRequired[Quantity | None]
+    """The number of units that one scan stands for, such as 12 for a case. The default is 1."""
 
 
 @final
@@ -2008,40 +2194,31 @@ class Nodes(TypedDict):
 
 
 @final
-class Order(TypedDict):
-    """An order as the API returns it, with its lines and payments."""
+class OrderCancellation(TypedDict):
+    """Committed units that were cancelled without a refund."""
 
-    expiresAt: str | None
-    """The payment deadline in RFC 3339, or null if there is none."""
-    expiresInMs: int | None
-    """Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate."""
-    fulfillment: str
-    """
-    `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
-    cancelled.
-    """
-    fulfillments: NotRequired[list[Fulfillment]]
-    """The shipments and pick-ups, oldest first. Absent if there are none."""
-    holdId: str
-    """The id of the hold that reserves the order's goods."""
-    lines: list[HoldLine]
-    """The ordered items and their quantities, one line per stock row."""
-    orderId: str
-    """The id that identifies this order in request paths."""
-    owner: str | None
-    """The owner that the stock is reserved for."""
-    payments: list[Payment]
-    """The order's payments, in the order in which they were first reported."""
-    reference: str | None
-    """An external reference, such as a document number."""
-    refundDue: bool
-    """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
-    refunds: NotRequired[list[Refund]]
-    """The refunds for units that were cancelled after payment, oldest first. Absent if there are none."""
-    returns: NotRequired[list[Return]]
-    """The returns, oldest first. Absent if there are none."""
-    status: str
-    """`PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `FULFILLED`."""
+    lines: list[OrderUnits]
+    """The cancelled units."""
+    refundId: str
+    """The `refundId` of the request, by which a retry is recognised."""
+    seq: int
+    """The sequence number of the order event that recorded it."""
+
+
+@final
+class OrderEdit(TypedDict):
+    """A change to the open units of an order."""
+
+    added: list[OrderUnits]
+    """The open units that the order gained."""
+    editId: str
+    """The caller's id for the edit."""
+    refundId: NotRequired[str | None]
+    """The refund that the edit made due. If it spans several payments, this is the first."""
+    removed: list[OrderUnits]
+    """The open units that it lost."""
+    seq: int
+    """The sequence number of the order event that recorded it."""
 
 
 @final
@@ -2056,6 +2233,8 @@ class OrderEvent(TypedDict):
     """When it was committed, in RFC 3339. `seq` gives the order."""
     currency: NotRequired[str | None]
     """The ISO 4217 code of the payment's currency, such as `EUR`."""
+    editId: NotRequired[str | None]
+    """The edit that the event records."""
     fulfillmentId: NotRequired[str | None]
     """The fulfillment that the event records."""
     holdId: str
@@ -2064,10 +2243,13 @@ class OrderEvent(TypedDict):
     """
     `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
-    `ORDER_RETURNED` or `ORDER_REVERSED`.
+    `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`.
     """
     lines: NotRequired[list[OrderUnits]]
-    """The units of that fulfillment, refund or return."""
+    """
+    The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and
+    `ORDER_READY` those of the store that is ready.
+    """
     orderId: str
     """The order that changed."""
     paymentId: NotRequired[str | None]
@@ -2083,29 +2265,9 @@ class OrderEvent(TypedDict):
     seq: int
     """The record's sequence number in the ledger."""
     status: str
-    """The order's status after the event: `PLACED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
-
-
-@final
-class OrderPage(TypedDict):
-    """A page of orders."""
-
-    next: int | None
-    """The `after` value for the next page, or null on the last page."""
-    orders: list[Order]
-    """The orders, in creation order."""
-
-
-@final
-class OrdersAtRisk(TypedDict):
-    """The open orders that compete for the stock of an oversold row."""
-
-    next: int | None
-    """The value of `after` for the next page, or null on the last page."""
-    orders: list[Order]
-    """The orders that reserve units on the row, oldest first."""
-    shortBy: int
-    """By how many units the row is oversold. If it is 0, no order is at risk."""
+    """The order's status after the event: `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`."""
+    storeIds: NotRequired[list[str]]
+    """The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version 7."""
 
 
 @final
@@ -2120,10 +2282,43 @@ class PayOrder(TypedDict):
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
+    partial: NotRequired[bool]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
     paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+@final
+class PickLine(TypedDict):
+    """The picked units of one row."""
+
+    itemId: ItemId
+    """The item. For a kit, name each component."""
+    qty: int
+    """How many open units are now set aside in total. 0 puts them all back."""
+    storeId: StoreId
+    """The store that has picked them."""
+
+
+@final
+class Policy(TypedDict):
+    """Changes a row's policy. An absent member stays unchanged."""
+
+    backorderLimit: NotRequired[int | None]
+    """The number of units that may be sold before they are in stock."""
+    expectedVersion: NotRequired[int | None]
+    """If set, the request is refused unless the row has this version."""
+    lowStockAt: NotRequired[int | None]
+    """The sellable quantity at or below which the row is low on stock. Null removes the level."""
+    safetyStock: NotRequired[int | None]
+    """The number of units that holds may not reserve."""
+    signalBasis: NotRequired[SignalBasis | None]
+    """What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit."""
 
 
 @final
@@ -2164,6 +2359,8 @@ class Problem(TypedDict):
     """The row's quantity in transit."""
     index: NotRequired[int]
     """In `failures`, the command's position in the batch, from 0."""
+    itemId: NotRequired[str]
+    """The item that the catalog lacks, or whose entry the request contradicts."""
     items: NotRequired[list[ItemTotal]]
     """The items whose totals differ from the paid order's."""
     lagMs: NotRequired[int]
@@ -2200,6 +2397,8 @@ class Problem(TypedDict):
     """The number of commands waiting on the overloaded node."""
     received: NotRequired[int]
     """The transfer's units that have arrived."""
+    records: NotRequired[int]
+    """The archived records that a change of settings would delete."""
     remaining: NotRequired[int]
     """The transfer's units that are still in transit."""
     remainingMinor: NotRequired[int]
@@ -2325,6 +2524,11 @@ class SourcedLineBody(TypedDict):
 
     allowSplit: NotRequired[bool | None]
     """Whether several stores of the group may share the line. It overrides the request's `allowSplit`."""
+    force: NotRequired[bool]
+    """
+    Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and
+    the `stock` role, and can leave the row oversold.
+    """
     groupId: NotRequired[GroupId | None]
     """The group from which the cluster chooses a store."""
     itemId: ItemId
@@ -2364,6 +2568,8 @@ AuditLine: TypeAlias = AuditLine1 | AuditLine2 | AuditLine3
 class BatchCommandReserve(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
@@ -2384,12 +2590,14 @@ class BatchCommandReserve(TypedDict):
 class BatchCommandReplaceHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
-    """The lines that the hold reserves afterwards."""
+    """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
     op: Literal["replaceHoldLines"]
 
 
@@ -2487,6 +2695,8 @@ class BatchCommandWriteOff(TypedDict):
 class BatchCommandPlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     fromHoldId: NotRequired[HoldId | None]
@@ -2498,6 +2708,8 @@ class BatchCommandPlaceOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
+    metadata: NotRequired[Metadata | None]
+    """The caller's labels, which the order keeps."""
     op: Literal["placeOrder"]
     orderId: NotRequired[OrderId | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
@@ -2511,10 +2723,21 @@ class BatchCommandPlaceOrder(TypedDict):
 
 @final
 class BatchCommandReplaceOrderLines(TypedDict):
-    """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
+    """
+    Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
+    there is an `editId`.
+    """
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    amountMinor: NotRequired[int | None]
+    """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    editId: NotRequired[EditId | None]
+    """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
@@ -2524,6 +2747,8 @@ class BatchCommandReplaceOrderLines(TypedDict):
     """The lines that the order reserves afterwards."""
     op: Literal["replaceOrderLines"]
     orderId: OrderId
+    reason: NotRequired[Reason | None]
+    """Why the order was edited. It requires `editId`."""
 
 
 @final
@@ -2545,6 +2770,8 @@ class BatchCommandCancelOrder(TypedDict):
     orderId: OrderId
     reason: NotRequired[Reason | None]
     """A free-text reason."""
+    refund: NotRequired[bool | None]
+    """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
     refundId: NotRequired[RefundId | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
@@ -2591,6 +2818,34 @@ class BatchCommandReturnOrder(TypedDict):
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
+@final
+class BatchCommandPickOrder(TypedDict):
+    """Says how many open units of a committed or paid order are set aside. No balance changes."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: NotRequired[list[PickLine] | None]
+    """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
+    op: Literal["pickOrder"]
+    orderId: OrderId
+
+
+@final
+class BatchCommandPutCatalogItem(TypedDict):
+    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+
+    codes: NotRequired[list[ItemCode]]
+    """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
+    components: NotRequired[list[Component]]
+    """The contents of a kit. A kit has no rows, and cannot be a component."""
+    idempotencyKey: NotRequired[str | None]
+    itemId: ItemId
+    name: NotRequired[ItemName | None]
+    """The name that people know the item by."""
+    op: Literal["putCatalogItem"]
+
+
 BatchCommand: TypeAlias = (
     BatchCommandReserve
     | BatchCommandReplaceHoldLines
@@ -2619,8 +2874,11 @@ BatchCommand: TypeAlias = (
     | BatchCommandExtendOrder
     | BatchCommandFulfilOrder
     | BatchCommandReturnOrder
+    | BatchCommandCommitOrder
+    | BatchCommandPickOrder
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
+    | BatchCommandChangeTransfer
     | BatchCommandCloseTransfer
     | BatchCommandCancelTransfer
     | BatchCommandReverse
@@ -2629,6 +2887,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandDeadLetter
     | BatchCommandRequeueDeadLetter
     | BatchCommandRemoveDeadLetter
+    | BatchCommandPutCatalogItem
+    | BatchCommandDeleteCatalogItem
 )
 
 
@@ -2648,8 +2908,22 @@ class CancelOrder(TypedDict):
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
+    refund: NotRequired[bool | None]
+    """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
     refundId: NotRequired[RefundId | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
+class CatalogEntry(TypedDict):
+    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+
+    codes: NotRequired[list[ItemCode]]
+    """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
+    components: NotRequired[list[Component]]
+    """The contents of a kit. A kit has no rows, and cannot be a component."""
+    name: NotRequired[ItemName | None]
+    """The name that people know the item by."""
 
 
 @final
@@ -2726,6 +3000,8 @@ class MovementPage(TypedDict):
 class NewHold(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
@@ -2744,16 +3020,106 @@ class NewHold(TypedDict):
 class NewHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     lines: list[SourcedLineBody]
-    """The lines that the hold reserves afterwards."""
+    """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
+
+
+@final
+class Order(TypedDict):
+    """An order as the API returns it, with its lines and payments."""
+
+    cancellations: NotRequired[list[OrderCancellation]]
+    """The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none."""
+    committedAt: NotRequired[str | None]
+    """When the order was committed without a payment, in RFC 3339."""
+    createdAt: NotRequired[str | None]
+    """When the order was placed, in RFC 3339. Absent on orders from before model version 7."""
+    edits: NotRequired[list[OrderEdit]]
+    """The edits, oldest first. Absent if there are none."""
+    expiresAt: str | None
+    """The payment deadline in RFC 3339, or null if there is none."""
+    expiresInMs: int | None
+    """Milliseconds until the deadline. This is exact, whereas `expiresAt` is approximate."""
+    fulfillment: str
+    """
+    `IMMEDIATE` or `DEFERRED`. Of a paid deferred order's lines, `reserved` is open, `confirmed` is fulfilled and `released` is
+    cancelled.
+    """
+    fulfillments: NotRequired[list[Fulfillment]]
+    """The shipments and pick-ups, oldest first. Absent if there are none."""
+    holdId: str
+    """The id of the hold that reserves the order's goods."""
+    lines: list[HoldLine]
+    """The ordered items and their quantities, one line per stock row."""
+    metadata: NotRequired[dict[str, str]]
+    """The caller's labels. Absent if there are none."""
+    orderId: str
+    """The id that identifies this order in request paths."""
+    owner: str | None
+    """The owner that the stock is reserved for."""
+    paidAt: NotRequired[str | None]
+    """When the payment that is not `partial` was accepted, in RFC 3339."""
+    payments: list[Payment]
+    """The order's payments, in the order in which they were first reported."""
+    ready: NotRequired[list[ReadyStore]]
+    """The stores that have picked all of their open units. Absent if there are none."""
+    reference: str | None
+    """An external reference, such as a document number."""
+    refundDue: bool
+    """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
+    refunds: NotRequired[list[Refund]]
+    """The refunds for units that were cancelled after payment, oldest first. Absent if there are none."""
+    returns: NotRequired[list[Return]]
+    """The returns, oldest first. Absent if there are none."""
+    status: str
+    """
+    `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
+    `COMMITTED` or `FULFILLED`.
+    """
+
+
+@final
+class OrderPage(TypedDict):
+    """A page of orders."""
+
+    next: int | None
+    """The `after` value for the next page, or null on the last page."""
+    orders: list[Order]
+    """The orders, in creation order."""
+
+
+@final
+class OrderPicks(TypedDict):
+    """Says how many open units of a committed or paid order are set aside. No balance changes."""
+
+    ifHoldId: NotRequired[HoldId | None]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: NotRequired[list[PickLine] | None]
+    """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
+
+
+@final
+class OrdersAtRisk(TypedDict):
+    """The open orders that compete for the stock of an oversold row."""
+
+    next: int | None
+    """The value of `after` for the next page, or null on the last page."""
+    orders: list[Order]
+    """The orders that reserve units on the row, oldest first."""
+    shortBy: int
+    """By how many units the row is oversold. If it is 0, no order is at risk."""
 
 
 @final
 class PlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
     fromHoldId: NotRequired[HoldId | None]
@@ -2764,6 +3130,8 @@ class PlaceOrder(TypedDict):
     """The id of the order's new hold. Without it, one is generated."""
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
+    metadata: NotRequired[Metadata | None]
+    """The caller's labels, which the order keeps."""
     orderId: NotRequired[OrderId | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
     owner: NotRequired[Owner | None]
@@ -2776,16 +3144,29 @@ class PlaceOrder(TypedDict):
 
 @final
 class ReplaceOrderLines(TypedDict):
-    """Replaces an order's lines, all or nothing. After payment, the lines restate the open units with the same item totals."""
+    """
+    Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
+    there is an `editId`.
+    """
 
+    acceptUntil: NotRequired[str | None]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
+    amountMinor: NotRequired[int | None]
+    """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    editId: NotRequired[EditId | None]
+    """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
+    reason: NotRequired[Reason | None]
+    """Why the order was edited. It requires `editId`."""
 
 
 @final

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import Any, Self
 
 from holdfast import types
+from holdfast._async.catalog import AsyncCatalog
 from holdfast._async.holds import AsyncHolds
 from holdfast._async.ledger import AsyncLedger
 from holdfast._async.orders import AsyncOrders
@@ -17,7 +18,9 @@ from holdfast._core.calls import Call, CallOptions, Consistency, Query, header_v
 from holdfast._io.backends import AsyncBackend
 
 
-class AsyncClient(AsyncStock, AsyncHolds, AsyncOrders, AsyncTransfers, AsyncLedger, AsyncSubscriptions):
+class AsyncClient(
+    AsyncStock, AsyncCatalog, AsyncHolds, AsyncOrders, AsyncTransfers, AsyncLedger, AsyncSubscriptions
+):
     """A client for one cluster. Create one and share it; it connects at the first request.
 
     Every typed write takes effect once. Its idempotency key and its missing ids are generated before the

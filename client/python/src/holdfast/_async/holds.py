@@ -133,7 +133,7 @@ class AsyncHolds(AsyncBase):
     async def replace_hold_lines(
         self, hold_id: str, body: types.NewHoldLines, *, idempotency_key: str | None = None
     ) -> types.Hold:
-        """Replaces a cart's lines, all or nothing. The hold keeps its id and deadline."""
+        """Replaces a cart's lines, all or nothing. The hold keeps its id and deadline, even with no lines."""
         call = write("PUT", route("/holds/{}/lines", hold_id), body, idempotency_key)
         return await self._send(types.Hold, call)
 

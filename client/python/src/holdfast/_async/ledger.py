@@ -51,6 +51,7 @@ class AsyncLedger(AsyncBase):
         """Follows the change feed after a cursor. Without one, it starts when the feed is opened.
 
         Each record arrives once and in order, even when nodes fail. An empty filter matches everything.
+        With `stores`, the order events of those stores arrive only if `kinds` names them.
         """
         filters = {"storeId": stores, "itemId": items, "kind": kinds, "signal": signals}
         reader = FeedReader(after, {name: as_list(it) for name, it in filters.items()}, self._options)

@@ -1,4 +1,4 @@
-"""Orders, payments, fulfillment and returns."""
+"""Orders, payments, picks, fulfillment and returns."""
 
 from collections.abc import AsyncIterator
 
@@ -24,10 +24,21 @@ class AsyncOrders(AsyncBase):
         store_id: str | None = None,
         item_id: str | None = None,
         reference: str | None = None,
+        owner: str | None = None,
+        created_before: str | None = None,
+        ready_before: str | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncIterator[types.Order]:
-        """Iterates over the matching orders, oldest first."""
-        query = {"status": status, "storeId": store_id, "itemId": item_id, "reference": reference}
+        """Iterates over the matching orders, oldest first. The times are in RFC 3339."""
+        query = {
+            "status": status,
+            "storeId": store_id,
+            "itemId": item_id,
+            "reference": reference,
+            "owner": owner,
+            "createdBefore": created_before,
+            "readyBefore": ready_before,
+        }
         return self._pages("/orders", "orders", query, page_size)
 
     def orders_at_risk(
@@ -39,7 +50,10 @@ class AsyncOrders(AsyncBase):
     async def replace_order_lines(
         self, order_id: str, body: types.ReplaceOrderLines, *, idempotency_key: str | None = None
     ) -> types.Order:
-        """Replaces an unpaid order's lines, or moves a paid deferred order's open units to other stores."""
+        """Replaces an unpaid order's lines, or moves a paid or committed order's open units to other stores.
+
+        With an `editId`, it may also substitute, add or remove open units, and make a refund due.
+        """
         call = write("PUT", route("/orders/{}/lines", order_id), body, idempotency_key, {"holdId": "H"})
         return await self._send(types.Order, call)
 
@@ -59,10 +73,24 @@ class AsyncOrders(AsyncBase):
         call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
+    async def commit_order(
+        self, order_id: str, body: types.CommitOrder | None = None, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Commits a deferred order without a payment, as for cash on delivery. It no longer expires."""
+        call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def pick_order(
+        self, order_id: str, body: types.OrderPicks | None = None, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Records that all open units are set aside, or sets the picked total of each of `lines`."""
+        call = write("POST", route("/orders/{}/picks", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
     async def cancel_order(
         self, order_id: str, body: types.CancelOrder | None = None, *, idempotency_key: str | None = None
     ) -> types.Order:
-        """Cancels all open units, or only `lines`. After payment, this makes a refund due."""
+        """Cancels all open units, or only `lines`. Once paid, a refund is due unless `refund` is False."""
         call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
@@ -76,7 +104,7 @@ class AsyncOrders(AsyncBase):
     async def fulfil_order(
         self, order_id: str, body: types.NewFulfillment, *, idempotency_key: str | None = None
     ) -> types.Order:
-        """Records that all open units of a paid deferred order have left, or only `lines`."""
+        """Records that all open units of a paid or committed deferred order have left, or only `lines`."""
         call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 

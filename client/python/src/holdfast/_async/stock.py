@@ -72,7 +72,7 @@ class AsyncStock(AsyncBase):
     async def set_policy(
         self, store_id: str, item_id: str, body: types.Policy, *, idempotency_key: str | None = None
     ) -> types.Row:
-        """Sets the safety stock, backorder limit or low-stock level. Absent fields stay unchanged."""
+        """Sets the safety stock, backorder limit, low-stock level or signal basis. Absent fields are kept."""
         call = write("PUT", row_route(store_id, item_id, "/policy"), body, idempotency_key)
         return await self._send(types.Row, call)
 

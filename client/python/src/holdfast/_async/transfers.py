@@ -41,6 +41,13 @@ class AsyncTransfers(AsyncBase):
         }
         return self._pages("/transfers", "transfers", query, page_size)
 
+    async def change_transfer(
+        self, transfer_id: str, body: types.TransferChange, *, idempotency_key: str | None = None
+    ) -> types.Transfer:
+        """Changes when an open transfer is expected. None makes it undated, so it cannot be pre-ordered."""
+        call = write("PATCH", route("/transfers/{}", transfer_id), body, idempotency_key)
+        return await self._send(types.Transfer, call)
+
     async def receive_transfer(
         self,
         transfer_id: str,
@@ -48,7 +55,7 @@ class AsyncTransfers(AsyncBase):
         *,
         idempotency_key: str | None = None,
     ) -> types.Transfer:
-        """Records the arrival of all units in transit, or only of `qty`."""
+        """Records the arrival of all units in transit, or of `qty`, which `allowExcess` lets exceed them."""
         call = write("POST", route("/transfers/{}/receive", transfer_id), body, idempotency_key)
         return await self._send(types.Transfer, call)
 

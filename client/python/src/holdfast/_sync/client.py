@@ -10,6 +10,7 @@ from holdfast import types
 from holdfast._core import settings
 from holdfast._core.calls import Call, CallOptions, Consistency, Query, header_value, untyped
 from holdfast._io.backends import SyncBackend
+from holdfast._sync.catalog import Catalog
 from holdfast._sync.holds import Holds
 from holdfast._sync.ledger import Ledger
 from holdfast._sync.orders import Orders
@@ -18,7 +19,7 @@ from holdfast._sync.subscriptions import Subscriptions
 from holdfast._sync.transfers import Transfers
 
 
-class Client(Stock, Holds, Orders, Transfers, Ledger, Subscriptions):
+class Client(Stock, Catalog, Holds, Orders, Transfers, Ledger, Subscriptions):
     """A client for one cluster. Create one and share it; it connects at the first request.
 
     Every typed write takes effect once. Its idempotency key and its missing ids are generated before the

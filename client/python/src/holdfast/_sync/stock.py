@@ -73,7 +73,7 @@ class Stock(Base):
     def set_policy(
         self, store_id: str, item_id: str, body: types.Policy, *, idempotency_key: str | None = None
     ) -> types.Row:
-        """Sets the safety stock, backorder limit or low-stock level. Absent fields stay unchanged."""
+        """Sets the safety stock, backorder limit, low-stock level or signal basis. Absent fields are kept."""
         call = write("PUT", row_route(store_id, item_id, "/policy"), body, idempotency_key)
         return self._send(types.Row, call)
 

@@ -1,0 +1,13 @@
+"""The result of a barcode look-up, which the blocking and the asyncio client share."""
+
+from dataclasses import dataclass
+
+from holdfast import types
+
+
+@dataclass(frozen=True)
+class CodeMatch:
+    """The item that a barcode belongs to. One scan stands for `qty` of its units."""
+
+    item: types.CatalogItem
+    qty: int

@@ -1,0 +1,50 @@
+# Generated from holdfast/_async/catalog.py. Do not edit: run scripts/sdk-python generate.
+"""The catalog: the names, barcodes and components of items."""
+
+from collections.abc import Iterator
+
+from holdfast import types
+from holdfast._core.calls import route, write
+from holdfast._core.catalog import CodeMatch
+from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast.errors import InvalidRequestError
+
+
+class Catalog(Base):
+    def put_catalog_item(
+        self, item_id: str, body: types.CatalogEntry, *, idempotency_key: str | None = None
+    ) -> types.CatalogItem:
+        """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
+        call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
+        return self._send(types.CatalogItem, call)
+
+    def catalog_item(self, item_id: str) -> types.CatalogItem:
+        """Returns an item's catalog entry."""
+        return self._send(types.CatalogItem, self._read(route("/catalog/{}", item_id)))
+
+    def item_with_code(self, code: str) -> CodeMatch | None:
+        """Looks up a scanned barcode. Returns None if no item has it."""
+        # An absent parameter would list the whole catalog, and its first entry would pass for the match.
+        if not isinstance(code, str):
+            raise InvalidRequestError(f"code must be a string, got {type(code).__name__}")
+        page = self._send(types.CatalogPage, self._read("/catalog", {"code": code}))
+        return CodeMatch(page["items"][0], page.get("codeQty") or 1) if page["items"] else None
+
+    def catalog(
+        self, *, q: str | None = None, kits: bool = False, page_size: int = PAGE_SIZE
+    ) -> Iterator[types.CatalogItem]:
+        """Iterates over catalog entries in the order in which they were first put.
+
+        Args:
+            q: Only items with a word in their name that starts with each of these words.
+            kits: Only kits.
+            page_size: The number of entries in one response.
+        """
+        return self._pages("/catalog", "items", {"q": q or None, "kits": kits or None}, page_size)
+
+    def delete_catalog_item(
+        self, item_id: str, *, idempotency_key: str | None = None
+    ) -> types.CatalogItemRef:
+        """Deletes an item's catalog entry, and keeps its rows."""
+        call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
+        return self._send(types.CatalogItemRef, call)
