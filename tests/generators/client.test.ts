@@ -60,6 +60,13 @@ test("the order service places an order and refuses the next", async () => {
   assert.equal(available, 1);
 });
 
+test("a barcode finds its catalog entry", async () => {
+  const params = { path: { itemId: "TS-CASE" } };
+  const put = await node.PUT("/catalog/{itemId}", { params, body: { codes: [{ code: "ts-case", qty: 6 }] } });
+  const { data } = await node.GET("/catalog", { params: { query: { code: "ts-case" } } });
+  assert.deepEqual([data?.items, data?.codeQty], [[put.data], 6]);
+});
+
 test("an aborted batch has typed failures", async () => {
   const row = await createRow("batch", 1);
   const receipt = await node.POST("/batch", { body: { commands: [{ op: "receive", ...row, qty: 1 }] } });

@@ -7,7 +7,7 @@ import ssl
 import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
-from datetime import datetime
+from datetime import UTC, datetime
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from types import ModuleType
@@ -21,6 +21,7 @@ from node_client.api.availability import availability
 from node_client.api.batches import batch
 from node_client.api.blocks import create_block, write_off
 from node_client.api.callers import api_keys, create_api_key, who_am_i
+from node_client.api.catalog import catalog, put_catalog_item
 from node_client.api.cluster import archive_status, audit, nodes, refusals, status
 from node_client.api.groups import set_group
 from node_client.api.holds import confirm_hold, create_hold, open_holds, release_hold
@@ -28,9 +29,17 @@ from node_client.api.movements import history, movements, snapshot
 from node_client.api.service import ready
 from node_client.api.settings import settings
 from node_client.api.stock import adjust, create_sku, receive, remove_row, reserve, row, rows_of_store
-from node_client.api.transfers import create_transfer, receive_transfer
+from node_client.api.transfers import change_transfer, create_transfer, receive_transfer
 from order_client import models as order_models
-from order_client.api.orders import fulfil_order, orders, pay_order, place_order, replace_order_lines
+from order_client.api.orders import (
+    commit_order,
+    fulfil_order,
+    orders,
+    pay_order,
+    pick_order,
+    place_order,
+    replace_order_lines,
+)
 from sync_client import models as sync_models
 from sync_client.api.events import take_events
 from sync_client.api.sinks import sinks
@@ -134,6 +143,23 @@ class Node(ClientTest):
         self.assert_problem(problem, "over_receipt")
         self.assertEqual(problem.remaining, 2)
 
+    def test_a_delivery_is_redated_and_undated(self) -> None:
+        body = models.NewTransfer(item_id="A", to_store_id=self.store, qty=2, supplier="Acme")
+        transfer_id = create_transfer.sync(client=self.node, body=body).transfer_id
+        dated = models.TransferChange(expected_at=datetime(2099, 1, 2, tzinfo=UTC))
+        self.assertIn("2099-01-02", str(change_transfer.sync(transfer_id, client=self.node, body=dated).expected_at))
+        undated = models.TransferChange(expected_at=None)
+        self.assertFalse(change_transfer.sync(transfer_id, client=self.node, body=undated).expected_at)
+
+    def test_a_barcode_finds_its_one_item(self) -> None:
+        entry = models.CatalogEntry(name="Mug", codes=[models.ItemCode(code="4006381333931", qty=6)])
+        item = put_catalog_item.sync("MUG", client=self.node, body=entry)
+        page = catalog.sync(client=self.node, code="04006381333931")
+        self.assertEqual((page.items, page.code_qty), ([item], 6))
+        problem = put_catalog_item.sync("CUP", client=self.node, body=entry)
+        self.assert_problem(problem, "code_in_use")
+        self.assertEqual(problem.item_id, "MUG")
+
     def test_an_aborted_batch_lists_its_failures(self) -> None:
         command = models.ReserveCommand(
             op="reserve", lines=[models.SourcedLineBody(item_id="A", qty=2, store_id=self.store)]
@@ -185,6 +211,20 @@ class OrderService(ClientTest):
 
         records = movements.sync(client=self.node, limit=10_000).movements
         self.assertEqual({type(record) for record in records}, {models.Movement, models.OrderEvent})
+
+    def test_an_order_is_committed_and_picked(self) -> None:
+        client = self.connect(order_client, "HOLDFAST_ORDER")
+        body = order_models.PlaceOrder(
+            lines=self.lines(2),
+            fulfillment=order_models.PlaceOrderFulfillmentType0.DEFERRED,
+            metadata=order_models.Metadata.from_dict({"channel": "phone"}),
+        )
+        order_id = place_order.sync(client=client, body=body).order_id
+        self.assertEqual(commit_order.sync(order_id, client=client).metadata["channel"], "phone")
+        picked = pick_order.sync(order_id, client=client)
+        self.assertEqual((picked.lines[0].picked, picked.ready[0].store_id), (2, self.store))
+        ready = orders.sync(client=client, store_id=self.store, ready_before=datetime(2099, 1, 2, tzinfo=UTC))
+        self.assertEqual(ready.orders, [picked])
 
     def test_unknown_and_insufficient_credentials(self) -> None:
         body = order_models.PlaceOrder(lines=self.lines(1))
