@@ -328,9 +328,9 @@ impl Inventory {
     ) -> impl Fn(&Hold) -> bool + use<'_> {
         let is_wanted = self.row_test(stores, item);
         // An emptied cart has no line, and is listed only where no line is asked for.
-        let takes_any = stores.is_none() && item.is_none() && !only_reserved;
+        let is_unfiltered = stores.is_none() && item.is_none();
         move |hold| {
-            takes_any
+            (is_unfiltered && hold.lines.iter().next().is_none())
                 || hold.lines.iter().any(|line| (!only_reserved || line.reserved > 0) && is_wanted(line.row))
         }
     }

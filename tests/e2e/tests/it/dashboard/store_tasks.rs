@@ -338,13 +338,14 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
 #[tokio::test]
 async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
     let Some(mut page) = StorePage::start(&[("S1", "TEA", 5), ("S2", "TEA", 0)]).await else { return };
-    page.paid_order("WEB-1", &[line("S1", "TEA", 2)]).await;
+    let order = page.paid_order("WEB-1", &[line("S1", "TEA", 2)]).await;
+    // The list offers to fulfil blocked units only if they were picked before.
+    page.admin.post(&format!("{order}/picks"), json!({})).await.expect(200);
+    create_block(&page, "TEA", 5).await;
+    page.admin.post(&format!("{TEA}/sale"), json!({"qty": 1})).await.expect(200);
     let key = page.create_key("floor", &["stock"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
     page.click("[data-action=fulfil]").await;
-    // The list offers no fulfillment of blocked units, so they are blocked while the dialog is open.
-    create_block(&page, "TEA", 5).await;
-    page.admin.post(&format!("{TEA}/sale"), json!({"qty": 1})).await.expect(200);
     page.submit().await;
     page.shows("dialog .said", "Nothing was saved. This would take blocked units of TEA").await;
     page.cancel().await;
