@@ -29,10 +29,12 @@ pub fn check(app: &App, uri: &Uri, requests: &[Request]) -> Result<(), Problem> 
     if changes.is_empty() {
         return Ok(());
     }
-    let Err(loss) = check_floors(app, &changes).and_then(|()| check_archive(app, &changes)) else {
+    // A query without this parameter is ignored, as in earlier releases.
+    let is_named = uri.query().is_some_and(|query| query.contains(ACCEPT_DATA_LOSS));
+    if is_named && parse_query(uri, &[ACCEPT_DATA_LOSS])?.boolean(ACCEPT_DATA_LOSS)? {
         return Ok(());
-    };
-    if parse_query(uri, &[ACCEPT_DATA_LOSS])?.boolean(ACCEPT_DATA_LOSS)? { Ok(()) } else { Err(loss) }
+    }
+    check_floors(app, &changes).and_then(|()| check_archive(app, &changes))
 }
 
 fn check_archive(app: &App, changes: &[ConfigChange]) -> Result<(), Problem> {
