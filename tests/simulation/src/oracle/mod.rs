@@ -50,7 +50,7 @@ use storefront_ledger::StorefrontLedger;
 use time::Time;
 use votes::Votes;
 
-/// A leadership transfer within this time of a check of the target's archive is counted in `ARCHIVE_HANDOVERS`.
+/// A leadership transfer within this time of two checks of its target is counted in `ARCHIVE_HANDOVERS`.
 const HANDOVER_NANOS: u64 = 200_000_000;
 
 /// A cheaply cloneable handle to the checks of one simulation.
@@ -69,8 +69,8 @@ struct Inner {
     attempts: Mutex<Attempts>,
     votes: Mutex<Votes>,
     time: Mutex<Time>,
-    /// The last member that was found to have a complete archive, and when, in nanoseconds.
-    ready_successor: Mutex<Option<(NodeId, u64)>>,
+    /// The members that recently said that they can accept every write, each with the time in nanoseconds.
+    ready_successors: Mutex<Vec<(NodeId, u64)>>,
 }
 
 /// The result of reading one row.
@@ -99,7 +99,7 @@ impl Oracle {
             attempts: Mutex::default(),
             votes: Mutex::default(),
             time: Mutex::default(),
-            ready_successor: Mutex::default(),
+            ready_successors: Mutex::default(),
         }))
     }
 
@@ -239,13 +239,13 @@ impl Oracle {
         self.count_handover(to, response);
     }
 
+    /// A leader that hands over by itself asks its successor twice whether it is ready: to choose it, and as in every transfer.
     fn count_handover(&self, member: NodeId, response: &PeerResponse) {
-        let mut ready = self.0.ready_successor.lock();
+        let mut ready = self.0.ready_successors.lock();
+        ready.retain(|(_, at)| sim_nanos() - at < HANDOVER_NANOS);
         match response {
-            PeerResponse::ArchiveHealth(health) if health.is_ready => *ready = Some((member, sim_nanos())),
-            PeerResponse::TransferTaken
-                if ready.take().is_some_and(|(to, at)| to == member && sim_nanos() - at < HANDOVER_NANOS) =>
-            {
+            PeerResponse::Impediment(None) => ready.push((member, sim_nanos())),
+            PeerResponse::TransferTaken if ready.drain(..).filter(|(to, _)| *to == member).count() > 1 => {
                 self.0.world.cover(|coverage| coverage.count(ARCHIVE_HANDOVERS, 1));
             }
             _ => {}
