@@ -259,6 +259,9 @@ pub struct CancelArgs {
     /// Free the stock and owe nothing, as after a chargeback
     #[arg(long, conflicts_with_all = ["amount_minor", "currency"])]
     no_refund: bool,
+    /// A payment that the bank has taken back, so that only the others are refunded. Repeat for several
+    #[arg(long, value_name = "PAYMENT")]
+    charged_back: Vec<PaymentId>,
     /// Amount to refund, in the currency's minor unit. Cancelling a whole order defaults to the payment's amount
     #[arg(long, requires = "currency")]
     amount_minor: Option<u64>,
@@ -404,6 +407,7 @@ impl CancelArgs {
         (body.amount_minor, body.currency, body.if_hold_id) =
             (self.amount_minor, self.currency, self.if_hold);
         body.refund = self.no_refund.then_some(false);
+        body.charged_back = Some(self.charged_back).filter(|payments| !payments.is_empty());
         client.cancel_order_lines(self.order, body).await
     }
 }

@@ -151,6 +151,10 @@ open_requests! {
         /// With `false`, the stock is freed and nothing is owed, as after a chargeback.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund: Option<bool>,
+        /// The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
+        /// refunded as usual.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        charged_back: Option<Vec<PaymentId>>,
     }
 
     /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
@@ -334,6 +338,9 @@ impl CancelOrder {
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
         let mut options = only_if(CommandOptions::default(), self.if_hold_id, self.if_open_qty);
         options.no_refund = self.refund == Some(false);
+        options.charged_back = self.charged_back.unwrap_or_default();
+        options.charged_back.sort_unstable();
+        options.charged_back.dedup();
         if options.no_refund && self.amount_minor.is_some() {
             return Err("amountMinor cannot be combined with refund: false".to_owned());
         }

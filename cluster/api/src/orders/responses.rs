@@ -180,6 +180,7 @@ impl From<&OrderView> for Order {
         let payment = |payment: &PaymentView| Payment {
             idempotency_key: order.refund_key(&Owed::Payment(payment.id.clone())),
             partial: progress.deposits.contains(&payment.id),
+            charged_back: progress.charged_back.contains(&payment.id),
             ..payment.into()
         };
         let refund = |refund: &holdfast_model::Refund| Refund {
@@ -237,6 +238,9 @@ pub struct Payment {
     /// Whether it is a deposit or a gift card that covers only part of the price. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub partial: bool,
+    /// Whether a cancellation has named it as taken back by the buyer's bank. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub charged_back: bool,
 }
 
 impl From<&PaymentView> for Payment {
@@ -248,6 +252,7 @@ impl From<&PaymentView> for Payment {
             currency: payment.amount.map(|amount| amount.currency().to_string()),
             idempotency_key: None,
             partial: false,
+            charged_back: false,
         }
     }
 }

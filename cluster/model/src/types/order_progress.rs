@@ -17,6 +17,8 @@ pub struct OrderProgress {
     pub committed_at: Option<UtcMillis>,
     /// The successful payments that were reported as partial.
     pub deposits: Vec<PaymentId>,
+    /// The accepted payments that the buyer's bank has taken back.
+    pub charged_back: Vec<PaymentId>,
     /// The edits, oldest first.
     pub edits: Vec<Edit>,
     /// The cancellations of committed units for which nothing is owed, oldest first.

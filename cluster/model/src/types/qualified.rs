@@ -9,7 +9,7 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
-    Command, HoldId, LetterBody, Metadata, Request, RowKey, SignalBasis, StoreId, Target, UtcMillis, codec,
+    Command, HoldId, LetterBody, Metadata, PaymentId, Request, RowKey, SignalBasis, StoreId, Target, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -41,6 +41,8 @@ pub struct CommandOptions {
     pub partial: bool,
     /// Whether a cancellation owes nothing, as after a chargeback.
     pub no_refund: bool,
+    /// The payments that the buyer's bank has taken back. A cancellation refunds only the others.
+    pub charged_back: Vec<PaymentId>,
     /// Whether a receipt may exceed what is in transit.
     pub allow_excess: bool,
     /// The quantity that a row's signals follow from now on.

@@ -85,6 +85,7 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     options.metadata = labels.collect::<BTreeMap<_, _>>().try_into()?;
     options.partial = args.flag("deposit");
     options.no_refund = args.flag("no_refund");
+    options.charged_back = args.all("charged_back")?;
     options.allow_excess = args.flag("excess");
     options.signal_basis = args
         .take("basis")

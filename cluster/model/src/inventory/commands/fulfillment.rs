@@ -177,9 +177,9 @@ impl Inventory {
         let is_waived = step.options.no_refund;
         #[cfg(feature = "planted-bugs")]
         let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
-        let has_money = order.accepted().next().is_some();
+        let has_money = order.refundable().next().is_some();
         let claims_deposits = request.amount.is_some_and(|amount| has_money || amount.minor_units() > 0);
-        if is_waived || !(order.is_paid() || claims_deposits) {
+        if is_waived || !((order.is_paid() && has_money) || claims_deposits) {
             return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
         }
         let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
@@ -213,7 +213,7 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Releases `lines` of an order that is unpaid, or whose caller has waived the refund.
+    /// Releases `lines` of an order that is unpaid or wholly charged back, or whose caller has waived the refund.
     fn cancel_unrefunded(
         &mut self,
         step: &mut Step,

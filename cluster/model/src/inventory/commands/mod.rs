@@ -9,6 +9,7 @@ mod archive;
 mod block;
 mod cart;
 mod catalog;
+mod chargebacks;
 mod content;
 mod dating;
 mod edits;

@@ -74,7 +74,8 @@ impl Inventory {
             OrderAction::CancelLines { refund, lines, amount, reason } => {
                 let request =
                     CancelRequest { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount, key };
-                self.cancel_lines(step, Attribution { reason: reason.as_ref(), ..by }, id, request)
+                let by = Attribution { reason: reason.as_ref(), ..by };
+                self.with_chargebacks(step, id, |this, step| this.cancel_lines(step, by, id, request))
             }
             OrderAction::Commit => self.commit_order(step, by, id),
             OrderAction::Edit(request) => {
@@ -86,7 +87,8 @@ impl Inventory {
                 self.take_back(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
             }
             OrderAction::Cancel { reason } => {
-                self.cancel_order(step, Attribution { reason: reason.as_ref(), ..by }, id)
+                let by = Attribution { reason: reason.as_ref(), ..by };
+                self.with_chargebacks(step, id, |this, step| this.cancel_order(step, by, id))
             }
             OrderAction::Refund { payment } => self.refund(step, by, id, payment),
         }

@@ -195,7 +195,7 @@ impl Inventory {
 
     /// Makes what is left of the deposits of an order due for a refund, because it has ended unpaid.
     pub(super) fn refund_deposits(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
-        let deposits: Vec<Payment> = self.orders.get(ix).accepted().cloned().collect();
+        let deposits: Vec<Payment> = self.orders.get(ix).refundable().cloned().collect();
         for deposit in deposits {
             let order = self.orders.get(ix);
             if order.refunds().iter().all(|refund| refund.payment != deposit.id) {

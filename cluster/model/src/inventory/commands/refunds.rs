@@ -26,7 +26,10 @@ pub type Share = (PaymentId, Option<Amount>);
 /// and the sum of either stays within the payments.
 pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> Result<Vec<Share>, Refusal> {
     let deposits = order.accepted().rev().filter(|payment| order.progress().deposits.contains(&payment.id));
-    let payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
+    let mut payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
+    let (is_shared, charged_back) = (payments.len() > 1, &order.progress().charged_back);
+    payments.retain(|payment| !charged_back.contains(&payment.id));
+    let refunds = || order.refunds().iter().filter(|refund| !charged_back.contains(&refund.payment));
     // The deposits of an unpaid order can be refunded in part once it is committed, if their amounts are known.
     let is_refundable =
         |first: &&&Payment| order.is_paid() || (order.awaits_fulfillment() && first.amount.is_some());
@@ -41,9 +44,9 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
     let is_total_known = payments.iter().all(|payment| payment.amount.is_some());
     let ends_order = ends_order && is_total_known;
     let only = |amount| Ok(vec![(first.id.clone(), amount)]);
-    let has_unpriced = order.refunds().iter().any(|refund| refund.amount.is_none());
+    let has_unpriced = refunds().any(|refund| refund.amount.is_none());
     let has_priced =
-        order.refunds().iter().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
+        refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
     let rests = payments.iter().map(|payment| (payment.id.clone(), unclaimed(order, payment)));
     let rests: Vec<Share> =
         rests.filter(|(_, rest)| rest.is_none_or(|rest| rest.minor_units() > 0)).collect();
@@ -62,9 +65,9 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
         None if has_priced && rests.is_empty() => only(Some(remaining)),
         None if has_unpriced => only(None),
         None if ends_order && rests.is_empty() => only(Some(remaining)),
-        None if ends_order && (has_priced || order.refunds().is_empty()) => Ok(rests),
+        None if ends_order && (has_priced || refunds().next().is_none()) => Ok(rests),
         // A refund without an amount names one payment, which may be smaller than the price of its lines.
-        None if has_priced || (payments.len() > 1 && is_total_known) => {
+        None if has_priced || (is_shared && is_total_known) => {
             Err(Refusal::RefundsMixed { remaining, needs_amount: true })
         }
         None => only(None),

@@ -153,6 +153,11 @@ impl Order {
         self.status == OrderStatus::Committed || (self.status == OrderStatus::Paid && self.is_deferred())
     }
 
+    /// The accepted payments that have not been charged back.
+    pub fn refundable(&self) -> impl Iterator<Item = &Payment> {
+        self.accepted().filter(|payment| !self.progress().charged_back.contains(&payment.id))
+    }
+
     /// The accepted payments that are not deposits. There is at most one.
     pub fn final_payments(&self) -> impl Iterator<Item = &Payment> {
         self.accepted().filter(|payment| !self.progress().deposits.contains(&payment.id))

@@ -33,6 +33,7 @@ impl Show for Backorder {
 pub fn progress_lines(progress: &OrderProgress) -> Vec<String> {
     let labels = progress.metadata.as_map().iter().map(|(key, value)| format!("label {key}={value}"));
     let deposits = progress.deposits.iter().map(|payment| format!("deposit {payment}"));
+    let deposits = deposits.chain(progress.charged_back.iter().map(|id| format!("charged back {id}")));
     let edits = progress.edits.iter().map(|edit| {
         let refund = if_some("refund", edit.refund.as_ref());
         format!(
