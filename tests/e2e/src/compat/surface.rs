@@ -37,7 +37,9 @@ impl Surface {
         let mut commands = CommandLines::default();
         commands.add(bin, &["holdfast"]);
         let mut facts = scripts::facts(scripts_dir);
-        for program in SERVICES.map(|service| format!("holdfast-{service}")) {
+        // Releases 0.1 and 0.2 have no agent.
+        let agent = bin.join("holdfast-agent").exists().then_some("agent");
+        for program in SERVICES.into_iter().chain(agent).map(|service| format!("holdfast-{service}")) {
             commands.add(bin, &[&program]);
             let keys = config_keys(&bin.join(&program), work.path());
             facts.extend(keys.iter().map(|key| format!("config-file {program} {key}")));

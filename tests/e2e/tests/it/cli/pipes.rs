@@ -69,7 +69,7 @@ async fn watch_ends_when_its_reader_leaves_an_idle_feed() {
 
 #[tokio::test]
 async fn every_program_survives_a_closed_pipe_for_help_completions_and_errors() {
-    for program in ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync"] {
+    for program in ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync", "holdfast-agent"] {
         for args in [&["--help"][..], &["--version"], &["completions", "bash"]] {
             assert_quiet(Command::new(binary(program)).args(args)).await;
         }

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_api::ErrorCode;
-use holdfast_e2e::{Cluster, Http, OrderService, Sync, binary};
+use holdfast_e2e::{Agent, Cluster, Http, OrderService, Sync, binary};
 use holdfast_model::Setting;
 use serde_json::json;
 
-const SERVICES: [&str; 3] = ["holdfast-node", "holdfast-order", "holdfast-sync"];
+const SERVICES: [&str; 4] = ["holdfast-node", "holdfast-order", "holdfast-sync", "holdfast-agent"];
 
 /// In `--help`, an option is indented by at most this many spaces, and its description by more.
 const OPTION_INDENT: usize = 6;
@@ -273,6 +273,7 @@ async fn metrics_page_is_current() {
     socket.bind("127.0.0.1:0".parse().expect("an address")).expect("a free port");
     let sink = format!("nats://{}/holdfast", socket.local_addr().expect("the socket is bound"));
     let sync = Sync::start(&cluster, &["--sink", &sink]).await;
+    let agent = Agent::start(&cluster, "S1", &[]).await;
 
     // A labelled metric may be exported only after its first sample, so the test causes one success and one refusal.
     let row = json!({"storeId": "S1", "itemId": "A", "available": 5});
@@ -286,7 +287,9 @@ async fn metrics_page_is_current() {
     let intro = "Every process exports these at `/metrics`. [Monitoring](../operating/monitoring.md) explains how to scrape them.";
     let mut blocks = vec![intro.to_owned()];
     let nodes: Vec<Http> = (0..3).map(|index| cluster.http(index)).collect();
-    for (program, processes) in SERVICES.into_iter().zip([nodes, vec![order.http()], vec![sync.http()]]) {
+    for (program, processes) in
+        SERVICES.into_iter().zip([nodes, vec![order.http()], vec![sync.http()], vec![agent.http()]])
+    {
         blocks.push(format!("## {program}"));
         blocks.push(metrics_table(&processes).await);
     }

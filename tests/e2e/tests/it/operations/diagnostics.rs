@@ -84,6 +84,7 @@ async fn an_unknown_log_level_is_refused_from_every_source() {
         ("holdfast-node --id 1", "HOLDFAST_LOG_LEVEL"),
         ("holdfast-order", "HOLDFAST_ORDER_LOG_LEVEL"),
         ("holdfast-sync", "HOLDFAST_SYNC_LOG_LEVEL"),
+        ("holdfast-agent --store S1", "HOLDFAST_AGENT_LOG_LEVEL"),
     ] {
         for finished in [
             run(dir.path(), &format!("{program} --log-level loud")).await,
@@ -119,6 +120,9 @@ async fn a_host_name_or_a_missing_file_is_refused_with_the_fix() {
         ("holdfast-sync --ca absent", "set --ca"),
         ("holdfast-sync --sink-ca absent", "set --sink-ca"),
         ("holdfast-sync --webhook-ca absent", "set --webhook-ca"),
+        ("holdfast-agent --store S1 --http localhost:9084", "--http 127.0.0.1:9084"),
+        ("holdfast-agent --store S1 --ca absent", "set --ca"),
+        ("holdfast-agent --store S1 --api-key-file absent", "set --api-key-file"),
         ("holdfast --ca absent status", "set --ca"),
         ("holdfast --api-key-file absent status", "set --api-key-file"),
     ] {

@@ -8,7 +8,8 @@ use std::process::Command;
 use holdfast_e2e::binary;
 use tempfile::TempDir;
 
-const PROGRAMS: [&str; 4] = ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync"];
+const PROGRAMS: [&str; 5] =
+    ["holdfast", "holdfast-node", "holdfast-order", "holdfast-sync", "holdfast-agent"];
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 fn root() -> PathBuf {
@@ -111,13 +112,14 @@ fn the_tarball_installs_programs_manual_pages_completions_and_units() {
             assert!(read(&share.join(&file)).contains(&expected), "{file} lacks {expected}");
         }
     }
-    for name in ["node@", "order", "sync", "backup"] {
+    for name in ["node@", "order", "sync", "backup", "agent"] {
         let unit = read(&prefix.join(format!("lib/systemd/system/holdfast-{name}.service")));
         let program =
             unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/local/")?.split(' ').next());
         assert_eq!(mode(&prefix.join(program.expect("the unit runs a program under /usr/local"))), 0o755);
     }
     assert!(read(&share.join("holdfast/node.env")).contains("HOLDFAST_CLUSTER="));
+    assert!(read(&share.join("holdfast/agent.env")).contains("HOLDFAST_AGENT_STORE="));
     assert_eq!(mode(&share.join("holdfast/make-secrets")), 0o755);
     assert_eq!(read(&share.join("doc/holdfast/LICENSE")), read(&root().join("LICENSE")));
     assert!(read(&share.join("doc/holdfast/README.md")).contains("holdfast dev up"));

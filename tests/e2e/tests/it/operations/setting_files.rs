@@ -7,7 +7,7 @@ use holdfast_e2e::{Cluster, WAIT_LIMIT, binary};
 use tempfile::TempDir;
 use tokio::process::Command;
 
-const DAEMONS: [&str; 3] = ["holdfast-node", "holdfast-order", "holdfast-sync"];
+const DAEMONS: [&str; 4] = ["holdfast-node", "holdfast-order", "holdfast-sync", "holdfast-agent"];
 
 /// A working directory with a home directory in it.
 struct Sandbox {
@@ -59,6 +59,9 @@ async fn a_tilde_is_expanded_in_files_flags_and_the_environment() {
         "holdfast-node verify-backup ~/missing",
         "holdfast-order --config=~/service.toml",
         "holdfast-sync --config=~/service.toml",
+        "holdfast-agent --store=S1 --config=~/service.toml",
+        "holdfast-agent --store=S1 --till-key-file=~/missing",
+        "holdfast-agent --store=S1 --sources=~/missing",
         "holdfast status --api-key-file=~/missing",
     ] {
         sandbox.refuses(line, &[], &missing).await;
@@ -96,6 +99,9 @@ async fn endless_files_are_refused_within_a_memory_cap() {
         "holdfast-node --id=1 --tls=~",
         "holdfast-order --api-key-file=/dev/zero",
         "holdfast-sync --ca=/dev/zero",
+        "holdfast-agent --store=S1 --ca=/dev/zero",
+        "holdfast-agent --store=S1 --till-key-file=/dev/zero",
+        "holdfast-agent --store=S1 --sources=/dev/zero",
         "holdfast status --ca=/dev/zero",
         "holdfast status --api-key-file=/dev/zero",
     ] {
@@ -108,9 +114,12 @@ async fn configuration_files_from_windows_are_read() {
     let sandbox = Sandbox::new();
     let file = sandbox.home.join("settings.toml");
     // The error for the missing key file shows that the settings were read.
-    for (daemon, settings) in
-        DAEMONS.into_iter().zip(["id = 1\r\nadmin_key_file", "api_key_file", "api_key_file"])
-    {
+    for (daemon, settings) in DAEMONS.into_iter().zip([
+        "id = 1\r\nadmin_key_file",
+        "api_key_file",
+        "api_key_file",
+        "store = \"S1\"\r\napi_key_file",
+    ]) {
         let text = format!("\u{feff}# K\u{f6}ln\r\n{settings} = \"missing\"\r\n");
         let utf16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.into_bytes(), utf16] {

@@ -1,16 +1,46 @@
 //! Checks properties of the systemd units that `systemd-analyze verify` does not.
 
 use std::path::Path;
+use std::process::Command;
+
+use holdfast_e2e::binary;
+
+fn read(file: &str) -> String {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../node/packaging/systemd");
+    std::fs::read_to_string(dir.join(file)).unwrap()
+}
 
 #[test]
 fn every_unit_can_read_its_secrets_and_retries_a_failed_start() {
-    for name in ["node@", "order", "sync", "backup"] {
-        let path = format!("../../node/packaging/systemd/holdfast-{name}.service");
-        let unit = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap();
+    for name in ["node@", "order", "sync", "backup", "agent"] {
+        let unit = read(&format!("holdfast-{name}.service"));
         for setting in ["SupplementaryGroups=holdfast", "Restart=on-failure", "StartLimitIntervalSec=0"] {
             assert!(unit.lines().any(|line| line == setting), "{name} lacks {setting}");
         }
         // A process exits with code 2 if its listen address is not assigned yet, so systemd must restart it after that exit code too.
         assert!(!unit.contains("RestartPreventExitStatus"), "{name} gives up on a failed start");
+    }
+}
+
+#[test]
+fn the_agent_starts_without_a_network_and_can_read_the_boot_id() {
+    let unit = read("holdfast-agent.service");
+    for setting in unit.lines().filter(|line| !line.starts_with('#')) {
+        for obstacle in ["network-online", "time-sync", "ProcSubset=pid"] {
+            assert!(!setting.contains(obstacle), "{setting}");
+        }
+    }
+}
+
+#[test]
+fn the_agents_unit_and_example_name_only_settings_that_it_has() {
+    let help = Command::new(binary("holdfast-agent")).arg("--help").env_clear().output().unwrap().stdout;
+    let help = String::from_utf8(help).unwrap();
+    let text = read("holdfast-agent.service") + &read("agent.env");
+    let words = text.split(|c: char| !c.is_ascii_uppercase() && c != '_');
+    let variables: Vec<&str> = words.filter(|word| word.starts_with("HOLDFAST_")).collect();
+    assert!(variables.contains(&"HOLDFAST_AGENT_DIR"), "{variables:?}");
+    for variable in variables {
+        assert!(help.contains(&format!("{variable}=")), "the agent has no {variable}");
     }
 }
