@@ -6,16 +6,20 @@ use std::str::FromStr;
 /// The largest cluster, which keeps node numbers to one digit and all ports within 1000 of the base port.
 pub const MAX_NODES: u8 = 9;
 
-/// A node or a service.
+/// A node, a service, the store agent or its link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Component {
     Node(u8),
     Order,
     Sync,
+    Link,
+    Agent,
 }
 
 impl Component {
     pub const SERVICES: [Self; 2] = [Self::Order, Self::Sync];
+    /// What `--agent` adds.
+    pub const STORE: [Self; 2] = [Self::Link, Self::Agent];
 
     pub fn is_node(self) -> bool {
         matches!(self, Self::Node(_))
@@ -26,6 +30,8 @@ impl Component {
             Self::Node(_) => "holdfast-node",
             Self::Order => "holdfast-order",
             Self::Sync => "holdfast-sync",
+            Self::Link => "holdfast",
+            Self::Agent => "holdfast-agent",
         }
     }
 
@@ -40,6 +46,8 @@ impl Display for Component {
             Self::Node(id) => write!(f, "node {id}"),
             Self::Order => f.write_str("order"),
             Self::Sync => f.write_str("sync"),
+            Self::Link => f.write_str("link"),
+            Self::Agent => f.write_str("agent"),
         }
     }
 }
@@ -51,8 +59,10 @@ impl FromStr for Component {
         match (text, text.parse()) {
             ("order", _) => Ok(Self::Order),
             ("sync", _) => Ok(Self::Sync),
+            ("link", _) => Ok(Self::Link),
+            ("agent", _) => Ok(Self::Agent),
             (_, Ok(id @ 1..=MAX_NODES)) => Ok(Self::Node(id)),
-            _ => Err("expected a node's number, order or sync"),
+            _ => Err("expected a node's number, agent, link, order or sync"),
         }
     }
 }

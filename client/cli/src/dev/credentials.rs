@@ -7,6 +7,7 @@ use std::path::Path;
 
 use uuid::Uuid;
 
+use super::agent::require_store;
 use super::component::Component;
 use super::directory::remove;
 use super::layout::{ENDPOINTS_PREFIX, Layout};
@@ -40,33 +41,51 @@ pub async fn prepare(layout: &Layout, is_secure: bool) -> CliResult {
 
 async fn generate(layout: &Layout) -> CliResult {
     let staged = layout.staged_credentials();
-    remove(&staged)?;
-    stdout_of(cli()?.args(["cert", "dev", "--out"]).arg(&staged), "generate certificates").await?;
+    generate_certificates(&staged).await?;
     write(&staged.join("admin-key"), &format!("{}\n", Uuid::new_v4().simple()), SECRET_MODE)?;
     fs::rename(&staged, layout.credentials()).map_err(|error| Failure::file(&layout.credentials(), &error))
 }
 
-/// Creates a service's API key in the running cluster, unless it exists or is not needed.
+/// Generates the link's own CA and certificate, unless they exist.
+pub async fn generate_link_certificates(layout: &Layout) -> CliResult {
+    let dir = layout.link_credentials();
+    if dir.is_dir() {
+        return Ok(());
+    }
+    let staged = dir.with_extension("new");
+    generate_certificates(&staged).await?;
+    fs::rename(&staged, &dir).map_err(|error| Failure::file(&dir, &error))
+}
+
+async fn generate_certificates(dir: &Path) -> CliResult {
+    remove(dir)?;
+    stdout_of(cli()?.args(["cert", "dev", "--out"]).arg(dir), "generate certificates").await.map(drop)
+}
+
+/// Creates a service's or the agent's API key in the running cluster, unless it exists or is not needed.
 pub async fn ensure_service_key(layout: &Layout, component: Component) -> CliResult {
-    let role = match component {
-        Component::Node(_) => return Ok(()),
-        Component::Order => "sell",
+    let (name, role, store) = match component {
+        Component::Node(_) | Component::Link => return Ok(()),
+        Component::Order => ("order", "sell", None),
         // The sync service reads webhook secrets, which only an admin may do.
-        Component::Sync => "admin",
+        Component::Sync => ("sync", "admin", None),
+        // An existing cluster may have a user's key named `agent`.
+        Component::Agent => ("dev-agent", "stock", Some(format!("--store={}", require_store(layout)?))),
     };
     let file = layout.service_key_file(component);
     if !layout.is_secure() || file.is_file() {
         return Ok(());
     }
-    let (name, staged) = (component.to_string(), file.with_extension("new"));
+    let staged = file.with_extension("new");
     if staged.exists() {
         // An interrupted run may have registered a key and lost its secret. If it did not, there is nothing to revoke.
-        let _ = admin_cli(layout)?.args(["key", "revoke", &name]).output().await;
+        let _ = admin_cli(layout)?.args(["key", "revoke", name]).output().await;
     }
     write(&staged, "", SECRET_MODE)?;
-    let purpose = format!("create the API key of the {name} service");
+    let purpose = format!("create the API key of the {component} service");
     let secret =
-        stdout_of(admin_cli(layout)?.args(["key", "create", &name, "--role", role]), &purpose).await?;
+        stdout_of(admin_cli(layout)?.args(["key", "create", name, "--role", role]).args(store), &purpose)
+            .await?;
     write(&staged, &secret, SECRET_MODE)?;
     fs::rename(&staged, &file).map_err(|error| Failure::file(&file, &error))
 }

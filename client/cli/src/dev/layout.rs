@@ -2,6 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use holdfast_sdk::model::StoreId;
+
 use super::DevOptions;
 use super::component::{Component, MAX_NODES};
 use crate::output::failure::Failure;
@@ -25,6 +27,8 @@ pub struct Layout {
     pub nodes: u8,
     pub base_port: u16,
     pub has_services: bool,
+    /// The store that `--agent` names.
+    pub requested_agent: Option<StoreId>,
     /// The number of nodes and the base port in the `env` file.
     pub recorded: Option<(u8, u16)>,
 }
@@ -40,6 +44,7 @@ impl Layout {
             nodes: options.nodes.unwrap_or(nodes),
             base_port: options.base_port.unwrap_or(base_port),
             has_services: !options.nodes_only,
+            requested_agent: options.agent.clone(),
             recorded,
         })
     }
@@ -48,11 +53,27 @@ impl Layout {
         (1..=self.nodes).map(Component::Node)
     }
 
-    /// The nodes and both services. It includes every node that has a directory, so that a smaller `--nodes` overlooks none.
+    /// The nodes, both services, and the agent and its link if they were created. It includes every node that has a directory, so
+    /// that a smaller `--nodes` overlooks none.
     pub fn all_components(&self) -> Vec<Component> {
         let beyond = (self.nodes + 1..=MAX_NODES).map(Component::Node);
         let beyond = beyond.filter(|node| self.log_file(*node).exists());
-        self.node_components().chain(beyond).chain(Component::SERVICES).collect()
+        let store = Component::STORE.into_iter().filter(|_| self.agent_store_file().is_file());
+        self.node_components().chain(beyond).chain(Component::SERVICES).chain(store).collect()
+    }
+
+    /// Whether `up` starts the agent and its link.
+    pub fn starts_agent(&self) -> bool {
+        self.requested_agent.is_some() || (self.has_services && self.agent_store_file().is_file())
+    }
+
+    /// Holds the id of the agent's store.
+    pub fn agent_store_file(&self) -> PathBuf {
+        self.data_dir(Component::Agent).join("dev-store")
+    }
+
+    pub fn link_credentials(&self) -> PathBuf {
+        self.data_dir(Component::Link).join("credentials")
     }
 
     pub fn env_file(&self) -> PathBuf {
@@ -109,6 +130,8 @@ impl Layout {
             Component::Node(id) => self.base_port + NODE_PORT_STEP * u16::from(id - 1),
             Component::Order => self.base_port - 1,
             Component::Sync => self.base_port + 1,
+            Component::Agent => self.base_port + 2,
+            Component::Link => self.base_port + 3,
         }
     }
 
@@ -119,7 +142,9 @@ impl Layout {
     pub fn ports(&self, component: Component) -> Vec<u16> {
         match component {
             Component::Node(id) => vec![self.http_port(component), self.peer_port(id)],
-            Component::Order | Component::Sync => vec![self.http_port(component)],
+            Component::Order | Component::Sync | Component::Link | Component::Agent => {
+                vec![self.http_port(component)]
+            }
         }
     }
 
@@ -128,7 +153,8 @@ impl Layout {
     }
 
     pub fn url(&self, component: Component) -> String {
-        format!("{}://{}", self.scheme(), self.address(component))
+        let scheme = if component == Component::Link { "https" } else { self.scheme() };
+        format!("{scheme}://{}", self.address(component))
     }
 
     pub fn endpoints(&self) -> String {

@@ -1,9 +1,11 @@
 //! `holdfast dev`: runs a cluster of real processes on loopback, with its data, logs and credentials in one directory.
 
+mod agent;
 mod component;
 mod credentials;
 mod directory;
 mod layout;
+mod link;
 mod logs;
 mod process;
 mod programs;
@@ -17,6 +19,7 @@ mod welcome;
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand, value_parser};
+use holdfast_sdk::model::StoreId;
 
 use self::component::{Component, MAX_NODES};
 use self::directory::Lock;
@@ -45,11 +48,15 @@ struct DevOptions {
     #[arg(value_parser = value_parser!(u8).range(1..=i64::from(MAX_NODES)))]
     nodes: Option<u8>,
     /// HTTP port of node 1. Defaults to that of the cluster in DIR, or 8082. Node N listens on P + 100 * (N - 1), and 5 above that
-    /// for its peers. The order service listens on P - 1 and the sync service on P + 1
+    /// for its peers. The order service listens on P - 1, the sync service on P + 1, the agent on P + 2 and its link on P + 3
     #[arg(long, global = true, value_name = "P", overrides_with = "base_port")]
     #[arg(value_parser = value_parser!(u16).range(1024..=i64::from(layout::MAX_BASE_PORT)))]
     base_port: Option<u16>,
-    /// Do not start the order and sync services
+    /// Also start a store agent for this store. Later runs of up start it again. It reaches the nodes through a process named link,
+    /// so "kill link" takes the store offline and "start link" reconnects it
+    #[arg(long, global = true, value_name = "STORE", overrides_with = "agent")]
+    agent: Option<StoreId>,
+    /// Do not start the order and sync services, or an agent that --agent does not name
     #[arg(long, global = true, overrides_with = "nodes_only")]
     nodes_only: bool,
     /// Start without TLS or API keys, so anyone who can reach a port has full access. Pass it to every up
@@ -88,11 +95,14 @@ enum DevCommand {
     ///
     /// Other files in DIR are kept.
     Wipe,
+    /// Run the agent's link in the foreground
+    #[command(hide = true)]
+    Relay,
 }
 
 #[derive(Debug, Args)]
 struct Target {
-    /// A node's number, order or sync
+    /// A node's number, order, sync, agent or link
     #[arg(value_name = "PROCESS")]
     component: Component,
 }
@@ -104,6 +114,7 @@ impl Target {
                 "there is no node {id}: name a node from 1 to {}, order or sync",
                 layout.nodes
             ))),
+            Component::Link | Component::Agent => agent::require_store(layout).map(|_| self.component),
             component => Ok(component),
         }
     }
@@ -118,7 +129,7 @@ impl Dev {
             DevCommand::Down | DevCommand::Kill(_) | DevCommand::Start(_) | DevCommand::Wipe => {
                 Lock::existing(&options.dir, out)?
             }
-            DevCommand::Status | DevCommand::Logs { .. } => None,
+            DevCommand::Status | DevCommand::Logs { .. } | DevCommand::Relay => None,
         };
         let layout = Layout::resolve(&options)?;
         match command {
@@ -131,6 +142,7 @@ impl Dev {
                 while_stdout_is_read(logs::print(&layout, target.within(&layout)?, !no_follow, out)).await
             }
             DevCommand::Wipe => stop::wipe(&layout, &options.dir, out).await,
+            DevCommand::Relay => link::serve(&layout, out).await,
         }
     }
 }

@@ -13,6 +13,7 @@ use rustix::process::{Pid, Signal, kill_process};
 use super::component::Component;
 use super::directory::is_same_file;
 use super::layout::Layout;
+use super::programs::LINK_ARGUMENTS;
 use crate::output::failure::{CliResult, Failure};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(10);
@@ -74,18 +75,25 @@ impl Process {
 
     /// Whether the command line names the component's program and data directory, however that path is spelled.
     fn runs(self, layout: &Layout, component: Component) -> bool {
-        let Ok(data_dir) = layout.data_dir(component).metadata() else { return false };
+        // The link is a `holdfast dev` command, whose `--dir` is the cluster's.
+        let expected =
+            if component == Component::Link { layout.dir.clone() } else { layout.data_dir(component) };
+        let Ok(data_dir) = expected.metadata() else { return false };
         let command_line = self.read("cmdline");
         let args: Vec<&Path> =
             command_line.split(|byte| *byte == 0).map(|arg| Path::new(OsStr::from_bytes(arg))).collect();
         let value_of = |flag: &str| args.iter().skip_while(|arg| arg.as_os_str() != flag).nth(1).copied();
         let dir = match component {
-            Component::Node(_) | Component::Sync => value_of("--dir"),
+            Component::Node(_) | Component::Sync | Component::Link | Component::Agent => value_of("--dir"),
             Component::Order => value_of("--log-dir").and_then(Path::parent),
         };
-        // The program is the second argument if it is a wrapper script.
-        args.iter().take(2).any(|arg| arg.ends_with(component.program()))
-            && dir.is_some_and(|dir| is_same_file(&self.path("cwd").join(dir), &data_dir))
+        let is_program = if component == Component::Link {
+            args.get(1..3) == Some(&LINK_ARGUMENTS.map(Path::new)[..])
+        } else {
+            // The program is the second argument if it is a wrapper script.
+            args.iter().take(2).any(|arg| arg.ends_with(component.program()))
+        };
+        is_program && dir.is_some_and(|dir| is_same_file(&self.path("cwd").join(dir), &data_dir))
     }
 
     /// Whether the process has released its ports and locks. It is a zombie as soon as its main thread exits, but they stay in
@@ -97,7 +105,7 @@ impl Process {
 
     /// Whether this is a Holdfast program that has been killed or has lost its command line, but is not gone yet.
     fn is_exiting(self) -> bool {
-        Stat::read(self.pid).is_some_and(|stat| stat.name.starts_with("holdfast-"))
+        Stat::read(self.pid).is_some_and(|stat| stat.name.starts_with("holdfast"))
             && !self.is_gone()
             && (self.is_kill_pending() || self.read("cmdline").is_empty())
     }

@@ -7,6 +7,7 @@ use std::process::Stdio;
 use rustix::fs::{Access, access};
 use tokio::process::Command;
 
+use super::component::Component;
 use super::layout::Layout;
 use crate::output::failure::Failure;
 
@@ -14,8 +15,16 @@ use crate::output::failure::Failure;
 const CLIENT_VARIABLES: [&str; 4] =
     ["HOLDFAST_ENDPOINTS", "HOLDFAST_CA", "HOLDFAST_API_KEY", "HOLDFAST_API_KEY_FILE"];
 
+/// The arguments that make this executable run the agent's link.
+pub const LINK_ARGUMENTS: [&str; 2] = ["dev", "relay"];
+
+/// The executable that runs a component.
+pub fn of(component: Component) -> Result<PathBuf, Failure> {
+    if component == Component::Link { current_exe() } else { find(component.program()) }
+}
+
 /// Looks only in `HOLDFAST_BIN` if that is set. Otherwise looks beside this executable, and then in `PATH`.
-pub fn find(program: &str) -> Result<PathBuf, Failure> {
+fn find(program: &str) -> Result<PathBuf, Failure> {
     let (found, searched) = match env::var_os("HOLDFAST_BIN").filter(|dir| !dir.is_empty()) {
         Some(dir) => (executable(Path::new(&dir), program), format!("HOLDFAST_BIN ({})", dir.display())),
         None => {

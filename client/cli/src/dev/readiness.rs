@@ -4,6 +4,7 @@ use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
 use futures_util::future::join_all;
+use serde_json::Value;
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
@@ -28,8 +29,7 @@ pub async fn await_listening(layout: &Layout, component: Component, process: Pro
     let started = Instant::now();
     while started.elapsed() < STRAGGLER_TIMEOUT {
         check_alive(layout, component, process)?;
-        let connect = TcpStream::connect((Ipv4Addr::LOCALHOST, layout.http_port(component)));
-        if matches!(timeout(PROBE_TIMEOUT, connect).await, Ok(Ok(_))) {
+        if is_listening(layout, component).await {
             break;
         }
         sleep(POLL_INTERVAL).await;
@@ -76,8 +76,30 @@ fn probe_client(layout: &Layout) -> Result<reqwest::Client, Failure> {
 }
 
 async fn is_ready(client: &reqwest::Client, layout: &Layout, component: Component) -> bool {
-    let response = client.get(format!("{}/readyz", layout.url(component))).send().await;
-    response.is_ok_and(|response| response.status().is_success())
+    match component {
+        Component::Node(_) | Component::Order | Component::Sync => {
+            let response = client.get(format!("{}/readyz", layout.url(component))).send().await;
+            response.is_ok_and(|response| response.status().is_success())
+        }
+        Component::Link => is_listening(layout, component).await,
+        // An agent's `/readyz` succeeds before it has reached the cluster, when it cannot answer look-ups yet.
+        Component::Agent => agent_status(client, layout).await.is_some_and(|status| {
+            status["ready"] == true && status["online"] == true && status["lagMs"].is_u64()
+        }),
+    }
+}
+
+async fn is_listening(layout: &Layout, component: Component) -> bool {
+    let connect = TcpStream::connect((Ipv4Addr::LOCALHOST, layout.http_port(component)));
+    matches!(timeout(PROBE_TIMEOUT, connect).await, Ok(Ok(_)))
+}
+
+async fn agent_status(client: &reqwest::Client, layout: &Layout) -> Option<Value> {
+    let mut request = client.get(format!("{}/status", layout.url(Component::Agent)));
+    if layout.is_secure() {
+        request = request.bearer_auth(std::fs::read_to_string(layout.admin_key_file()).ok()?.trim());
+    }
+    request.send().await.ok()?.json().await.ok()
 }
 
 fn check_alive(layout: &Layout, component: Component, process: Process) -> CliResult {

@@ -14,22 +14,26 @@ use super::process::{Process, first_running};
 use super::readiness::{await_listening, await_ready};
 use super::report::{Report, State};
 use super::welcome::{Welcome, dev_command};
-use super::{credentials, programs};
+use super::{agent, credentials, programs};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 
 pub async fn up(layout: &Layout, insecure: bool, out: &Output) -> CliResult {
     let nodes: Vec<Component> = layout.node_components().collect();
     let services = if layout.has_services { &Component::SERVICES[..] } else { &[] };
+    let store = if layout.starts_agent() { &Component::STORE[..] } else { &[] };
     let files = [layout.env_file(), layout.curl_file(), layout.credentials(), layout.staged_credentials()];
     check_usable(layout, files)?;
     check_security(layout, insecure)?;
-    check_startable(layout, &[&nodes, services].concat()).await?;
+    check_startable(layout, &[&nodes, services, store].concat()).await?;
 
     credentials::prepare(layout, !insecure).await?;
+    if layout.starts_agent() {
+        agent::prepare(layout).await?;
+    }
     let mut report = Report::new(layout, out);
     // The services' keys can only be created once the nodes have a leader.
-    for group in [&nodes, services] {
+    for group in [&nodes, services, store] {
         let mut processes = Vec::new();
         for &component in group {
             processes.push((component, ensure_running(layout, component, &mut report).await?));
@@ -72,9 +76,10 @@ fn check_security(layout: &Layout, insecure: bool) -> CliResult {
 
 async fn check_startable(layout: &Layout, components: &[Component]) -> CliResult {
     check_topology(layout)?;
+    agent::check_store(layout)?;
     let stopped = || components.iter().copied().filter(|it| Process::running(layout, *it).is_none());
     for component in stopped() {
-        programs::find(component.program())?;
+        programs::of(component)?;
     }
     check_usable(layout, stopped().map(|component| layout.data_dir(component)))?;
     for component in stopped() {
@@ -137,9 +142,9 @@ async fn ensure_running(
 }
 
 fn spawn(layout: &Layout, component: Component) -> Result<Process, Failure> {
-    let program = programs::find(component.program())?;
+    let program = programs::of(component)?;
     let mut command = programs::command(&program);
-    add_arguments(&mut command, layout, component);
+    add_arguments(&mut command, layout, component)?;
 
     let (dir, log_file) = (layout.data_dir(component), layout.log_file(component));
     fs::create_dir_all(&dir).map_err(|error| Failure::file(&dir, &error))?;
@@ -167,7 +172,7 @@ fn spawn(layout: &Layout, component: Component) -> Result<Process, Failure> {
     recorded
 }
 
-fn add_arguments(command: &mut Command, layout: &Layout, component: Component) {
+fn add_arguments(command: &mut Command, layout: &Layout, component: Component) -> CliResult {
     let (dir, credentials) = (layout.data_dir(component), layout.credentials());
     match component {
         Component::Node(id) => {
@@ -186,17 +191,32 @@ fn add_arguments(command: &mut Command, layout: &Layout, component: Component) {
         Component::Sync => {
             command.arg("--dir").arg(dir).args(["--endpoints", &layout.endpoints()]);
         }
+        Component::Link => {
+            command.args(programs::LINK_ARGUMENTS).arg("--dir").arg(&layout.dir);
+            return Ok(());
+        }
+        Component::Agent => {
+            command.arg("--dir").arg(dir).arg(format!("--store={}", agent::require_store(layout)?));
+            command.args(["--endpoints", &layout.address(Component::Link)]);
+            command.arg("--ca").arg(layout.link_credentials().join("server/ca.crt"));
+        }
     }
     command.args(["--http", &layout.address(component)]);
     if !layout.is_secure() {
-        return;
+        return Ok(());
     }
     command.arg("--tls").arg(credentials.join("server"));
     if component.is_node() {
         command.arg("--peer-tls").arg(credentials.join("peer"));
         command.arg("--admin-key-file").arg(layout.admin_key_file());
+        return Ok(());
+    }
+    command.arg("--api-key-file").arg(layout.service_key_file(component));
+    if component == Component::Agent {
+        // The `curl` file then works at the agent too.
+        command.arg("--till-key-file").arg(layout.admin_key_file());
     } else {
         command.arg("--ca").arg(layout.ca_file());
-        command.arg("--api-key-file").arg(layout.service_key_file(component));
     }
+    Ok(())
 }

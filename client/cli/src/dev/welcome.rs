@@ -2,8 +2,11 @@
 
 use std::path::{Path, PathBuf};
 
+use holdfast_sdk::model::StoreId;
 use serde_json::{Value, json};
 
+use super::agent::recorded_store;
+use super::component::Component;
 use super::directory::is_same_file;
 use super::layout::Layout;
 use super::programs::{admin_cli, in_path};
@@ -16,6 +19,8 @@ pub struct Welcome<'a> {
     layout: &'a Layout,
     dashboard: String,
     first_sale: [String; 4],
+    /// The store of the agent, if `up` has started one.
+    agent: Option<StoreId>,
 }
 
 impl<'a> Welcome<'a> {
@@ -33,11 +38,12 @@ impl<'a> Welcome<'a> {
                 format!("{holdfast} sku sale {row} 1"),
                 format!("{holdfast} sku get {row}"),
             ],
+            agent: recorded_store(layout).filter(|_| layout.starts_agent()),
         })
     }
 
     pub fn text(&self) -> String {
-        let Self { layout, dashboard, first_sale } = self;
+        let Self { layout, dashboard, first_sale, agent } = self;
         let mut lines = vec![
             "the cluster is ready".to_owned(),
             format!("  holdfast:   . {} && {} status", quote(&layout.env_file()), holdfast()),
@@ -58,6 +64,20 @@ impl<'a> Welcome<'a> {
                 "  security is OFF: anyone who can reach a port has full access".to_owned(),
             ]);
         }
+        if let Some(store) = agent {
+            let config = if layout.is_secure() {
+                format!("-K {} ", quote(&layout.curl_file()))
+            } else {
+                String::new()
+            };
+            lines.extend([
+                format!("  agent:      curl {config}{}/status", layout.url(Component::Agent)),
+                format!(
+                    "              (to take store {store} offline: {})",
+                    dev_command(layout, "kill link")
+                ),
+            ]);
+        }
         lines.push(format!("  stop:       {}", dev_command(layout, "down")));
         lines.push("make a first sale (stock 12 mugs, sell one, see what is left):".to_owned());
         lines.extend(first_sale.iter().map(|command| format!("  {command}")));
@@ -65,8 +85,9 @@ impl<'a> Welcome<'a> {
     }
 
     pub fn json(&self) -> Value {
-        let Self { layout, dashboard, first_sale } = self;
+        let Self { layout, dashboard, first_sale, agent } = self;
         let if_secure = |path: PathBuf| layout.is_secure().then_some(path);
+        let (url, key_file) = (layout.url(Component::Agent), layout.service_key_file(Component::Agent));
         json!({
             "endpoints": layout.node_components().map(|node| layout.address(node)).collect::<Vec<_>>(),
             "dashboard": dashboard,
@@ -75,6 +96,7 @@ impl<'a> Welcome<'a> {
             "ca": if_secure(layout.ca_file()),
             "apiKeyFile": if_secure(layout.admin_key_file()),
             "firstSale": first_sale,
+            "agent": agent.as_ref().map(|store| json!({"storeId": store, "url": url, "apiKeyFile": if_secure(key_file)})),
         })
     }
 }

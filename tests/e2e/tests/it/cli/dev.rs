@@ -19,7 +19,9 @@ const PROGRAMS: [&str; 4] = ["holdfast", "holdfast-node", "holdfast-order", "hol
 pub fn free_base_port() -> u16 {
     let is_free = |port: u16| TcpListener::bind(("127.0.0.1", port)).is_ok();
     std::iter::repeat_with(|| fastrand::u16(10_000..19_000))
-        .find(|base| is_free(base - 1) && [0, 1, 5, 100, 105, 200, 205].iter().all(|it| is_free(base + it)))
+        .find(|base| {
+            is_free(base - 1) && [0, 1, 2, 3, 5, 100, 105, 200, 205].iter().all(|it| is_free(base + it))
+        })
         .unwrap()
 }
 
@@ -176,6 +178,101 @@ fn a_dev_cluster_starts_sells_restarts_a_killed_node_and_is_wiped() {
     assert!(!is_open(install.port + 200));
 }
 
+/// Sends a request with curl, as the printed instructions do. With a `body` it is a POST.
+fn curl(install: &Install, url: &str, body: Option<Value>) -> Value {
+    let mut command = Command::new("curl");
+    command.args(["--silent", "--show-error", "--fail-with-body", url]);
+    if url.starts_with("https:") {
+        command.arg("-K").arg(install.path(".holdfast/curl"));
+    }
+    if let Some(body) = body {
+        command.args(["-H", "content-type: application/json", "-d", &body.to_string()]);
+    }
+    serde_json::from_str(&succeeds(&mut command)).unwrap()
+}
+
+/// Sells at the agent of store S1 while its link is cut, and checks that the sale reaches the cluster only once the link is back.
+async fn sell_offline(install: &Install, scheme: &str) {
+    let [node, agent] = [0, 2].map(|offset| format!("{scheme}://127.0.0.1:{}", install.port + offset));
+    let get = |base: &str, path: &str| curl(install, &format!("{base}{path}"), None);
+    let until = async |base: &str, path: &str, field: &str, value: Value| {
+        eventually(&format!("{field} of {path} is {value}"), || async {
+            (get(base, path)[field] == value).then_some(())
+        })
+        .await;
+    };
+    curl(
+        install,
+        &format!("{node}/admin/newSKU"),
+        Some(json!({"storeId": "S1", "itemId": "A", "available": 5})),
+    );
+    until(&node, "/stores/S1", "monitored", json!(true)).await;
+    eventually("the agent has the row", || async {
+        (get(&agent, "/state/S1").to_string().contains("\"A\"")).then_some(())
+    })
+    .await;
+
+    assert_eq!(states(&install.json("kill link")), ["killed"]);
+    let now = get(&node, "/stores/S1")["cluster"]["now"].clone();
+    let sale = json!([{"eventId": "e1", "type": "SALE", "itemId": "A", "qty": 2, "occurredAt": now}]);
+    curl(install, &format!("{agent}/stores/S1/events"), Some(sale));
+    // The agent knows the nodes' own addresses by now. If it could use them, the store would not become silent.
+    until(&node, "/stores/S1", "silent", json!(true)).await;
+    assert_eq!(get(&node, "/inventory/S1/items/A")["onHand"], 5);
+
+    assert_eq!(states(&install.json("kill agent")), ["killed"]);
+    assert_eq!(states(&install.json("start agent")), ["started"]);
+    assert_eq!(get(&agent, "/state/S1/A")["onHand"], 3);
+    assert_eq!(states(&install.json("start link")), ["started"]);
+    until(&node, "/inventory/S1/items/A", "onHand", json!(3)).await;
+}
+
+const SILENCE_LIMIT: (&str, &str) = ("HOLDFAST_AGENT_SILENT_AFTER_SECONDS", "3");
+
+#[tokio::test]
+async fn an_agent_is_added_to_a_cluster_cut_off_restarted_and_wiped() {
+    let install = Install::new(&[&PROGRAMS[..], &["holdfast-agent"]].concat());
+    assert_eq!(install.json("up --base-port PORT")["agent"], Value::Null);
+    fails(&mut install.dev("start agent"), 1, "has no agent; create one with: holdfast dev up --agent STORE");
+
+    let printed = succeeds(install.dev("up --agent S1").env(SILENCE_LIMIT.0, SILENCE_LIMIT.1));
+    let status = printed.lines().find_map(|line| line.strip_prefix("  agent:")).unwrap();
+    let status = succeeds(install.shell(status).env("PATH", std::env::var_os("PATH").unwrap()));
+    assert!(status.contains(r#""online":true"#), "{status}");
+    let whoami = ". ./env; holdfast key whoami --api-key-file credentials/agent-key -o json";
+    let whoami = succeeds(install.shell(whoami).current_dir(install.path(".holdfast")));
+    let whoami: Value = serde_json::from_str(&whoami).unwrap();
+    assert_eq!(whoami["stores"], json!(["S1"]), "{whoami}");
+    assert!(!whoami["roles"].as_array().unwrap().contains(&json!("admin")), "{whoami}");
+    assert_eq!(states(&install.json("status")), ["running"; 7]);
+    assert!(install.run("logs agent --no-follow").contains("started"));
+    assert!(install.run("logs link --no-follow").contains("relaying"));
+    sell_offline(&install, "https").await;
+    fails(&mut install.dev("up --agent S2"), 1, "serves store S1");
+
+    assert_eq!(states(&install.json("down")), ["stopped"; 7]);
+    assert_eq!(states(&install.json("up --nodes-only")), ["started"; 3]);
+    let up = install.json("up");
+    assert_eq!(states(&up)[3..], ["started"; 4]);
+    assert_eq!(up["agent"]["url"], format!("https://127.0.0.1:{}", install.port + 2));
+    install.run("wipe");
+    assert_eq!(install.files(), [""; 0]);
+    assert!(!is_open(install.port + 2) && !is_open(install.port + 3));
+}
+
+#[tokio::test]
+async fn an_agent_is_cut_off_from_a_cluster_without_security_too() {
+    let install = Install::new(&["holdfast", "holdfast-node", "holdfast-agent"]);
+    let mut up = install.dev("up --insecure --nodes 1 --nodes-only --agent S1 --base-port PORT");
+    fs::create_dir_all(install.path(".holdfast/agent")).unwrap();
+    fs::write(install.path(".holdfast/agent/notes"), "mine").unwrap();
+    fails(&mut up, 1, "agent exists and was not created by holdfast dev");
+    fs::remove_file(install.path(".holdfast/agent/notes")).unwrap();
+
+    succeeds(up.env(SILENCE_LIMIT.0, SILENCE_LIMIT.1));
+    sell_offline(&install, "http").await;
+}
+
 #[tokio::test]
 async fn concurrent_ups_start_one_cluster_whose_log_can_be_followed() {
     let install = Install::new(&PROGRAMS[..2]);
@@ -318,6 +415,9 @@ fn bad_arguments_are_refused() {
         ("kill 0", 2, "order or sync"),
         ("logs leader", 2, "order or sync"),
         ("start 4", 2, "from 1 to 3"),
+        ("up --agent=", 2, "--agent"),
+        ("up --agent S1 --nodes-only", 1, "cannot find holdfast-node"),
+        ("kill link", 1, "has no agent"),
         ("start 1", 1, "there is no cluster"),
         ("status", 1, "there is no cluster"),
         ("logs 1", 1, "there is no cluster"),
