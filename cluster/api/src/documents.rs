@@ -10,10 +10,11 @@ pub use crate::orders::routes::openapi::describe_orders;
 pub use crate::registry::routes::openapi::describe_registry;
 pub use crate::registry::webhooks::{describe_refund_webhook, describe_stock_webhooks};
 pub use crate::stock::routes::openapi::{describe_availability, describe_stock};
+pub use crate::stores::routes::openapi::describe_stores;
 
 use crate::openapi::Document;
 use crate::routes::DocumentRoute;
-use crate::{batch, cluster, holds, ledger, stock, transfers};
+use crate::{batch, cluster, holds, ledger, stock, stores, transfers};
 
 /// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
@@ -31,6 +32,8 @@ pub fn node() -> Document {
     describe_availability(&mut document);
     stock::routes::openapi::describe_groups(&mut document);
     describe_catalog(&mut document);
+    describe_stores(&mut document);
+    stores::routes::openapi::describe_store_list(&mut document);
     describe_orders(&mut document);
     describe_registry(&mut document);
     batch::routes::openapi::describe_batch(&mut document);

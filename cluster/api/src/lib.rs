@@ -20,6 +20,7 @@ mod problem;
 mod registry;
 pub mod routes;
 mod stock;
+mod stores;
 mod sync;
 #[cfg(test)]
 mod tests;
@@ -42,6 +43,7 @@ pub use orders::*;
 pub use problem::*;
 pub use registry::*;
 pub use stock::*;
+pub use stores::*;
 pub use transfers::*;
 pub use wire::idempotency::{quote_idempotency_key, unquote_idempotency_key};
 pub use wire::lines::{LineBody, SourcedLineBody, lines_of};

@@ -15,6 +15,7 @@ pub use crate::ledger::routes::{FeedRoute, MovementRoute, ReversalRoute, TicketC
 pub use crate::orders::routes::OrderRoute;
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
+pub use crate::stores::routes::{StoreListRoute, StoreRoute};
 pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, ViewRoute, WebhookRoute};
 pub use crate::transfers::routes::TransferRoute;
 pub use crate::wire::route::{Access, Need, Route, Scope};
@@ -36,6 +37,8 @@ pub const NODE: &[Access] = routes_of![
     BlockRoute,
     GroupRoute,
     CatalogRoute,
+    StoreRoute,
+    StoreListRoute,
     RegistryRoute,
     BatchRoute,
     MovementRoute,
@@ -59,6 +62,7 @@ pub const SYNC: &[Access] = routes_of![
     ViewRoute,
     WebhookRoute,
     EventRoute,
+    StoreRoute,
     SinkRoute,
     DlqRoute,
     AvailabilityRoute,

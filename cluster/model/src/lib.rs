@@ -41,6 +41,7 @@ pub use types::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest,
 };
+pub use types::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
 pub use types::key::{Key, fingerprint};
 pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
 pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress};

@@ -11,7 +11,7 @@ use holdfast_metrics::{Text, process};
 use holdfast_model::{Inventory, Stats};
 use holdfast_replica::{Role, Status};
 
-use crate::http::{App, limit_metrics};
+use crate::http::{App, limit_metrics, store_metrics};
 
 /// Renders all metrics in the Prometheus text format.
 pub fn text(app: &App) -> String {
@@ -24,6 +24,7 @@ pub fn text(app: &App) -> String {
     times(&mut out, app);
     sizes(&mut out, &status);
     state(&mut out, &stats, awaiting_fulfillment);
+    store_metrics::write(&mut out, app);
     archive(&mut out, app);
     limit_metrics::write(&mut out, app);
     refusals(&mut out, app);

@@ -9,6 +9,7 @@ mod paging;
 mod read_path;
 mod reply;
 pub mod routes;
+mod store_metrics;
 mod write;
 
 pub use app::App;

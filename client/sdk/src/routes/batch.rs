@@ -10,7 +10,8 @@ use uuid::Uuid;
 
 use crate::routes::ids::new_key;
 use crate::routes::write::{Idempotency, at};
-use crate::transport::binary_batch::{batch_call, decode_replies};
+use crate::transport::attempt::Call;
+use crate::transport::binary_batch::{background_call, batch_call, decode_replies};
 use crate::{Client, Error};
 
 impl Client {
@@ -27,6 +28,17 @@ impl Client {
     pub async fn batch(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
         commands.iter_mut().for_each(make_idempotent);
         self.send_batch(&commands, true).await
+    }
+
+    /// Like [`Client::batch`], for work that can wait, such as a store's backlog. The leader runs one such batch at a time, so
+    /// many senders together do not delay other writes. Keep each batch to a few hundred commands.
+    ///
+    /// # Errors
+    /// As [`Client::batch`].
+    pub async fn batch_in_background(&self, mut commands: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
+        commands.iter_mut().for_each(make_idempotent);
+        check_no_marker(&commands)?;
+        self.exchange(&background_call(&commands), commands.len()).await
     }
 
     /// Executes a batch without assigning IDs or idempotency keys. The cluster does not deduplicate commands that have neither,
@@ -62,7 +74,7 @@ impl Client {
         }
         commands.iter_mut().for_each(make_idempotent);
         commands.insert(0, marker);
-        let mut replies = self.exchange(&commands, true).await?;
+        let mut replies = self.exchange(&batch_call(&commands, true), commands.len()).await?;
         let problem = match replies.remove(0).result {
             Ok(_) => return Ok(replies),
             Err(Refusal::BatchAborted) => {
@@ -93,22 +105,27 @@ impl Client {
     }
 
     async fn send_batch(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
-        if let Some(index) = commands.iter().position(|one| matches!(one.command, Command::Atomic { .. })) {
-            return Err(Error::Invalid(format!(
-                "command {index} is the marker of an atomic batch; remove it and use Client::batch_atomic"
-            )));
-        }
-        self.exchange(commands, is_repeatable).await
+        check_no_marker(commands)?;
+        self.exchange(&batch_call(commands, is_repeatable), commands.len()).await
     }
 
-    async fn exchange(&self, commands: &[BatchCommand], is_repeatable: bool) -> Result<Vec<Reply>, Error> {
-        let body = self.call(&batch_call(commands, is_repeatable)).await?;
+    async fn exchange(&self, call: &Call<'_>, commands: usize) -> Result<Vec<Reply>, Error> {
+        let body = self.call(call).await?;
         let replies = decode_replies(&body).map_err(|error| Error::Protocol(error.to_string()))?;
-        if replies.len() == commands.len() {
+        if replies.len() == commands {
             Ok(replies)
         } else {
-            Err(Error::Protocol(format!("{} replies to {} commands", replies.len(), commands.len())))
+            Err(Error::Protocol(format!("{} replies to {commands} commands", replies.len())))
         }
+    }
+}
+
+fn check_no_marker(commands: &[BatchCommand]) -> Result<(), Error> {
+    match commands.iter().position(|one| matches!(one.command, Command::Atomic { .. })) {
+        Some(index) => Err(Error::Invalid(format!(
+            "command {index} is the marker of an atomic batch; remove it and use Client::batch_atomic"
+        ))),
+        None => Ok(()),
     }
 }
 

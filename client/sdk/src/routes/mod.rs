@@ -13,6 +13,7 @@ pub mod registry;
 pub mod relay;
 pub mod scoped_hold;
 pub mod stock;
+pub mod stores;
 pub mod sync_service;
 pub mod transfers;
 pub mod write;

@@ -15,6 +15,13 @@ static PATH: LazyLock<String> = LazyLock::new(|| {
     format!("{}?details=true&modelVersion={MODEL_VERSION}", BatchRoute::Commands.access().path)
 });
 
+static BACKGROUND_PATH: LazyLock<String> = LazyLock::new(|| format!("{}&background=true", *PATH));
+
+/// The request for a repeatable batch that gives way to other writes.
+pub fn background_call(commands: &[BatchCommand]) -> Call<'static> {
+    Call { path: &BACKGROUND_PATH, ..batch_call(commands, true) }
+}
+
 /// The request for a binary batch.
 pub fn batch_call(commands: &[BatchCommand], is_repeatable: bool) -> Call<'static> {
     let payload = Payload::Octets(codec::encode_fast(commands).into());

@@ -3,9 +3,9 @@
 use holdfast_model::{Command, LetterAction, OrderAction, SubscriptionAction};
 
 use crate::wire::operation::{InvalidCommand, Members, Operation};
-use crate::{catalog, holds, ledger, orders, registry, stock, transfers};
+use crate::{catalog, holds, ledger, orders, registry, stock, stores, transfers};
 
-const TABLES: [&[Operation]; 7] = [
+const TABLES: [&[Operation]; 8] = [
     holds::routes::OPERATIONS,
     stock::routes::OPERATIONS,
     orders::routes::OPERATIONS,
@@ -13,6 +13,7 @@ const TABLES: [&[Operation]; 7] = [
     ledger::routes::OPERATIONS,
     registry::routes::OPERATIONS,
     catalog::routes::OPERATIONS,
+    stores::routes::OPERATIONS,
 ];
 
 // The match has no wildcard, so a new command does not compile until it has an operation or is listed here.
@@ -24,6 +25,7 @@ const _: fn(&Command) = |command| match command {
     orders::routes::order_commands!() => {}
     registry::routes::registry_commands!() => {}
     catalog::routes::catalog_commands!() => {}
+    stores::routes::store_commands!() => {}
     // `Fact` is another form of `count`, `sale` and `receive`, and `Qualified` of the command that it wraps. The sync service
     // sends a `StoreEvent` in the binary encoding. The others are not batchable.
     Command::Fact(_)

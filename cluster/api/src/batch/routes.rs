@@ -42,6 +42,10 @@ pub(crate) mod openapi {
                         "modelVersion",
                         "With `details`, the newest model version whose replies the client can decode. Defaults to 6.",
                     )
+                    .query::<bool>(
+                        "background",
+                        "Whether the batch can wait, as a store's backlog can. The leader runs one such batch at a time.",
+                    )
                     .takes::<BatchRequest>()
                     .takes_bytes(OCTET_STREAM)
                     .changes()

@@ -84,6 +84,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether to take no stock from a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
         /// Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         force: bool,
@@ -116,6 +119,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether to take no stock from a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
     }
 
     /// Replaces what an open hold reserves, all or nothing. Its own units count as available to it.
@@ -130,6 +136,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether to take no stock from a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
     }
 
     /// Confirms all or part of a hold as sold.
@@ -247,9 +256,9 @@ impl LineReservation {
     /// # Errors
     /// If `acceptUntil` is not a time.
     pub fn into_command(self, store: StoreId, item: ItemId) -> Result<Command, String> {
-        let Self { qty, ttl_seconds, hold_id, owner, allow_partial, accept_until, force } = self;
+        let Self { qty, ttl_seconds, hold_id, owner, allow_partial, accept_until, live_only, force } = self;
         let line = [SourcedLineBody { force, ..SourcedLineBody::of_store(store.clone(), item.clone(), qty) }];
-        let options = reserving(&line, accept_until.as_deref())?;
+        let options = reserving(&line, accept_until.as_deref(), live_only)?;
         Ok(Reserve { qty, ttl_seconds, hold_id, owner, allow_partial }
             .into_command(store, item)
             .with_options(options))
@@ -263,7 +272,7 @@ impl NewSourcedHold {
     /// If a line names both or neither of a store and a group, or `acceptUntil` is not a time.
     pub fn into_command(self) -> Result<Command, String> {
         let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
-        let options = reserving(&self.lines, self.accept_until.as_deref())?;
+        let options = reserving(&self.lines, self.accept_until.as_deref(), self.live_only)?;
         let Self { allow_partial, owner, .. } = self;
         let command = match Lines::of(self.lines, self.allow_split)? {
             Lines::Fixed(lines) => Command::Reserve { hold, lines, ttl_ms, allow_partial, owner },
@@ -279,7 +288,7 @@ impl NewHoldLines {
     /// # Errors
     /// If a line names both or neither of a store and a group, or `acceptUntil` is not a time.
     pub fn into_command(self, hold: HoldId) -> Result<Command, String> {
-        let options = reserving(&self.lines, self.accept_until.as_deref())?;
+        let options = reserving(&self.lines, self.accept_until.as_deref(), self.live_only)?;
         let lines = Lines::of(self.lines, self.allow_split)?.into_sourced();
         Ok(Command::ReplaceHoldLines { hold, lines }.with_options(options))
     }

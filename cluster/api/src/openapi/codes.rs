@@ -7,6 +7,7 @@ pub const RESERVE: &[Code] = &[
     Code::UnknownItem,
     Code::ItemRetired,
     Code::InsufficientStock,
+    Code::StoreSilent,
     Code::HoldExists,
     Code::NoLines,
     Code::TooManyLines,

@@ -26,7 +26,7 @@ pub(super) fn extension_members(document: &mut Document) -> Vec<(&'static str, V
         ("openQty", integer("The open units of the order, block or transfer.")),
         ("groupId", string("The group that does not exist.")),
         ("itemId", string("The item that the catalog lacks, or whose entry the request contradicts.")),
-        ("storeId", string("The store that the caller has no access to.")),
+        ("storeId", string("The store that is silent, or that the caller has no access to.")),
         ("role", string("The role that the caller lacks.")),
         ("available", integer("The row's available quantity.")),
         ("delta", integer("The refused adjustment.")),

@@ -53,6 +53,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether to take no stock from a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
         /// The caller's labels, which the order keeps.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         metadata: Option<Metadata>,
@@ -79,6 +82,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether to take no stock from a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
         /// The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         edit_id: Option<EditId>,
@@ -246,7 +252,11 @@ impl NewOrder {
         };
         let order = self.order_id.unwrap_or(OrderId::from_uuid(Uuid::nil()));
         let (hold, ttl_ms) = (or_generated(self.hold_id), ttl_ms(self.ttl_seconds));
-        let mut options = reserving(self.lines.as_deref().unwrap_or_default(), self.accept_until.as_deref())?;
+        let mut options = reserving(
+            self.lines.as_deref().unwrap_or_default(),
+            self.accept_until.as_deref(),
+            self.live_only,
+        )?;
         options.metadata = self.metadata.unwrap_or_default();
         let Self { owner, reference, .. } = self;
         let goods = match (self.lines, self.from_hold_id) {
@@ -277,7 +287,11 @@ impl NewOrderLines {
     /// # Errors
     /// If a line names both or neither of a store and a group, or the fields contradict each other.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
-        let options = only_if(reserving(&self.lines, self.accept_until.as_deref())?, self.if_hold_id, None);
+        let options = only_if(
+            reserving(&self.lines, self.accept_until.as_deref(), self.live_only)?,
+            self.if_hold_id,
+            None,
+        );
         let (hold, refund) = (or_generated(self.hold_id), amount_of(self.amount_minor, self.currency)?);
         let action = match (self.edit_id, Lines::of(self.lines, self.allow_split)?) {
             (Some(id), lines) => {

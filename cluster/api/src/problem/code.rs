@@ -256,6 +256,12 @@ codes! {
     InvalidCatalogItem = "invalid_catalog_item", 422, "Invalid catalog entry";
     /// The catalog has reached its limit of 10 million items.
     CatalogFull = "catalog_full", 409, "The catalog is full";
+    /// The request has `liveOnly`, and needs stock of a store that is silent.
+    StoreSilent = "store_silent", 409, "The store is silent";
+    /// The limit of 100,000 stores that send heartbeats has been reached.
+    MonitoringFull = "monitoring_full", 409, "Too many stores send heartbeats";
+    /// A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
+    OutboxUnavailable = "outbox_unavailable", 503, "The agent's outbox is unavailable";
 }
 
 impl ErrorCode {
@@ -277,6 +283,7 @@ impl ErrorCode {
             | Self::StorageLow
             | Self::DeliveryFailed
             | Self::ViewRebuilding
+            | Self::OutboxUnavailable
             | Self::SyncUnavailable
             | Self::RequestTimeout
             | Self::MembershipBusy => true,
@@ -367,6 +374,8 @@ impl ErrorCode {
             | Self::KitConflict
             | Self::InvalidCatalogItem
             | Self::CatalogFull
+            | Self::StoreSilent
+            | Self::MonitoringFull
             | Self::GroupSize
             | Self::TooManyPairs
             | Self::NoArchiveLoss

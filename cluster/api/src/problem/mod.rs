@@ -444,6 +444,15 @@ impl From<&Refusal> for Problem {
                     .with("remainingMinor", remaining.minor_units())
                     .with("currency", remaining.currency().as_str())
             }
+            Refusal::StoreSilent { store } => {
+                let detail = format!("{store} is silent, and the request accepts only live stores");
+                Self::new(Code::StoreSilent, detail).with("storeId", store.as_str())
+            }
+            Refusal::MonitoringFull => {
+                let limit = holdfast_model::MAX_MONITORED_STORES;
+                let detail = format!("the limit is {limit} stores; stop monitoring those that have closed");
+                Self::new(Code::MonitoringFull, detail).with("limit", limit)
+            }
             Refusal::Catalog(cause) => catalog::problem(cause),
             Refusal::NotReversible { cause } => explanations::not_reversible(*cause),
             Refusal::AlreadyReversed => {

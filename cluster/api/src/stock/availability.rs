@@ -30,6 +30,9 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         accept_until: Option<String>,
+        /// Whether nothing is sellable in a store that is silent.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        live_only: bool,
     }
 
     /// Creates or replaces a group.
@@ -76,6 +79,9 @@ open_responses! {
         /// The quantities in transit to the store, earliest first and the undated one last. Absent if there are none.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         incoming: Vec<DatedQuantity>,
+        /// Whether the store's events are overdue, so that it may have less. Absent if not.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        silent: bool,
     }
 
     /// The quantity that is expected at one time.
@@ -197,12 +203,32 @@ impl Availability {
                 let incoming = incoming
                     .into_iter()
                     .map(|(at, qty)| DatedQuantity { qty, expected_at: at.map(time::rfc3339) });
-                found.push(StoreAvailability { store_id, sellable, on_hand, incoming: incoming.collect() });
+                found.push(StoreAvailability {
+                    store_id,
+                    sellable,
+                    on_hand,
+                    incoming: incoming.collect(),
+                    silent: false,
+                });
             }
             ItemAvailability { item_id, total, stores: found }
         };
         let items = items.into_iter().map(of_item).collect();
         Self { seq, lag_ms: None, items, unknown }
+    }
+
+    /// Marks the `silent` stores. With `live_only`, nothing is sellable in them.
+    #[must_use]
+    pub fn with_silent(mut self, silent: &BTreeSet<StoreId>, live_only: bool) -> Self {
+        for item in self.items.iter_mut().filter(|_| !silent.is_empty()) {
+            for store in item.stores.iter_mut().filter(|store| silent.contains(&store.store_id)) {
+                store.silent = true;
+                store.sellable = if live_only { store.sellable.min(0) } else { store.sellable };
+            }
+            let sellable = item.stores.iter().map(|store| store.sellable.max(0).unsigned_abs());
+            item.total = sellable.fold(0, |total, units| MAX_TOTAL.min(total + units));
+        }
+        self
     }
 }
 

@@ -129,8 +129,10 @@ impl Lines {
 pub(crate) fn reserving(
     lines: &[SourcedLineBody],
     accept_until: Option<&str>,
+    live_only: bool,
 ) -> Result<CommandOptions, String> {
     let mut options = CommandOptions::default();
+    options.live_only = live_only;
     options.accept_until = time::parse_member("acceptUntil", accept_until)?;
     for (position, line) in lines.iter().enumerate().filter(|(_, line)| line.force) {
         let store = line

@@ -47,9 +47,9 @@ const DRAIN_THRESHOLD: usize = 128;
 impl Inventory {
     /// Applies one committed entry.
     ///
-    /// First the clock advances to the entry's timestamp, unless that is earlier. Then overdue holds expire, oldest first, up to
-    /// [`Config::expiries_per_entry`](crate::Config::expiries_per_entry), and old records move to the archive.
-    /// Finally the commands run in order, and each gets one reply.
+    /// First the clock advances to the entry's timestamp, unless that is earlier. Then overdue stores become silent, overdue
+    /// holds expire, oldest first, up to [`Config::expiries_per_entry`](crate::Config::expiries_per_entry), and old records move to
+    /// the archive. Finally the commands run in order, and each gets one reply.
     ///
     /// - **Idempotency keys.** A known key with the same fingerprint gets the stored reply, and with a different one it gets
     ///   [`Refusal::KeyReused`]. A new key is stored with its reply, including a refusal. A record that a stored reply refers
@@ -102,10 +102,12 @@ impl Inventory {
         take: &mut dyn FnMut(&mut Vec<Record>),
     ) -> Applied {
         let mut replies = Vec::with_capacity(if is_asked { entry.requests.len() } else { 0 });
+        let (before, _) = self.clock.utc();
         if let Some(offset) = entry.utc_offset_ms {
             self.clock.utc_offset_ms = Some(offset);
         }
         self.clock.now = self.clock.now.max(entry.stamp);
+        self.sweep_monitors(self.clock.utc().0.0.abs_diff(before.0));
         self.holds.advance_to(self.clock.now);
         let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };

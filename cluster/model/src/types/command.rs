@@ -386,6 +386,13 @@ pub enum Command {
         /// The new time. With `None`, the goods are undated, and cannot be pre-ordered.
         expected_at: Option<UtcMillis>,
     },
+    /// Reports how far a store's events have been delivered.
+    Heartbeat(Box<crate::Heartbeat>),
+    /// Forgets a store's heartbeats, so that it is not silent until it sends another.
+    StopMonitoring {
+        /// The store that is no longer monitored.
+        store: StoreId,
+    },
 }
 
 /// An operation on an order.

@@ -130,6 +130,8 @@ impl Command {
                     visit(store.as_str());
                 }
             }
+            Self::Heartbeat(heartbeat) => visit(heartbeat.store.as_str()),
+            Self::StopMonitoring { store } => visit(store.as_str()),
             Self::DeleteGroup { group } => visit(group.as_str()),
             Self::PutCatalogItem(entry) => {
                 visit(entry.item.as_str());

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
     Actor, Booked, CatalogItem, Config, DeadLetterId, GroupId, GroupView, HoldView, ItemId, OrderView,
-    Refusal, RowView, Seq, SubscriptionId, TransferView,
+    Refusal, RowView, Seq, StoreView, SubscriptionId, TransferView,
 };
 
 /// The result of a successful command. Views show the state immediately after the command.
@@ -51,6 +51,8 @@ pub enum Outcome {
     CatalogItem(Box<CatalogItem>),
     /// The catalog entry of this item was deleted.
     CatalogItemDeleted(ItemId),
+    /// A store's heartbeat was recorded, or its heartbeats were forgotten.
+    Store(Box<StoreView>),
 }
 
 /// The reply to one command.

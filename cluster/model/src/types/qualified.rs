@@ -9,7 +9,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
-    Command, HoldId, LetterBody, Metadata, PaymentId, Request, RowKey, SignalBasis, StoreId, Target, UtcMillis, codec,
+    Command, HoldId, LetterBody, Metadata, PaymentId, Request, RowKey, SignalBasis, StoreId, Target,
+    UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -35,6 +36,8 @@ pub struct CommandOptions {
     /// The rows whose lines are reserved even beyond what is sellable, because the goods are in the caller's hand. Sort them, so that
     /// the order of the lines does not matter for a retry. They need the stock role.
     pub forced: Vec<RowKey>,
+    /// Whether a hold or an order may take no stock from a silent store.
+    pub live_only: bool,
     /// The labels of a new order.
     pub metadata: Metadata,
     /// Whether a payment is a deposit, which sells nothing.

@@ -448,6 +448,13 @@ pub enum Refusal {
     AlreadyReversed,
     /// The command contradicts the catalog, or names what it lacks. It is never stored under an idempotency key.
     Catalog(CatalogRefusal),
+    /// The request accepts only live stores, and needs a silent one. It is never stored under an idempotency key.
+    StoreSilent {
+        /// The silent store.
+        store: StoreId,
+    },
+    /// [`crate::MAX_MONITORED_STORES`] stores send heartbeats already. It is never stored under an idempotency key.
+    MonitoringFull,
 }
 
 impl From<CatalogRefusal> for Refusal {

@@ -117,6 +117,14 @@ impl Shop {
         match name {
             "at" => self.stamp = ClusterTime(args.millis("a time")?),
             "utc" => self.utc_offset_ms = Some(args.signed("an offset in milliseconds")?),
+            // An idle leader proposes an entry every second.
+            "idle_until" => {
+                let until = ClusterTime(args.millis("a time")?);
+                while self.stamp < until {
+                    self.stamp = self.stamp.plus(1000).min(until);
+                    self.take(Vec::new())?;
+                }
+            }
             "begin" => self.begun = Some(Vec::new()),
             "end" => {
                 let mut requests = self.begun.take().ok_or("`end` has no matching `begin`")?;

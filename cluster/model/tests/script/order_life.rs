@@ -1,6 +1,6 @@
-//! Parses the script commands for the catalog, re-dated deliveries, and committing, editing and picking orders.
+//! Parses the script commands for the catalog, heartbeats, re-dated deliveries, and committing, editing and picking orders.
 
-use holdfast_model::{CatalogItem, Command, EditRequest, OrderAction, Quantity, UtcMillis};
+use holdfast_model::{CatalogItem, Command, EditRequest, Heartbeat, OrderAction, Quantity, UtcMillis};
 
 use super::args::{self, Args, Failure};
 use super::requests::part;
@@ -24,6 +24,15 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             transfer: args.transfer()?,
             expected_at: args.parse("expected")?.map(UtcMillis),
         },
+        "heartbeat" => {
+            let (store, through) = (args.word("a store")?.parse()?, args.millis("a time")?);
+            let mut heartbeat =
+                Heartbeat::new(store, UtcMillis(through.try_into()?), args.millis("a limit")?);
+            (heartbeat.backlog, heartbeat.agent) =
+                (args.parse("backlog")?.unwrap_or(0), args.parse("agent")?);
+            Command::Heartbeat(Box::new(heartbeat))
+        }
+        "unmonitor" => Command::StopMonitoring { store: args.word("a store")?.parse()? },
         "commit" => Command::Order { order: args.order()?, action: OrderAction::Commit },
         "pick" => {
             let cleared =

@@ -16,6 +16,7 @@ pub fn query(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Strin
     let lines = match name {
         "availability" => availability(inventory, args)?,
         "groups" => inventory.groups(args.parse("after")?.as_ref()).map(|group| group.show()).collect(),
+        "store" => vec![inventory.store(&args.word("a store")?.parse()?).show()],
         "incoming" => {
             let key = args.row()?;
             inventory

@@ -83,6 +83,7 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
         args.all::<String>("forced")?.iter().map(|row| args::row(row)).collect::<Result<_, _>>()?;
     let labels = args.all::<String>("label")?.into_iter().map(|label| (label.clone(), label.to_uppercase()));
     options.metadata = labels.collect::<BTreeMap<_, _>>().try_into()?;
+    options.live_only = args.flag("live_only");
     options.partial = args.flag("deposit");
     options.no_refund = args.flag("no_refund");
     options.charged_back = args.all("charged_back")?;

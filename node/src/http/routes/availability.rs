@@ -28,22 +28,23 @@ async fn availability(State(app): State<App>, principal: Principal, request: Req
     let buffered = BufferedRequest::read(&app, request, MAX_QUERY_BYTES).await?;
     let params = parse_query(&buffered.parts.uri, &[])?;
     let query: AvailabilityQuery = buffered.json()?;
-    let due = query.accepted_times(wall_clock())?;
+    let (due, live_only) = (query.accepted_times(wall_clock())?, query.live_only);
     await_consistency(&app, &params).await?;
     // One lock covers the group, the rows and the sequence number, so that they agree.
-    let (seq, items, stores, pairs) = app.replica().read(|inventory| {
+    let (seq, items, stores, pairs, silent) = app.replica().read(|inventory| {
         let (items, stores) = query.resolve(|group| inventory.group(group).map(<[StoreId]>::to_vec))?;
         let rows = (inventory.rows_per_store(&items) * stores.len()) as u64;
         if rows > MAX_PAIRS {
             return Err(Problem::from(&Refusal::TooManyPairs { got: rows }));
         }
         let pairs = inventory.availability_accepting(&items, &stores, due.as_ref());
-        Ok((inventory.last_seq(), items, stores, pairs))
+        let silent = stores.iter().filter(|store| inventory.is_silent(store)).cloned().collect();
+        Ok((inventory.last_seq(), items, stores, pairs, silent))
     })?;
     principal.may_see_stores(&stores)?;
     let mut bytes = Vec::with_capacity(response_bytes(&items, &stores));
-    serde_json::to_writer(&mut bytes, &Availability::of(seq.0, items, &stores, pairs))
-        .expect("the response has only strings and numbers");
+    let availability = Availability::of(seq.0, items, &stores, pairs).with_silent(&silent, live_only);
+    serde_json::to_writer(&mut bytes, &availability).expect("the response has only strings and numbers");
     Ok(with_body(200, JSON, bytes))
 }
 

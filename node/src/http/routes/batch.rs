@@ -15,6 +15,8 @@ use holdfast_model::{
     Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, codec, encode_released_replies,
     encode_replies, encode_version_6_replies,
 };
+use tokio::sync::MutexGuard;
+use tokio::time::timeout;
 
 use super::calls::calls;
 use crate::auth::Principal;
@@ -76,6 +78,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
     let encoding = Encoding::of(&buffered.parts)?;
+    let _turn = background_turn(&app, &buffered.parts).await?;
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
         Encoding::Released | Encoding::Version6 | Encoding::Current => {
@@ -107,6 +110,20 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         .into());
     };
     Ok(execute_all(&app, &buffered, submission, |submitted, ended| respond(submitted.replies, ended)).await)
+}
+
+/// Waits until no other background batch is running, if this is one. However many stores deliver a backlog at once, another write
+/// then queues behind at most one of their batches.
+async fn background_turn<'a>(app: &'a App, parts: &Parts) -> Result<Option<MutexGuard<'a, ()>>, Problem> {
+    let is_background =
+        parts.uri.query().unwrap_or_default().split('&').any(|pair| pair == "background=true");
+    if !is_background || !app.replica().leads() {
+        return Ok(None);
+    }
+    // The other half of the time is left for the batch itself.
+    let turn = timeout(app.request_timeout() / 2, app.background_turn().lock()).await;
+    turn.map(Some)
+        .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many background batches are waiting; retry"))
 }
 
 /// Removes the marker from the start of a binary batch, and returns whether there was one.

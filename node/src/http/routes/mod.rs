@@ -24,6 +24,7 @@ mod openapi;
 mod orders;
 mod registry;
 mod settings;
+mod stores;
 mod tickets;
 mod transfers;
 
@@ -56,6 +57,7 @@ fn all() -> Routes<App> {
         .merge(availability::routes())
         .merge(groups::routes())
         .merge(catalog::routes())
+        .merge(stores::routes())
         .merge(transfers::routes())
         .merge(orders::routes())
         .merge(registry::routes())

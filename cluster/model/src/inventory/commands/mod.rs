@@ -18,6 +18,7 @@ mod facts;
 mod fulfillment;
 mod groups;
 mod guards;
+mod heartbeats;
 mod hold;
 mod kits;
 mod lines;
@@ -171,6 +172,8 @@ impl Inventory {
             Command::Reschedule { transfer, expected_at } => {
                 self.reschedule(step, by, *transfer, *expected_at)
             }
+            Command::Heartbeat(heartbeat) => self.heartbeat(heartbeat),
+            Command::StopMonitoring { store } => self.stop_monitoring(store),
             Command::DeleteGroup { group } => self.delete_group(group),
             Command::TrimArchive { before } => {
                 self.archive.trim(*before);

@@ -206,6 +206,8 @@ impl Inventory {
         if self.holds.get(ix).is_emptied() {
             return Err(Refusal::NoLines);
         }
+        let rows = self.holds.get(ix).reserved_lines();
+        self.check_live(&step.options, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
         let place = self.holds.get(ix).last_seq;
         let (has_version_7, old_deadline) = (self.has_version_7(), self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {

@@ -45,8 +45,7 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
     let ends_order = ends_order && is_total_known;
     let only = |amount| Ok(vec![(first.id.clone(), amount)]);
     let has_unpriced = refunds().any(|refund| refund.amount.is_none());
-    let has_priced =
-        refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
+    let has_priced = refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
     let rests = payments.iter().map(|payment| (payment.id.clone(), unclaimed(order, payment)));
     let rests: Vec<Share> =
         rests.filter(|(_, rest)| rest.is_none_or(|rest| rest.minor_units() > 0)).collect();

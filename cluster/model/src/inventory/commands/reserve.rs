@@ -15,7 +15,7 @@ use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::{
     Cause, ClusterTime, CommandOptions, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, OrderId, Owner,
-    Refusal, Seq, ShortLine, SourcedLine, codec,
+    Refusal, Seq, ShortLine, SourcedLine, StoreId, codec,
 };
 
 /// The fields of [`crate::Command::Reserve`], and the order that the hold is for, if any.
@@ -202,6 +202,7 @@ impl Inventory {
         let short = self.measure(&step.options, claims);
         let nothing = claims.iter().all(|claim| claim.granted == 0);
         if !short.is_empty() && (!allow_partial || nothing) {
+            self.check_live(&step.options, short.iter().map(|line| &line.row.store))?;
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
         if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
@@ -214,6 +215,16 @@ impl Inventory {
             claim.preordered = self.preordered_after(&step.options, claim.row, claim.more());
         }
         Ok(())
+    }
+
+    /// Refuses a request that accepts only live stores, if one of `stores` is silent.
+    pub(super) fn check_live<'a>(
+        &self,
+        options: &CommandOptions,
+        mut stores: impl Iterator<Item = &'a StoreId>,
+    ) -> Result<(), Refusal> {
+        let silent = stores.find(|store| options.live_only && self.is_silent(store));
+        silent.map_or(Ok(()), |store| Err(Refusal::StoreSilent { store: store.clone() }))
     }
 
     /// Grants each line as much as is available, and returns the lines that lack stock.
@@ -241,6 +252,9 @@ impl Inventory {
     ) -> i64 {
         if self.is_forced(options, &merged.line.store, &merged.line.item) {
             return signed(merged.qty);
+        }
+        if options.live_only && self.is_silent(&merged.line.store) {
+            return signed(own);
         }
         let sellable = self.sellable_for(row, merged.qty.saturating_sub(own));
         #[cfg(feature = "planted-bugs")]

@@ -8,8 +8,8 @@
 //!    This repeats until no store can supply a remaining line.
 //! 3. A remaining line that allows a split takes what the stores in use have, and then the largest contributions.
 //!
-//! From model version 7 on, these steps count only units on the shelf. A line that they leave short then takes incoming units, if it
-//! accepts them, and backorders last. A kit is one line, which is never split.
+//! From model version 7 on, these steps count only units on the shelves of live stores. A line that they leave short then takes those
+//! of silent stores, then incoming units if it accepts them, and backorders last. A kit is one line, which is never split.
 //!
 //! With several groups in one command, stores are ranked by their first appearance.
 
@@ -52,10 +52,17 @@ struct Demand<'a> {
     bound: Vec<(usize, u64)>,
 }
 
+impl Demand<'_> {
+    fn may_split(&self) -> bool {
+        self.kit.is_none() && matches!(self.source, Source::Group { allow_split: true, .. })
+    }
+}
+
 /// A store that belongs to at least one of the command's groups.
 struct Candidate<'a> {
     store: &'a StoreId,
     is_used: bool,
+    is_silent: bool,
     /// Computed on first use, because the first store of a group can often supply everything.
     offers: Option<Vec<Offer>>,
 }
@@ -68,12 +75,14 @@ struct Offer {
     free: Supply,
 }
 
-/// The units that a row can supply, by what it may draw on: its shelf, also its incoming stock, and also its backorder limit.
-type Supply = [u64; 3];
+/// The units that a row can supply, by what it may draw on. Each kind includes the earlier ones.
+type Supply = [u64; 4];
 
-/// The positions in a [`Supply`] of what is on the shelf, and of everything.
-const SHELF: usize = 0;
-const ALL: usize = 2;
+/// The positions in a [`Supply`]: the shelf if the store is live, the shelf, also the incoming stock, and also the backorder limit.
+const LIVE: usize = 0;
+const SHELF: usize = 1;
+const INCOMING: usize = 2;
+const ALL: usize = 3;
 
 struct Plan<'a> {
     demands: Vec<Demand<'a>>,
@@ -86,6 +95,8 @@ struct Plan<'a> {
     own: BTreeMap<u32, u64>,
     taken: BTreeMap<u32, u64>,
     options: &'a CommandOptions,
+    /// The kind of supply that steps 1 and 2 currently count.
+    covering: usize,
     /// If the command has a kit, what each offered row has left, because a kit competes with other lines for several rows.
     stock: Option<BTreeMap<u32, Supply>>,
     /// By candidate and demand, the rows of a kit's components, each with its quantity in one kit.
@@ -123,6 +134,10 @@ impl Inventory {
             short.clear();
         }
         plan.cover(self);
+        if self.monitors.has_silent() {
+            plan.covering = SHELF;
+            plan.cover(self);
+        }
         for demand in plan.priority.clone() {
             if plan.demands[demand].bound.is_empty() {
                 short.extend(plan.bind_rest(demand, allow_partial));
@@ -133,6 +148,11 @@ impl Inventory {
         if allow_partial && !bound.is_empty() {
             short.retain(|line| self.catalog.components(&line.item).is_none());
         }
+        let named = short.iter().filter_map(|line| match &line.source {
+            Source::Store(store) => Some(store),
+            Source::Group { .. } => None,
+        });
+        self.check_live(options, named)?;
         if short.is_empty() { Ok(bound) } else { Err(Refusal::Unsourced { lines: short, omitted: 0 }) }
     }
 
@@ -196,11 +216,16 @@ impl Inventory {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
         let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(options, ix));
         let limit = row.backorder_limit.get();
-        let beyond_shelf = if self.has_version_7() { [0, incoming, incoming + limit] } else { [limit; 3] };
-        beyond_shelf.map(|more| {
-            let free = row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs();
-            free.min(if row.retired { own } else { MAX_TOTAL })
-        })
+        let beyond_shelf = if self.has_version_7() { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
+        let is_silent = self.monitors.has_silent() && self.is_silent(self.stores.text(row.store));
+        let most = if row.retired || (is_silent && options.live_only) { own } else { MAX_TOTAL };
+        let mut supply = beyond_shelf.map(|more| {
+            row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
+        });
+        if is_silent {
+            supply[LIVE] = 0;
+        }
+        supply
     }
 }
 
@@ -251,16 +276,34 @@ impl<'a> Plan<'a> {
         let mut priority: Vec<usize> = (0..demands.len()).collect();
         priority.sort_by_key(|&demand| members[demands[demand].group].len());
         let (stores, groups) = rank_stores(&members);
-        let candidates =
-            stores.into_iter().map(|store| Candidate { store, is_used: false, offers: None }).collect();
+        let candidates = stores
+            .into_iter()
+            .map(|store| Candidate {
+                store,
+                is_used: false,
+                is_silent: inventory.is_silent(store),
+                offers: None,
+            })
+            .collect();
         let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
         let (own, taken, kit_rows) = Default::default();
-        Ok(Self { demands, priority, candidates, groups, own, taken, options, stock, kit_rows })
+        Ok(Self {
+            demands,
+            priority,
+            candidates,
+            groups,
+            own,
+            taken,
+            options,
+            covering: LIVE,
+            stock,
+            kit_rows,
+        })
     }
 
     /// Steps 1 and 2: binds every demand that a single store can supply.
     fn cover(&mut self, inventory: &mut Inventory) {
-        let mut unbound = self.demands.len();
+        let mut unbound = self.demands.iter().filter(|demand| demand.bound.is_empty()).count();
         for candidate in 0..self.candidates.len() {
             if self.candidates[candidate].is_used {
                 self.load_offers(inventory, candidate..candidate + 1);
@@ -374,7 +417,10 @@ impl<'a> Plan<'a> {
 
     fn is_covered_by(&self, offer: &Offer) -> bool {
         let demand = &self.demands[offer.demand];
-        offer.free[SHELF] >= demand.qty && demand.bound.is_empty()
+        // A line that may be split takes what the live stores have before it takes any unit from a silent one.
+        offer.free[self.covering] >= demand.qty
+            && demand.bound.is_empty()
+            && (self.covering == LIVE || !demand.may_split())
     }
 
     /// Binds the demands that a store can supply in full, and returns their number.
@@ -420,7 +466,7 @@ impl<'a> Plan<'a> {
         };
         let offers: Vec<((usize, u32), Supply)> = self.groups[group].iter().filter_map(offer_of).collect();
         let is_kit = self.demands[demand].kit.is_some();
-        let may_split = !is_kit && matches!(source, Source::Group { allow_split: true, .. });
+        let may_split = self.demands[demand].may_split();
         let free = offers.iter().map(|(_, free)| free[ALL]);
         let available =
             if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
@@ -434,8 +480,9 @@ impl<'a> Plan<'a> {
             self.demands[demand].bound[0].1 += requested.saturating_sub(available);
         } else {
             // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
-            let rank = |(_, free): &&(_, Supply)| {
-                Reverse([free[ALL], free[1], free[SHELF]].map(|units| units.min(requested)))
+            let rank = |((candidate, _), free): &&((usize, u32), Supply)| {
+                let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
+                (Reverse(supply), self.candidates[*candidate].is_silent)
             };
             let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
             self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
@@ -446,10 +493,11 @@ impl<'a> Plan<'a> {
     /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
     fn split(&mut self, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
         let mut missing = self.demands[demand].qty;
-        for kind in SHELF..=ALL {
+        for kind in LIVE..=ALL {
             while missing > 0 {
                 let rank = |((candidate, _), free): &&mut ((usize, u32), Supply)| {
-                    Reverse((self.candidates[*candidate].is_used, free[kind].min(missing)))
+                    let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
+                    (is_silent, Reverse((is_used, free[kind].min(missing))))
                 };
                 let Some((target, free)) =
                     offers.iter_mut().filter(|(_, free)| free[kind] > 0).min_by_key(rank)

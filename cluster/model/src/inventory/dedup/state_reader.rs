@@ -2,7 +2,10 @@
 //!
 //! It is a trait because `Inventory` owns the dedup tables, so this folder cannot depend on that type.
 
-use crate::{Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, TransferId, TransferView};
+use crate::{
+    Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, StoreId, StoreView, TransferId,
+    TransferView,
+};
 
 /// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
 pub trait StateReader {
@@ -13,6 +16,8 @@ pub trait StateReader {
     fn transfer(&self, transfer: TransferId) -> Option<TransferView>;
 
     fn order(&self, order: OrderId) -> Option<OrderView>;
+
+    fn store(&self, store: &StoreId) -> StoreView;
 
     /// The current row, or an empty row with this key if it has been removed.
     fn row_or_blank(&self, key: RowKey) -> RowView;

@@ -19,6 +19,7 @@ use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
+use crate::inventory::tables::monitors::{Monitor, MonitorMap};
 use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
@@ -58,6 +59,7 @@ pub struct Frozen {
     pub(crate) extras: RowExtras,
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
+    pub(crate) monitors: MonitorMap,
     pub(crate) catalog: CatalogPages,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
@@ -115,6 +117,7 @@ pub(super) enum Chunk {
     RowPromises(Vec<(u32, (u64, SignalBasis))>),
     /// Catalog entries in the order of their slots. A deleted one has only its id.
     Catalog(Vec<Result<CatalogItem, ItemId>>),
+    Monitors(Vec<(StoreId, Monitor)>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -167,6 +170,7 @@ impl Inventory {
             extras: self.extras.clone(),
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
+            monitors: self.monitors.all().clone(),
             catalog: self.catalog.frozen(),
             archive: self.archive.marks(),
             archive_tail: self.archive.after(Seq(0)).cloned().collect(),
@@ -219,12 +223,14 @@ impl Frozen {
         let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
         let promises = self.extras.iter().filter_map(|(row, extra)| Some((row, extra.promises()?)));
         let catalog = self.catalog.iter().map(|entry| entry.view().ok_or_else(|| entry.item()));
+        let monitors = self.monitors.iter().map(|(store, monitor)| (store.clone(), monitor.clone()));
         batches(orders, encoded_bytes, Chunk::OrderExtensions)
             .chain(batches(transfers, encoded_bytes, Chunk::TransferExtensions))
             .chain(batches(letters, size_of_val, Chunk::LetterTimes))
             .chain(batches(keys, encoded_bytes, Chunk::ApiKeyTimes))
             .chain(batches(promises, size_of_val, Chunk::RowPromises))
             .chain(batches(catalog, encoded_bytes, Chunk::Catalog))
+            .chain(batches(monitors, encoded_bytes, Chunk::Monitors))
     }
 
     /// The chunks of model version 5. A state that uses none of its features has none.
@@ -473,6 +479,9 @@ impl Frozen {
         }
         for entry in self.catalog.iter() {
             add(&mut sums.registry, entry.digest());
+        }
+        for (store, monitor) in self.monitors.iter() {
+            add(&mut sums.registry, monitor.digest(store));
         }
         for (group, stores) in self.groups.iter() {
             add(&mut sums.registry, groups::digest(group, stores));

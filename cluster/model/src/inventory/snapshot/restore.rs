@@ -210,6 +210,9 @@ impl Restorer {
                 self.inventory.catalog.set(id, entry.as_ref().ok());
                 Ok(())
             }),
+            Chunk::Monitors(monitors) => monitors.into_iter().try_for_each(|(store, monitor)| {
+                check(self.inventory.monitors.set(&store, Some(monitor)).is_none(), "a store's heartbeat")
+            }),
             Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
                 check(
                     Arc::make_mut(&mut self.inventory.groups).insert(group, stores.into()).is_none(),

@@ -95,6 +95,12 @@ impl Inventory {
         self.catalog.count()
     }
 
+    /// A hash of the whole catalog, by which a copy can tell that it is outdated.
+    #[must_use]
+    pub fn catalog_digest(&self) -> u128 {
+        self.catalog.digest()
+    }
+
     /// Copies the catalog. That takes about as long as a snapshot of as many rows does, which is microseconds.
     #[must_use]
     pub fn freeze_catalog(&self) -> FrozenCatalog {

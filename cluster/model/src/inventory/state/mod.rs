@@ -15,6 +15,7 @@ mod prefetch;
 mod read;
 mod reversal_lookup;
 mod scope;
+mod stores;
 mod usage;
 
 pub use archived::{Body, StoredHold};
@@ -35,6 +36,7 @@ use super::tables::clock::Clock;
 use super::tables::digest::Sums;
 use super::tables::groups::Groups;
 use super::tables::holds::{BlockReason, Hold, Holds};
+use super::tables::monitors::Monitors;
 use super::tables::orders::Orders;
 use super::tables::registry::{DeadLetter, RegistryTable, Subscription};
 use super::tables::row_extras::RowExtras;
@@ -60,6 +62,7 @@ pub struct Inventory {
     pub(super) holds: Holds,
     pub(super) blocks: Slab<BlockReason>,
     pub(super) groups: Groups,
+    pub(super) monitors: Monitors,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
     pub(super) claims: Claims,
@@ -117,6 +120,7 @@ impl Inventory {
             extras: RowExtras::default(),
             blocks: Slab::default(),
             groups: Groups::default(),
+            monitors: Monitors::default(),
             undo: UndoLog::default(),
         }
     }

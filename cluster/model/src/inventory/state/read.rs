@@ -293,12 +293,14 @@ impl Inventory {
         self.holds.next_due().map(|(deadline, _)| deadline)
     }
 
-    /// The earliest time at which the leader should propose a tick: a hold expires, records wait to be archived, or a large group of
-    /// holds that will expire soon must be indexed by row. Indexing affects no outcome, so this time may differ between members.
+    /// The earliest time at which the leader should propose a tick: a hold expires, a store becomes silent, records wait to be archived,
+    /// or a large group of holds that will expire soon must be indexed by row. Indexing affects no outcome, so this time may differ
+    /// between members.
     #[must_use]
     pub fn next_tick(&self) -> Option<ClusterTime> {
         let eviction = self.has_eviction_backlog().then(|| self.clock.now.plus(EVICTION_TICK_MS));
-        [self.next_deadline(), self.holds.next_indexing_time(), eviction].into_iter().flatten().min()
+        let silence = self.monitors.next_due().map(|(deadline, _)| *deadline);
+        [self.next_deadline(), silence, self.holds.next_indexing_time(), eviction].into_iter().flatten().min()
     }
 
     /// Counts the records of each kind.
@@ -380,6 +382,10 @@ impl Inventory {
 }
 
 impl StateReader for Inventory {
+    fn store(&self, store: &StoreId) -> crate::StoreView {
+        Inventory::store(self, store)
+    }
+
     fn config(&self) -> &Config {
         Inventory::config(self)
     }

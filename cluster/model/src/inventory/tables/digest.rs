@@ -45,6 +45,7 @@ pub enum DigestKind {
     TransferExtension,
     RowPromises,
     CatalogItem,
+    Monitor,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -13,6 +13,7 @@ mod expiry_index;
 pub mod groups;
 mod hold_lines;
 pub mod holds;
+pub mod monitors;
 pub mod orders;
 pub mod registry;
 pub mod row_extras;

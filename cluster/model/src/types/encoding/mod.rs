@@ -30,6 +30,8 @@ by_serde!(
     crate::ApiKeyAction,
     crate::Booked,
     crate::CatalogItem,
+    crate::Heartbeat,
+    crate::StoreView,
     record::Stores,
     crate::Config,
     crate::ConfigChange,

@@ -163,7 +163,7 @@ fn downgrade_to_version_6(reply: &mut Reply) {
         }
         Refusal::RefundsMixed { remaining, .. } => Refusal::RefundExceedsPayment { remaining: *remaining },
         // To this caller, a row of another store does not exist.
-        Refusal::OutOfScope { .. } | Refusal::Catalog(_) => {
+        Refusal::OutOfScope { .. } | Refusal::Catalog(_) | Refusal::StoreSilent { .. } => {
             Refusal::UnknownItem { rows: Vec::new(), omitted: 1 }
         }
         _ => return,

@@ -132,7 +132,10 @@ impl Run {
         // These errors are never stored under the idempotency key.
         let is_stored = !matches!(
             reply.result,
-            Err(Refusal::OutOfScope { .. } | Refusal::StaleLookup | Refusal::Catalog(_))
+            Err(Refusal::OutOfScope { .. }
+                | Refusal::StaleLookup
+                | Refusal::Catalog(_)
+                | Refusal::StoreSilent { .. })
         );
         if request.key.is_some() && is_stored {
             let again = self.apply(&entry);

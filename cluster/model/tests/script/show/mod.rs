@@ -150,6 +150,7 @@ impl Show for Outcome {
             Self::GroupDeleted(group) => format!("deleted group {group}"),
             Self::Booked(booked) => booked.show(),
             Self::CatalogItem(entry) => entry.show(),
+            Self::Store(store) => store.show(),
             Self::CatalogItemDeleted(item) => format!("deleted entry {item}"),
         }
     }

@@ -1,6 +1,6 @@
-//! Formats catalog entries, and an order's deposits, edits, picks and backorders.
+//! Formats catalog entries, stores, and an order's deposits, edits, picks and backorders.
 
-use holdfast_model::{Backorder, CatalogItem, OrderProgress};
+use holdfast_model::{Backorder, CatalogItem, OrderProgress, StoreView};
 
 use super::{Show, if_some, joined};
 
@@ -15,6 +15,17 @@ impl Show for CatalogItem {
                 .chain(parts),
             ", ",
         )
+    }
+}
+
+impl Show for StoreView {
+    fn show(&self) -> String {
+        let Some(known) = &self.liveness else { return format!("store {} not monitored", self.store) };
+        let state = known.silent_since.map_or("live".to_owned(), |since| format!("silent since {}", since.0));
+        let head = format!("store {} {state}, complete through {}", self.store, known.complete_through.0);
+        let silences = known.silences.iter().map(|(from, to)| format!("was silent {}..{}", from.0, to.0));
+        let duplicates = known.alternated_at.map(|_| "several agents".to_owned());
+        joined([head].into_iter().chain(silences).chain(duplicates), ", ")
     }
 }
 

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::named_rows::rows_named;
 use super::parts::{Id, Int, RowSlot};
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq};
+use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq, Target};
 
 /// The compact form in which the dedup table stores a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,6 +65,7 @@ pub enum Done {
         first: Int,
         seq: Int,
     },
+    Store,
 }
 
 /// A row's balances immediately after the command.
@@ -102,6 +103,7 @@ impl Done {
             Outcome::Group(_) => Self::Group,
             Outcome::CatalogItem(_) => Self::CatalogItem,
             Outcome::CatalogItemDeleted(_) => Self::CatalogItemDeleted,
+            Outcome::Store(_) => Self::Store,
             Outcome::GroupDeleted(_) => Self::GroupDeleted,
             Outcome::Booked(Booked { first_seq, conflict }) => {
                 Self::Booked { first: Int::unsigned(first_seq.0), seq, conflict: *conflict }
@@ -139,6 +141,10 @@ impl Done {
             }
             Self::Resolved { seq, .. } => {
                 (Outcome::Row(state.row_or_blank(rows_named(command, state).into_iter().next()?)), seq.seq())
+            }
+            Self::Store => {
+                let Target::Store(store) = command.properties().target else { return None };
+                (Outcome::Store(Box::new(state.store(store))), Seq(0))
             }
             Self::GroupDeleted => {
                 let Command::DeleteGroup { group } = command else { return None };

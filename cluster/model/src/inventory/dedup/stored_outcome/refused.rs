@@ -344,6 +344,8 @@ impl Refused {
             | Refusal::DeadLettersFull { .. }
             | Refusal::ApiKeysFull { .. }
             | Refusal::Catalog(_)
+            | Refusal::StoreSilent { .. }
+            | Refusal::MonitoringFull
             | Refusal::StaleLookup => return None,
         })
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    CatalogItem, Command, CommandOptions, EditRequest, Event, FactKind, Goods, Line, OrderAction,
+    CatalogItem, Command, CommandOptions, EditRequest, Event, FactKind, Goods, Heartbeat, Line, OrderAction,
     OrderStatus, Origin, RowKey, SignalBasis, StoreEvent, StoreEventKind, TransferId, UtcMillis,
 };
 
@@ -94,6 +94,7 @@ impl Generator {
     fn reserving(&mut self, now: UtcMillis) -> CommandOptions {
         let mut options = CommandOptions::default();
         options.accept_until = (!self.chance(4)).then(|| self.soon(now));
+        options.live_only = self.chance(4);
         options
     }
 
@@ -122,6 +123,11 @@ impl Generator {
     }
 
     fn supply_step(&mut self, views: &Views, now: UtcMillis) -> Option<Command> {
+        if self.chance(5) {
+            let mut heartbeat = Heartbeat::new(self.store(), UtcMillis(now.0 - self.rng.i64(0..2000)), 1000);
+            (heartbeat.backlog, heartbeat.agent) = (self.rng.u64(..2), Some(self.name("agent", 2)));
+            return Some(Command::Heartbeat(Box::new(heartbeat)));
+        }
         Some(match self.rng.u8(..4) {
             0 => Command::Reschedule {
                 transfer: self.rng.choice(&views.transfers)?.transfer,

@@ -1,0 +1,52 @@
+//! Heartbeats, and whether stores are silent.
+
+use holdfast_api::routes::{StoreListRoute, StoreRoute};
+use holdfast_api::{Heartbeat, Retire, StoreStatus, StoreStatusPage};
+use holdfast_model::{Command, StoreId};
+
+use crate::routes::write::at;
+use crate::transport::url::{Url, path};
+use crate::{Client, Error};
+
+/// The number of stores in one request.
+const PAGE_SIZE: usize = 1000;
+
+/// Heartbeats and the status of stores.
+///
+/// # Errors
+/// Every method returns an [`Error`] on failure.
+impl Client {
+    /// Reports how far a store's events have been delivered. From then on the store becomes silent unless it reports again.
+    pub async fn heartbeat(&self, store: &StoreId, body: Heartbeat) -> Result<StoreStatus, Error> {
+        let command = body.clone().into_command(store.clone()).ok();
+        self.execute(at(StoreRoute::Heartbeat, &[store]), &body, command).await
+    }
+
+    /// Stops expecting heartbeats from a store, until it sends another one.
+    pub async fn stop_monitoring(&self, store: &StoreId) -> Result<StoreStatus, Error> {
+        let command = Command::StopMonitoring { store: store.clone() };
+        self.execute(at(StoreRoute::StopMonitoring, &[store]), &Retire {}, command).await
+    }
+
+    /// Returns what the cluster knows from a store's heartbeats.
+    pub async fn store_status(&self, store: &StoreId) -> Result<StoreStatus, Error> {
+        self.get(&path(StoreRoute::Get, &[store])).await
+    }
+
+    /// Returns the caller's stores that send heartbeats, or only the silent ones, ordered by ID.
+    pub async fn store_statuses(&self, only_silent: bool) -> Result<Vec<StoreStatus>, Error> {
+        let (mut stores, mut after) = (Vec::new(), None::<StoreId>);
+        loop {
+            let url = Url(path(StoreListRoute::List, &[]))
+                .with("silent", only_silent.then_some(true))
+                .with("limit", Some(PAGE_SIZE))
+                .with("after", after.as_ref());
+            let page: StoreStatusPage = self.get(&url.0).await?;
+            stores.extend(page.stores);
+            after = page.next;
+            if after.is_none() {
+                return Ok(stores);
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! The routes of heartbeats, with their batch operations and OpenAPI descriptions.
+
+use holdfast_model::{Command, StoreId};
+
+use super::bodies::Heartbeat;
+use crate::wire::operation::operations;
+use crate::wire::parameters::Retire;
+use crate::wire::route::{READ, STOCK, families};
+
+// Columns: method, path, what the caller needs, where the store is named.
+families! {
+    /// Routes for one store's heartbeats. The sync service relays them.
+    StoreRoute {
+        Get: ("GET", "/stores/{storeId}", READ, Named),
+        Heartbeat: ("POST", "/stores/{storeId}/heartbeat", STOCK, Named),
+        StopMonitoring: ("DELETE", "/stores/{storeId}/heartbeat", STOCK, Named),
+    }
+    /// The route that lists the stores that send heartbeats. The sync service has another list at this path.
+    StoreListRoute {
+        List: ("GET", "/stores", READ, LookedUp),
+    }
+}
+
+operations! {
+    store_commands:
+
+    Command::Heartbeat(_) =>
+        "heartbeat" ["storeId" store: StoreId] (body: Heartbeat) => body.into_command(store)?;
+    Command::StopMonitoring { .. } =>
+        "stopMonitoring" ["storeId" store: StoreId] (_: Retire) => Command::StopMonitoring { store };
+}
+
+#[cfg(feature = "openapi")]
+pub(crate) mod openapi {
+    use holdfast_model::StoreId;
+
+    use super::{StoreListRoute, StoreRoute};
+    use crate::openapi::Document;
+    use crate::problem::ErrorCode as Code;
+    use crate::stores::{Heartbeat, StoreStatus, StoreStatusPage};
+    use crate::wire::route::Route;
+
+    /// Adds the operations on one store's heartbeats.
+    pub fn describe_stores(document: &mut Document) {
+        document.tag("Stores");
+        for &route in StoreRoute::ALL {
+            match route {
+                StoreRoute::Get => document
+                    .operation(route, "storeStatus", "Tell whether a store is live or silent")
+                    .looks()
+                    .answers::<StoreStatus>(200, "The store's status."),
+                StoreRoute::Heartbeat => document
+                    .operation(route, "heartbeat", "Report how far a store's events have been delivered")
+                    .takes::<Heartbeat>()
+                    .changes()
+                    .answers::<StoreStatus>(200, "The store's status.")
+                    .refuses(&[Code::ModelVersion, Code::MonitoringFull]),
+                StoreRoute::StopMonitoring => document
+                    .operation(
+                        route,
+                        "stopMonitoring",
+                        "Stop expecting heartbeats from a store until its next one",
+                    )
+                    .changes()
+                    .answers::<StoreStatus>(200, "The store's status.")
+                    .refuses(&[Code::ModelVersion, Code::UnsupportedMediaType]),
+            };
+        }
+    }
+
+    pub fn describe_store_list(document: &mut Document) {
+        document
+            .operation(StoreListRoute::List, "storeStatuses", "List the stores that send heartbeats")
+            .query::<bool>("silent", "Only silent stores.")
+            .query::<StoreId>("after", "The `next` value of the previous page.")
+            .pages()
+            .looks()
+            .answers::<StoreStatusPage>(200, "A page of the caller's stores.");
+    }
+}

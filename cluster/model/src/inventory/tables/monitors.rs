@@ -1,0 +1,81 @@
+//! The table of the stores that send heartbeats, with the deadlines at which they become silent.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use super::digest::{self, DigestKind};
+use crate::{ClusterTime, Liveness, StoreId, codec};
+
+/// The state of one store that sends heartbeats.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Monitor {
+    pub liveness: Liveness,
+    /// When a live store becomes silent unless it reports again.
+    pub deadline: ClusterTime,
+    /// The store does not become silent before this time, because the cluster itself was unavailable.
+    pub excused_until: ClusterTime,
+}
+
+impl Monitor {
+    pub const fn is_silent(&self) -> bool {
+        self.liveness.silent_since.is_some()
+    }
+
+    pub fn digest(&self, store: &StoreId) -> u128 {
+        digest::hash(DigestKind::Monitor, &codec::encode(&(store, self)))
+    }
+}
+
+/// The monitors by store. The map is shared with snapshots until it is next written.
+pub type MonitorMap = Arc<BTreeMap<StoreId, Monitor>>;
+
+#[derive(Default)]
+pub struct Monitors {
+    by_store: MonitorMap,
+    /// The live stores.
+    deadlines: BTreeSet<(ClusterTime, StoreId)>,
+}
+
+impl Monitors {
+    pub fn all(&self) -> &MonitorMap {
+        &self.by_store
+    }
+
+    pub fn get(&self, store: &StoreId) -> Option<&Monitor> {
+        self.by_store.get(store)
+    }
+
+    /// Replaces or removes a store's monitor, and returns the previous one.
+    pub fn set(&mut self, store: &StoreId, monitor: Option<Monitor>) -> Option<Monitor> {
+        let by_store = Arc::make_mut(&mut self.by_store);
+        let old = by_store.remove(store);
+        if let Some(old) = &old {
+            self.deadlines.remove(&(old.deadline, store.clone()));
+        }
+        if let Some(monitor) = monitor {
+            if !monitor.is_silent() {
+                self.deadlines.insert((monitor.deadline, store.clone()));
+            }
+            by_store.insert(store.clone(), monitor);
+        }
+        old
+    }
+
+    /// The live store with the earliest deadline.
+    #[inline]
+    pub fn next_due(&self) -> Option<&(ClusterTime, StoreId)> {
+        self.deadlines.first()
+    }
+
+    #[inline]
+    pub fn has_silent(&self) -> bool {
+        self.deadlines.len() < self.by_store.len()
+    }
+
+    #[inline]
+    pub fn is_silent(&self, store: &StoreId) -> bool {
+        self.has_silent() && self.get(store).is_some_and(Monitor::is_silent)
+    }
+}

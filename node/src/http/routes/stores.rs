@@ -1,0 +1,79 @@
+//! Handlers for `/stores`: heartbeats, and whether a store is silent.
+
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use holdfast_api::routes::{StoreListRoute, StoreRoute};
+use holdfast_api::{ClusterPosition, Heartbeat, Retire, StoreStatus, StoreStatusPage};
+use holdfast_http::query::id;
+use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::{Command, StoreId};
+use holdfast_replica::wall_clock;
+
+use crate::auth::Principal;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// The routes that take heartbeats and read the status of stores.
+pub fn routes() -> Routes<App> {
+    let one = Routes::of(|route| match route {
+        StoreRoute::Get => endpoint(status),
+        StoreRoute::Heartbeat => endpoint(heartbeat),
+        StoreRoute::StopMonitoring => endpoint(stop_monitoring),
+    });
+    one.merge(Routes::of(|StoreListRoute::List| endpoint(list)))
+}
+
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["silent", "after", "limit"])?;
+    let (after, limit) = (params.id::<StoreId>("after")?, params.limit()?);
+    let only_silent = choice(&params, "silent", [("true", true), ("false", false)])?.unwrap_or(false);
+    await_consistency(&app, &params).await?;
+    let mut stores: Vec<StoreStatus> = app.replica().read(|inventory| {
+        let found = inventory.monitored_stores(after.as_ref()).filter(|(store, liveness)| {
+            (!only_silent || liveness.silent_since.is_some())
+                && principal.stores().is_none_or(|own| own.contains(store))
+        });
+        found
+            .take(limit + 1)
+            .map(|(store, liveness)| StoreStatus::new(store.clone(), Some(liveness)))
+            .collect()
+    });
+    let has_more = stores.len() > limit;
+    stores.truncate(limit);
+    let next = stores.last().filter(|_| has_more).map(|last| last.store_id.clone());
+    Ok(json(200, &StoreStatusPage::new(stores, next)))
+}
+
+async fn status(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
+    let store: StoreId = id(&store)?;
+    await_consistency(&app, &parse_query(&uri, &[])?).await?;
+    let epoch = app.feed().epoch()?;
+    let (view, seq, catalog) = app
+        .replica()
+        .read(|inventory| (inventory.store(&store), inventory.last_seq(), inventory.catalog_digest()));
+    let mut status = StoreStatus::from(&view);
+    status.cluster = Some(ClusterPosition::new(wall_clock(), epoch, seq.0, catalog));
+    Ok(json(200, &status))
+}
+
+async fn heartbeat(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let store = id(&store)?;
+    let body: Heartbeat = buffered.json()?;
+    let request = keyed(body.into_command(store).map_err(malformed)?, "heartbeat", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn stop_monitoring(
+    State(app): State<App>,
+    Path(store): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let store = id(&store)?;
+    let Retire {} = buffered.json()?;
+    let request = keyed(Command::StopMonitoring { store }, "heartbeat/delete", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
