@@ -1,10 +1,12 @@
-//! Shared code of the order and sync services as clients of a cluster: authenticating callers through it, converting its
-//! errors, sending webhooks, and their common settings. Code that the node uses too is in
+//! Shared code of the order service, the sync service and the store agent as clients of a cluster: authenticating callers through it,
+//! converting its errors, submitting store events, sending webhooks, and their common settings. Code that the node uses too is in
 //! `holdfast-http` and `holdfast-process`.
 
 mod callers;
 mod errors;
+pub mod events;
 mod id_token;
+pub mod letters;
 pub mod settings;
 mod tls;
 pub mod webhook;

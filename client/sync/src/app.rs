@@ -8,6 +8,8 @@ use axum::http::header::AUTHORIZATION;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::MemoryBudget;
 use holdfast_sdk::Client;
+use holdfast_sdk::model::StoreId;
+use holdfast_service::events::{Destination, EventResult, EventStatus};
 use holdfast_trace::Tracer;
 use tokio::sync::{Notify, Semaphore, watch};
 
@@ -19,6 +21,7 @@ use crate::metrics::Counters;
 use crate::progress::Progress;
 use crate::push::Sender;
 use crate::registry::Registry;
+use crate::silent::SilentStores;
 use crate::sinks::SinkStatus;
 use crate::view::{Generation, ViewError, Views};
 use crate::wakers::Wakers;
@@ -47,6 +50,8 @@ pub struct Shared {
     pub groups: Groups,
     /// The catalog's kits, for availability reads.
     pub kits: KitCache,
+    /// The stores that are silent, for availability reads.
+    pub silent: SilentStores,
     /// Notified when this process changes a webhook subscription, so that the delivery workers are updated before the next poll.
     pub changed: Arc<Notify>,
     /// Sends webhook messages.
@@ -103,6 +108,24 @@ impl App {
         match self.config.api_key {
             Some(_) => self.client.on_behalf(headers.get(AUTHORIZATION)),
             None => self.client.clone(),
+        }
+    }
+
+    /// Where the events of `store` go when `client` submits them.
+    pub fn destination<'a>(&'a self, client: &'a Client, store: &'a StoreId) -> Destination<'a> {
+        Destination { store, client, letters: &self.client, is_backlog: false }
+    }
+
+    /// Counts the result of a store event in the metrics.
+    pub fn count_event(&self, result: &EventResult) {
+        match result.status {
+            EventStatus::Applied => holdfast_metrics::one(&self.counters.events_applied),
+            EventStatus::Repeated => holdfast_metrics::one(&self.counters.events_repeated),
+            EventStatus::DeadLettered => holdfast_metrics::one(&self.counters.events_refused),
+            EventStatus::Retry => {}
+        }
+        if result.dead_letter_id.is_some() {
+            holdfast_metrics::one(&self.counters.dead_letters);
         }
     }
 

@@ -1,9 +1,10 @@
 //! The JSON bodies of this service's responses and webhook messages. Their doc comments appear in the OpenAPI document.
 
-use holdfast_api::{Cursor, Epoch, Problem};
+use holdfast_api::{Cursor, Epoch};
 use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, StoreId};
+use holdfast_service::events::EventResult;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::value::RawValue;
 
 use crate::delivered::Standing;
@@ -225,46 +226,6 @@ pub struct SubscriptionBody {
     /// How far delivery has progressed, and any failures since the last success.
     #[serde(flatten)]
     pub standing: Standing,
-}
-
-/// The outcome of one event that a store submitted, such as a sale or a count.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct EventResult {
-    /// The ID that the store assigned to the event, or null if it could not be parsed.
-    pub event_id: Option<String>,
-    /// Whether the event was applied, was a duplicate, became a dead letter or must be sent again.
-    pub status: EventStatus,
-    /// The sequence number of the last ledger record that the event wrote, or 0 if it wrote none. Absent unless it was applied.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub seq: Option<u64>,
-    /// The ID of the dead letter that holds the event. Absent unless the event was dead-lettered or contradicts its document.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub dead_letter_id: Option<String>,
-    /// Why the event was not applied, or how an applied event contradicts its order, transfer or block.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub problem: Option<Problem>,
-}
-
-/// The outcome of processing a store event.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
-pub enum EventStatus {
-    /// This request applied the event.
-    Applied,
-    /// The event is a duplicate of one already applied.
-    Repeated,
-    /// The event cannot be applied and was stored as a dead letter.
-    DeadLettered,
-    /// The event was not applied. Send it again.
-    Retry,
-}
-
-/// The response to a request that submits store events.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct EventResults {
-    /// One result for each submitted event, in request order.
-    pub results: Vec<EventResult>,
 }
 
 /// A dead letter: a message that could not be delivered or an event that could not be applied.

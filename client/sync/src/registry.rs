@@ -4,24 +4,14 @@
 use futures_util::TryStreamExt;
 use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
-    BatchCommand, DeadLetter, DeadLetterPage, ErrorCode, MAX_BATCH_COMMANDS, NewFilteredSubscription,
-    Problem, letter_status_name,
+    DeadLetter, DeadLetterPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
 };
-use holdfast_sdk::model::{
-    self, Command, DeadLetterId, Direction, LetterAction, LetterBody, LetterStatus, Reason, Refusal, StoreId,
-    SubscriptionId,
-};
+use holdfast_sdk::model::{self, DeadLetterId, Direction, LetterStatus, StoreId, SubscriptionId};
 use holdfast_sdk::{Client, Error};
+use holdfast_service::letters::{self, Letter, letter_id, reason};
 use serde::{Deserialize, Serialize};
-use uuid::Uuid;
-use xxhash_rust::xxh3::xxh3_128;
 
 use crate::signature::Secret;
-
-/// The maximum length of the failure reason stored with a dead letter, in bytes.
-const MAX_REASON_BYTES: usize = 256;
-/// The approximate size limit for one batch of dead letters sent to the cluster, in bytes.
-const MAX_BATCH_BYTES: usize = 2 << 20;
 
 /// A webhook subscription to one store's movements.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,24 +29,6 @@ pub struct Subscription {
     /// If not empty, only movements with one of these signals are delivered. They stay names, so that a signal of a later
     /// release passes through.
     pub signals: Vec<String>,
-}
-
-/// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Letter {
-    /// The letter's ID, a hash of the event or of the message ID, so that storing the same letter twice is idempotent.
-    pub id: DeadLetterId,
-    /// The store that the message was for, or that sent the event.
-    pub store: StoreId,
-    /// Whether the letter holds a webhook message to the store or an event from the store.
-    pub direction: Direction,
-    /// Why the message could not be delivered or the event could not be applied.
-    pub reason: Reason,
-    /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
-    pub body: Vec<u8>,
-    /// Whether a request to store the letter again is a retry for as long as idempotency keys are kept, even if an operator has
-    /// removed the letter.
-    pub is_stored_once: bool,
 }
 
 /// The payload of the dead letter for an undelivered webhook message.
@@ -79,127 +51,53 @@ pub struct Marker {
     pub disabled_subscription_id: SubscriptionId,
 }
 
-impl Letter {
-    /// Creates the dead letter that marks a subscription as disabled.
-    ///
-    /// # Panics
-    /// Never in practice: serializing an ID cannot fail.
-    pub fn marker(subscription: &Subscription) -> Self {
-        let marker = Marker { disabled_subscription_id: subscription.id };
-        Self {
-            id: marker_id(subscription),
-            store: subscription.store.clone(),
-            direction: Direction::ToStore,
-            reason: reason(&format!(
-                "subscription {} is disabled because its receiver answered 410 Gone; replay or delete this letter \
+/// Creates the dead letter that marks a subscription as disabled.
+///
+/// # Panics
+/// Never in practice: serializing an ID cannot fail.
+pub fn marker_letter(subscription: &Subscription) -> Letter {
+    let marker = Marker { disabled_subscription_id: subscription.id };
+    Letter {
+        id: marker_id(subscription),
+        store: subscription.store.clone(),
+        direction: Direction::ToStore,
+        reason: reason(&format!(
+            "subscription {} is disabled because its receiver answered 410 Gone; replay or delete this letter \
                  to enable it",
-                subscription.id
-            )),
-            body: serde_json::to_vec(&marker).expect("an ID is text"),
-            is_stored_once: false,
-        }
-    }
-
-    /// Creates the dead letter for the webhook message `id`, whose delivery attempts are exhausted.
-    ///
-    /// # Panics
-    /// Never in practice: serializing strings and an ID cannot fail.
-    pub fn undelivered(
-        subscription: &Subscription,
-        id: &str,
-        body: &str,
-        attempts: u32,
-        error: &str,
-    ) -> Self {
-        let kept = Undelivered {
-            subscription_id: subscription.id,
-            message_id: id.to_owned(),
-            body: body.to_owned(),
-        };
-        Self {
-            id: letter_id(&[id.as_bytes()]),
-            store: subscription.store.clone(),
-            direction: Direction::ToStore,
-            reason: reason(&format!("not delivered in {attempts} attempts: {error}")),
-            body: serde_json::to_vec(&kept).expect("a message is text"),
-            is_stored_once: false,
-        }
-    }
-
-    /// Creates the dead letter for an event that cannot be applied, or for a body that cannot be parsed.
-    pub fn refused(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
-        let id = letter_id(&[store.as_str().as_bytes(), &body]);
-        Self {
-            id,
-            store: store.clone(),
-            direction: Direction::FromStore,
-            reason: reason(why),
-            body,
-            is_stored_once: false,
-        }
-    }
-
-    /// Creates the dead letter for an event that was applied, but contradicts its document.
-    pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, why: &str) -> Self {
-        let id = letter_id(&[store.as_str().as_bytes(), b"conflict", event_id.as_bytes()]);
-        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
-    }
-
-    /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
-    ///
-    /// # Errors
-    /// Fails if the letter's ID, store ID or body is invalid.
-    pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
-        let direction =
-            if letter.direction == "FROM_STORE" { Direction::FromStore } else { Direction::ToStore };
-        Ok(Self {
-            id: letter.dead_letter_id.parse().map_err(invalid_id)?,
-            store: StoreId::new(&letter.store_id).map_err(invalid_id)?,
-            direction,
-            reason: reason(why),
-            body: letter.body().map_err(Error::Protocol)?,
-            is_stored_once: false,
-        })
-    }
-
-    fn request(&self) -> BatchCommand {
-        let action = LetterAction::Keep {
-            store: self.store.clone(),
-            direction: self.direction,
-            reason: self.reason.clone(),
-            body: LetterBody::new(self.body.as_slice()),
-        };
-        let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
-        BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key }
+            subscription.id
+        )),
+        body: serde_json::to_vec(&marker).expect("an ID is text"),
+        is_stored_once: false,
     }
 }
 
-/// Returns how many of `letters` fit in one batch, which is at least one.
-fn batch_len(letters: &[Letter]) -> usize {
-    let mut size = 0;
-    let fits = letters.iter().take(MAX_BATCH_COMMANDS).take_while(|letter| {
-        size += letter.body.len() + MAX_REASON_BYTES;
-        size <= MAX_BATCH_BYTES
-    });
-    fits.count().max(1)
-}
-
-fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
-    DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
+/// Creates the dead letter for the webhook message `id`, whose delivery attempts are exhausted.
+///
+/// # Panics
+/// Never in practice: serializing strings and an ID cannot fail.
+pub fn undelivered_letter(
+    subscription: &Subscription,
+    id: &str,
+    body: &str,
+    attempts: u32,
+    error: &str,
+) -> Letter {
+    let kept =
+        Undelivered { subscription_id: subscription.id, message_id: id.to_owned(), body: body.to_owned() };
+    Letter {
+        id: letter_id(&[id.as_bytes()]),
+        store: subscription.store.clone(),
+        direction: Direction::ToStore,
+        reason: reason(&format!("not delivered in {attempts} attempts: {error}")),
+        body: serde_json::to_vec(&kept).expect("a message is text"),
+        is_stored_once: false,
+    }
 }
 
 /// The ID of a subscription's marker. It is storage format. It covers the URL, so that a subscription that is created again with
 /// the same ID for another receiver starts enabled.
 fn marker_id(subscription: &Subscription) -> DeadLetterId {
     letter_id(&[format!("disabled {} {}", subscription.id, subscription.url).as_bytes()])
-}
-
-/// Turns any text into a valid failure reason for a dead letter, by replacing control characters and truncating it.
-fn reason(text: &str) -> Reason {
-    let mut plain: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
-    let end = (0..=plain.len().min(MAX_REASON_BYTES)).rev().find(|&end| plain.is_char_boundary(end));
-    plain.truncate(end.unwrap_or(0));
-    Reason::new(plain).unwrap_or_else(|_| Reason::new("no reason was given").expect("it is one"))
 }
 
 /// A handle to the cluster's subscriptions and dead letters. It is cheap to clone.
@@ -233,24 +131,9 @@ impl Registry {
         self.0.remove_subscription(id).await.map(drop)
     }
 
-    /// Stores dead letters, and returns one result per letter, in order. A letter that already exists counts as stored. The
-    /// cluster refuses a letter that is too large or that it has no capacity left for.
+    /// Stores dead letters, and returns one result per letter, in order.
     pub async fn keep(&self, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
-        let mut kept = Vec::with_capacity(letters.len());
-        let mut rest = letters;
-        while !rest.is_empty() {
-            let (some, after) = rest.split_at(batch_len(rest));
-            // In a batch, a refusal for lack of space comes back as a reply. On the single route the SDK would retry it until the
-            // call timed out.
-            for reply in self.0.batch(some.iter().map(Letter::request).collect()).await? {
-                kept.push(match reply.result {
-                    Ok(_) | Err(Refusal::DeadLetterExists { .. } | Refusal::KeyReused) => Ok(()),
-                    Err(refusal) => Err(Problem::from(&refusal)),
-                });
-            }
-            rest = after;
-        }
-        Ok(kept)
+        letters::keep(&self.0, letters).await
     }
 
     /// Returns up to `limit` dead letters after the position `after`, and the position of the next page.
@@ -320,27 +203,4 @@ fn subscription(body: holdfast_api::Subscription) -> Result<Subscription, Error>
         description: body.description,
         signals: body.signals,
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_dead_letter_id_is_derived_from_its_store_and_body() {
-        let (one, other) = (StoreId::new("S1").unwrap(), StoreId::new("S2").unwrap());
-        let letter = |store: &StoreId, body: &[u8]| Letter::refused(store, body.to_vec(), "why").id;
-        assert_eq!(letter(&one, b"{}"), letter(&one, b"{}"));
-        assert_ne!(letter(&one, b"{}"), letter(&other, b"{}"));
-        assert_ne!(letter(&one, b"{}"), letter(&one, b"{ }"));
-    }
-
-    #[test]
-    fn any_text_is_sanitized_into_a_valid_reason() {
-        assert_eq!(reason("a\nb").as_str(), "a b");
-        assert_eq!(reason("").as_str(), "no reason was given");
-        let long = reason(&"ä".repeat(200));
-        assert_eq!(long.as_str().len(), 256);
-        assert_eq!(reason(&format!("x{}", "ä".repeat(200))).as_str().len(), 255);
-    }
 }

@@ -22,6 +22,7 @@ use crate::progress::Progress;
 use crate::push::{self, Sender};
 use crate::registry::Registry;
 use crate::routes::router;
+use crate::silent::SilentStores;
 use crate::sinks::{self, SinkStatus};
 use crate::view::Views;
 use crate::wakers::Wakers;
@@ -76,7 +77,8 @@ pub async fn run(config: Config) -> Outcome {
         tokio::spawn(sinks::run(app.client.clone(), to.clone(), standing.clone()));
     }
     let polling = app.clone();
-    let polling = tokio::spawn(async move { polling.kits.run().await });
+    let polling =
+        tokio::spawn(async move { tokio::join!(polling.kits.run(), polling.silent.run(&polling.client)) });
     let trying_again = tokio::spawn(requeued::run(app.clone(), stopped.clone()));
     let reason = wait_for_shutdown(shutdown, following).await;
     tracing::info!("stopping: draining in-flight work");
@@ -128,6 +130,7 @@ fn build(config: &Config, stop: watch::Receiver<bool>) -> Result<App, String> {
         registry: Registry::new(client.clone()),
         groups: Groups::new(client.clone()),
         kits: KitCache::open(client.clone(), &config.dir),
+        silent: SilentStores::default(),
         client,
         views,
         wakers: Wakers::default(),

@@ -17,6 +17,23 @@ pub struct FormatArgs {
     pub sheet: Option<String>,
 }
 
+impl FormatArgs {
+    /// Builds the overrides from settings that have the values of the flags.
+    ///
+    /// # Errors
+    /// Names the setting that is invalid.
+    pub fn parse(separator: Option<&str>, encoding: Option<&str>) -> Result<Self, String> {
+        Ok(Self {
+            separator: separator
+                .map(parse_separator)
+                .transpose()
+                .map_err(|why| format!("separator: {why}"))?,
+            encoding: encoding.map(parse_encoding).transpose().map_err(|why| format!("encoding: {why}"))?,
+            sheet: None,
+        })
+    }
+}
+
 /// Returns whether `byte` can separate fields.
 pub fn is_separator(byte: u8) -> bool {
     byte.is_ascii() && !byte.is_ascii_alphanumeric() && !matches!(byte, b'"' | b'\r' | b'\n')

@@ -5,13 +5,13 @@ use holdfast_http::query::id;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::StoreId;
-use holdfast_service::of_cluster;
+use holdfast_service::{events, of_cluster};
 
 use crate::app::App;
 use crate::body::{ReplayResult, Replayed};
+use crate::push;
 use crate::push::Message;
 use crate::registry::{Marker, Registry, Subscription, Undelivered};
-use crate::{events, push};
 
 /// Retries a dead letter on behalf of `client` and deletes it on success. A crash in between leaves the letter, and another
 /// retry is safe: events are deduplicated by id, and receivers skip messages that they already have.
@@ -21,7 +21,9 @@ use crate::{events, push};
 pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<Replayed, Problem> {
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
     let result = if found.direction == "FROM_STORE" {
-        ReplayResult::Event(events::apply_again(app, &client, &store, &body).await?)
+        let result = events::apply_again(app.destination(&client, &store), &body).await?;
+        app.count_event(&result);
+        ReplayResult::Event(result)
     } else if serde_json::from_slice::<Marker>(&body).is_ok() {
         // Removing the marker enables its subscription.
         ReplayResult::Message { status: "ENABLED" }

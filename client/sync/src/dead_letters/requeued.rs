@@ -6,7 +6,7 @@ use tokio::sync::watch;
 
 use crate::app::App;
 use crate::dead_letters::replay::try_again;
-use crate::registry::Letter;
+use holdfast_service::letters::Letter;
 
 /// Polls for requeued letters and replays them until shutdown. A letter whose replay is interrupted stays requeued.
 pub async fn run(app: App, mut stop: watch::Receiver<bool>) {

@@ -8,7 +8,7 @@ use futures_util::future::try_join_all;
 use holdfast_sdk::Error;
 
 use crate::delivered::{Delivered, Standing};
-use crate::registry::{Letter, Registry, Subscription};
+use crate::registry::{Registry, Subscription, marker_letter};
 
 /// The maximum number of markers looked up concurrently.
 const MAX_CONCURRENT_LOOKUPS: usize = 16;
@@ -92,7 +92,7 @@ async fn refresh_marker(
 }
 
 async fn store_marker(registry: &Registry, subscription: &Subscription) -> Result<(), String> {
-    let letters = [Letter::marker(subscription)];
+    let letters = [marker_letter(subscription)];
     let mut results = registry.keep(&letters).await.map_err(|error| error.to_string())?;
     results.pop().ok_or("the cluster returned no result")?.map_err(|problem| problem.detail)
 }

@@ -15,7 +15,7 @@ use super::circuit::Circuit;
 use super::disabled::disable;
 use super::message::{Message, Recipient, movements, reset};
 use super::traces::spans;
-use crate::registry::{Letter, Subscription};
+use crate::registry::{Subscription, undelivered_letter};
 use crate::view::{Entries, Generation, Position, ResetReason, ViewError};
 
 /// The number of stock rows per webhook message during a reset, which sends a full copy of a store's rows.
@@ -263,7 +263,7 @@ impl Worker {
 
     /// Stores a message as a dead letter. Returns false if the cluster cannot store it now.
     async fn store_dead_letter(&self, message: &Message, error: &str, attempts: u32) -> bool {
-        let letter = Letter::undelivered(&self.subscription, &message.id, &message.body, attempts, error);
+        let letter = undelivered_letter(&self.subscription, &message.id, &message.body, attempts, error);
         let kept = self.shared.registry.keep(std::slice::from_ref(&letter)).await;
         let kept = match kept.map(|mut kept| kept.pop()) {
             Ok(Some(kept)) => kept.map_err(|problem| problem.detail),

@@ -33,7 +33,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
     Params::of(&parts.uri, &[])?;
     let (body, _permit) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     let query: AvailabilityQuery = json_object(&parts.headers, &body)?;
-    let due = query.accepted_times(UtcMillis(now_ms()))?;
+    let (due, live_only) = (query.accepted_times(UtcMillis(now_ms()))?, query.live_only);
     // Report a missing view before waiting for the cluster.
     app.view()?;
     let group_stores = match (&query.group_id, &query.store_ids) {
@@ -45,6 +45,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
     };
     let (items, stores) = query.resolve(|_| group_stores)?;
     authorize(&parts, &stores)?;
+    let silent = stores.iter().filter(|store| app.silent.contains(store)).cloned().collect();
     let read = Arc::new(Read { items, stores, due });
     let mut kits = app.kits.last_known();
     if read.items.iter().any(|item| kits.components(item).is_some()) {
@@ -58,7 +59,7 @@ async fn read(State(app): State<App>, request: Request) -> HandlerResult {
             availability = read_view(&app, read, refreshed).await?;
         }
     }
-    Ok(json(200, &availability))
+    Ok(json(200, &availability.with_silent(&silent, live_only)))
 }
 
 /// A query whose group has been resolved.

@@ -26,7 +26,7 @@ pub async fn entry(
 }
 
 /// The node validates the query, and counts the read against the caller's rate limit.
-async fn relay(app: &App, headers: &HeaderMap, path: &str, uri: &Uri) -> HandlerResult {
+pub async fn relay(app: &App, headers: &HeaderMap, path: &str, uri: &Uri) -> HandlerResult {
     let path = uri.query().map_or_else(|| path.to_owned(), |query| format!("{path}?{query}"));
     let request = Relay::get(path, app.config.request_timeout);
     let body = app.client_for(headers).relay(&request).await.and_then(successful_body).map_err(of_cluster)?;

@@ -8,16 +8,9 @@ use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::StoreId;
+use holdfast_service::events::{self, EventResults, EventStatus, MAX_BODY_BYTES, Unreadable};
 
 use crate::app::App;
-use crate::body::{EventResults, EventStatus};
-use crate::events::{self, Unreadable};
-
-/// The maximum size of a request body, in bytes.
-const MAX_BODY_BYTES: usize = 8 << 20;
-/// The HTTP status (RFC 4918, section 11.1) for a request in which some events were not applied. The body gives each event's
-/// result.
-const MULTI_STATUS: u16 = 207;
 
 /// Returns this module's routes.
 pub fn routes() -> Routes<App> {
@@ -35,25 +28,25 @@ async fn take(State(app): State<App>, Path(store): Path<String>, request: Reques
     }
     let events = match events::read(&body) {
         Ok(events) => events,
-        Err(Unreadable::TooMany(count)) => {
-            let detail = format!("{count} events: send at most {} per request", events::MAX_EVENTS);
-            return Err(Problem::new(ErrorCode::TooLarge, detail).into());
-        }
         Err(Unreadable::NotEvents(reason)) => {
-            let letter = events::dead_letter_body(&app, &store, body.to_vec(), &reason).await?;
+            let to = app.destination(&app.client, &store);
+            let letter = events::dead_letter_body(to, body.to_vec(), &reason).await?;
+            holdfast_metrics::one(&app.counters.dead_letters);
             return Err(malformed(reason).with("deadLetterId", letter.to_string()).into());
         }
+        Err(too_many) => return Err(Problem::from(too_many).into()),
     };
     let client = app.client_for(&parts.headers);
     // A separate task finishes even if the client disconnects. A retry then shows which events were applied.
     let applying = tokio::spawn(async move {
-        let applied = events::apply(&app, &client, &store, events).await;
+        let events: Vec<_> = events.iter().map(Box::as_ref).collect();
+        let applied = events::apply(app.destination(&client, &store), &events).await;
+        applied.iter().flatten().for_each(|result| app.count_event(result));
         drop(held);
         applied
     });
     let failed = |error| Problem::new(ErrorCode::OutcomeUnknown, format!("applying ended early: {error}"));
     let results = applying.await.map_err(failed)??;
-    let is_done = |status| matches!(status, EventStatus::Applied | EventStatus::Repeated);
-    let status = if results.iter().all(|result| is_done(result.status)) { 200 } else { MULTI_STATUS };
+    let status = EventStatus::http_status(results.iter().map(|result| result.status));
     Ok(json(status, &EventResults { results }))
 }

@@ -6,6 +6,7 @@ mod dead_letters;
 mod events;
 mod feed;
 mod health;
+mod heartbeats;
 mod openapi;
 mod sinks;
 mod state;
@@ -26,6 +27,7 @@ fn all() -> Routes<App> {
         .merge(availability::routes())
         .merge(subscriptions::routes())
         .merge(events::routes())
+        .merge(heartbeats::routes())
         .merge(dead_letters::routes())
         .merge(sinks::routes())
         .merge(tickets::routes())

@@ -14,6 +14,7 @@ use holdfast_api::{
 use holdfast_http::response::with_body;
 use holdfast_http::{Routes, endpoint};
 use holdfast_sdk::model::{self, ItemId, ItemName, Signal, StoreId};
+use holdfast_service::events::{EventResults, MAX_EVENTS, StoreEvent};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::json;
 
@@ -21,10 +22,9 @@ use super::sinks::{NewCursor, SinkBody, SinkList};
 use super::subscriptions::Wanted;
 use crate::app::App;
 use crate::body::{
-    EventResults, Letter, LetterPage, Replayed, ResetBody, StateBody, StatePage, StoresBody,
-    SubscriptionBody, Subscriptions,
+    Letter, LetterPage, Replayed, ResetBody, StateBody, StatePage, StoresBody, SubscriptionBody,
+    Subscriptions,
 };
-use crate::events::{MAX_EVENTS, StoreEvent};
 use holdfast_metrics::CONTENT_TYPE;
 
 /// The serialized document, built on first use.
@@ -59,6 +59,7 @@ fn document() -> Document {
     describe_availability(&mut document);
     describe_subscriptions(&mut document);
     describe_events(&mut document);
+    openapi::describe_stores(&mut document);
     describe_letters(&mut document);
     describe_sinks(&mut document);
     openapi::describe_service(&mut document, "Check readiness", CONTENT_TYPE);

@@ -1,5 +1,5 @@
-//! Splits a request into store events and applies them to the cluster, for the event and dead letter routes. An event is a fact with its own ID,
-//! so the cluster applies it once however often it is sent.
+//! Splits a request into store events and applies them to the cluster, for the sync service and the agent. An event is a fact with its
+//! own ID, so the cluster applies it once however often it is sent.
 //!
 //! An event that cannot be parsed or applied is stored verbatim as a dead letter, with the reason. So is one that was applied but
 //! contradicts its order, transfer or block, because a person must look at it.
@@ -8,6 +8,7 @@ mod batch;
 #[cfg(test)]
 mod fuzz;
 mod parse;
+mod results;
 
 use std::collections::BTreeMap;
 
@@ -15,20 +16,22 @@ use holdfast_api::{BatchCommand, ErrorCode, MAX_BATCH_COMMANDS, Problem};
 use holdfast_http::json::without_bom;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::{self, Command, DeadLetterId, Reply, StoreId};
-use holdfast_service::of_cluster;
+use holdfast_sdk::model::{self, DeadLetterId, Reply, StoreId};
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
-pub use self::parse::StoreEvent;
-use self::parse::{command, object};
-use crate::app::App;
-use crate::body::{EventResult, EventStatus};
-use crate::registry::Letter;
+use self::parse::object;
+pub use self::parse::{StoreEvent, command};
+pub use self::results::{EventResult, EventResults, EventStatus};
+use crate::letters::{self, Letter};
+use crate::of_cluster;
 
 /// The maximum number of events in one request. They are sent to the cluster as a single batch.
 pub const MAX_EVENTS: usize = MAX_BATCH_COMMANDS;
+
+/// The maximum size of a request with events, in bytes.
+pub const MAX_BODY_BYTES: usize = 8 << 20;
 
 /// Why a request body cannot be split into events.
 #[derive(Debug, PartialEq, Eq)]
@@ -37,6 +40,18 @@ pub enum Unreadable {
     NotEvents(String),
     /// The body contains more than `MAX_EVENTS` events. The value is how many it contains.
     TooMany(usize),
+}
+
+impl From<Unreadable> for Problem {
+    fn from(error: Unreadable) -> Self {
+        match error {
+            Unreadable::NotEvents(reason) => malformed(reason),
+            Unreadable::TooMany(count) => Self::new(
+                ErrorCode::TooLarge,
+                format!("{count} events: send at most {MAX_EVENTS} per request"),
+            ),
+        }
+    }
 }
 
 /// Only the ID of an event, so that it can be read even if the other fields are invalid.
@@ -84,41 +99,52 @@ pub fn read(body: &[u8]) -> Result<Vec<Box<RawValue>>, Unreadable> {
     serde_json::from_str(list.get()).map_err(not_json)
 }
 
+/// Where one store's events go.
+#[derive(Clone, Copy)]
+pub struct Destination<'a> {
+    /// The reporting store.
+    pub store: &'a StoreId,
+    /// The client that submits the events. Its key is the actor of their movements.
+    pub client: &'a Client,
+    /// The client that stores the dead letters.
+    pub letters: &'a Client,
+    /// Whether the events are a backlog, which gives way to the cluster's other writes.
+    pub is_backlog: bool,
+}
+
 /// Applies each event independently, and returns one result per event, in order.
 ///
 /// # Errors
 /// Fails if the batch was not accepted or its outcome is unknown. The store must then send all the events again.
-pub async fn apply(
-    app: &App,
-    client: &Client,
-    store: &StoreId,
-    events: Vec<Box<RawValue>>,
-) -> Result<Vec<EventResult>, Problem> {
-    let commands: Vec<Result<Command, String>> = events.iter().map(|event| command(store, event)).collect();
-    let requests: Vec<BatchCommand> = commands
+pub async fn apply(to: Destination<'_>, events: &[&RawValue]) -> Result<Vec<EventResult>, Problem> {
+    let (mut requests, store) = (Vec::with_capacity(events.len()), to.store);
+    let mut queue = |command| requests.push(BatchCommand { command, idempotency_key: None });
+    let parsed: Vec<Result<Option<String>, String>> = events
         .iter()
-        .flatten()
-        .map(|command| BatchCommand { command: command.clone(), idempotency_key: None })
-        .collect();
-    let mut replies = batch::submit(client, requests).await?.into_iter();
-    let outcomes: Vec<Outcome> = commands
-        .into_iter()
-        .map(|command| {
-            command.map_err(malformed)?;
-            let left_out = || {
-                Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event")
-            };
-            applied(&replies.next().ok_or_else(left_out)??)
+        .map(|event| {
+            let command = command(store, event)?;
+            let id = command.event().map(|(_, event)| event.id.to_string());
+            queue(command);
+            Ok(id)
         })
         .collect();
+    let mut replies = batch::submit(to, requests).await?.into_iter();
+    let outcome = |parsed: &Result<_, String>| {
+        parsed.as_ref().map_err(malformed)?;
+        let left_out =
+            || Problem::new(ErrorCode::OutcomeUnknown, "the cluster's response has no result for this event");
+        applied(&replies.next().ok_or_else(left_out)??)
+    };
+    let outcomes: Vec<Outcome> = parsed.iter().map(outcome).collect();
     let letters: Vec<Letter> =
         events.iter().zip(&outcomes).filter_map(|(event, outcome)| letter(store, event, outcome)).collect();
     // If a dead letter cannot be stored now, its event is reported as `RETRY`, so that the store sends it again.
     let kept =
-        store_dead_letters(app, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
+        store_dead_letters(to, &letters).await.unwrap_or_else(|problem| vec![Err(problem); letters.len()]);
     batch::check_store_is_accepted(store, &kept)?;
+    let ids = events.iter().zip(parsed).map(|(event, id)| id.unwrap_or_else(|_| id_of(event)));
     let mut kept = kept.into_iter();
-    Ok(events.iter().zip(outcomes).map(|(event, outcome)| result(app, event, outcome, &mut kept)).collect())
+    Ok(ids.zip(outcomes).map(|(id, outcome)| result(id, outcome, &mut kept)).collect())
 }
 
 /// An event whose goods are booked.
@@ -151,12 +177,8 @@ fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter
 ///
 /// # Errors
 /// Fails if the event still cannot be applied.
-pub async fn apply_again(
-    app: &App,
-    client: &Client,
-    store: &StoreId,
-    body: &[u8],
-) -> Result<EventResult, Problem> {
+pub async fn apply_again(to: Destination<'_>, body: &[u8]) -> Result<EventResult, Problem> {
+    let Destination { store, client, .. } = to;
     let event: &RawValue = serde_json::from_slice(without_bom(body))
         .map_err(|error| malformed(format!("the letter holds no event: {error}")))?;
     let command = command(store, event).map_err(malformed)?;
@@ -169,10 +191,8 @@ pub async fn apply_again(
     if status == EventStatus::Applied
         && let Some(letter) = letter(store, event, &Ok(Applied { status, seq, conflict: conflict.clone() }))
     {
-        dead_letter_id =
-            store_dead_letters(app, &[letter]).await?.pop().transpose()?.map(|id| id.to_string());
+        dead_letter_id = store_dead_letters(to, &[letter]).await?.pop().transpose()?.map(|id| id.to_string());
     }
-    count(app, status);
     Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id, problem: conflict })
 }
 
@@ -181,25 +201,23 @@ pub async fn apply_again(
 /// # Errors
 /// Fails if the cluster cannot store the letter now.
 pub async fn dead_letter_body(
-    app: &App,
-    store: &StoreId,
+    to: Destination<'_>,
     body: Vec<u8>,
     reason: &str,
 ) -> Result<DeadLetterId, Problem> {
-    let kept = store_dead_letters(app, &[Letter::refused(store, body, reason)]).await?.pop();
+    let kept = store_dead_letters(to, &[Letter::refused(to.store, body, reason)]).await?.pop();
     kept.unwrap_or_else(|| Err(Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result")))
 }
 
 /// Stores dead letters in the cluster. Returns each letter's ID, or the reason it was not stored, in order.
 async fn store_dead_letters(
-    app: &App,
+    to: Destination<'_>,
     letters: &[Letter],
 ) -> Result<Vec<Result<DeadLetterId, Problem>>, Problem> {
-    let kept = app.registry.keep(letters).await.map_err(of_cluster)?;
+    let kept = letters::keep(to.letters, letters).await.map_err(of_cluster)?;
     let kept = letters.iter().zip(kept).map(|(letter, kept)| {
         let Letter { id, store, reason, .. } = letter;
         kept?;
-        holdfast_metrics::one(&app.counters.dead_letters);
         tracing::warn!(letter = %id, %store, %reason, "an event became a dead letter");
         Ok(*id)
     });
@@ -219,8 +237,7 @@ fn applied(reply: &Reply) -> Outcome {
 /// Builds the result reported for one event. If the event needs a dead letter, the next item of `kept` says whether that was stored.
 /// If it was not, the store must send the event again.
 fn result(
-    app: &App,
-    event: &RawValue,
+    event_id: Option<String>,
     outcome: Outcome,
     kept: &mut impl Iterator<Item = Result<DeadLetterId, Problem>>,
 ) -> EventResult {
@@ -229,7 +246,7 @@ fn result(
         Err(problem) if problem.retryable => (EventStatus::Retry, None, Some(problem)),
         Err(problem) => (EventStatus::DeadLettered, None, Some(problem)),
     };
-    let mut result = EventResult { event_id: id_of(event), status, seq, dead_letter_id: None, problem };
+    let mut result = EventResult { event_id, status, seq, dead_letter_id: None, problem };
     if result.problem.is_some() && status != EventStatus::Retry {
         match kept.next() {
             Some(Ok(letter)) => result.dead_letter_id = Some(letter.to_string()),
@@ -237,25 +254,18 @@ fn result(
             None => result.status = EventStatus::Retry,
         }
     }
-    count(app, result.status);
     result
 }
 
-fn count(app: &App, status: EventStatus) {
-    match status {
-        EventStatus::Applied => holdfast_metrics::one(&app.counters.events_applied),
-        EventStatus::Repeated => holdfast_metrics::one(&app.counters.events_repeated),
-        EventStatus::DeadLettered => holdfast_metrics::one(&app.counters.events_refused),
-        EventStatus::Retry => {}
-    }
-}
-
-fn id_of(event: &RawValue) -> Option<String> {
+/// The ID of an event, which may be invalid otherwise.
+#[must_use]
+pub fn id_of(event: &RawValue) -> Option<String> {
     serde_json::from_str::<Identified>(object(event)?).ok().map(|event| event.event_id)
 }
 
 #[cfg(test)]
 mod tests {
+    use holdfast_sdk::model::Command;
     use serde_json::value::to_raw_value;
     use serde_json::{Value, json};
 

@@ -6,11 +6,13 @@
 use std::collections::HashMap;
 
 use holdfast_api::{BatchCommand, ErrorCode, Problem};
+use holdfast_sdk::Error;
 use holdfast_sdk::model::{
     Command, EventId, FactKind, Reply, SHOP_FLOOR_VERSION, StoreEventKind, StoreId, UtcMillis,
 };
-use holdfast_sdk::{Client, Error};
-use holdfast_service::{is_basic_id, of_cluster};
+
+use super::Destination;
+use crate::{is_basic_id, of_cluster};
 
 /// Tests for the commands that an older cluster refuses, newest feature first.
 const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document_or_code, has_unicode_id];
@@ -21,7 +23,7 @@ const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document_or_code, 
 /// # Errors
 /// Fails if the batch was not accepted for another reason, or its outcome is unknown.
 pub async fn submit(
-    client: &Client,
+    to: Destination<'_>,
     requests: Vec<BatchCommand>,
 ) -> Result<Vec<Result<Reply, Problem>>, Problem> {
     let mut pending: Vec<(usize, BatchCommand)> = requests.into_iter().enumerate().collect();
@@ -32,7 +34,7 @@ pub async fn submit(
     let replies = loop {
         let feature =
             NEWER_FEATURES.into_iter().find(|uses| pending.iter().any(|(_, request)| uses(request)));
-        match (send(client, pending.iter().map(|(_, request)| request.clone()).collect()).await, feature) {
+        match (send(to, pending.iter().map(|(_, request)| request.clone()).collect()).await, feature) {
             (Ok(replies), _) => break replies,
             (Err(Error::Refused(problem)), Some(uses)) if is_too_new(&problem) => {
                 let refused = pending.extract_if(.., |(_, request)| uses(request));
@@ -96,8 +98,14 @@ fn has_unicode_id(request: &BatchCommand) -> bool {
         || event.as_ref().is_some_and(|event| !is_basic_id(event.id.as_str()))
 }
 
-async fn send(client: &Client, requests: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
-    if requests.is_empty() { Ok(Vec::new()) } else { client.batch(requests).await }
+async fn send(to: Destination<'_>, requests: Vec<BatchCommand>) -> Result<Vec<Reply>, Error> {
+    if requests.is_empty() {
+        Ok(Vec::new())
+    } else if to.is_backlog {
+        to.client.batch_in_background(requests).await
+    } else {
+        to.client.batch(requests).await
+    }
 }
 
 /// Checks the results of storing a store's dead letters. A dead letter contains the store's ID, so a cluster that refuses that

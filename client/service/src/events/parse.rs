@@ -32,6 +32,9 @@ pub struct StoreEvent {
     event_id: EventId,
     #[schemars(schema_with = "openapi::utc")]
     occurred_at: String,
+    /// A store's agent corrects `occurredAt` by it and removes it. It is a member only so that the error can say so.
+    #[schemars(skip)]
+    sent_at: Option<String>,
     #[serde(rename = "type")]
     #[schemars(extend("enum" = TYPES.map(|(name, _)| name)))]
     kind: String,
@@ -100,6 +103,10 @@ pub fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let text = object(event).ok_or("an event must be a JSON object")?;
     let event: StoreEvent =
         decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
+    if holdfast_api::time::parse_member("sentAt", event.sent_at.as_deref())?.is_some() {
+        event.occurred_at.parse::<Timestamp>()?;
+        return Err("sentAt is for a store's agent; send the event to one, or leave sentAt out".to_owned());
+    }
     event.check_members()?;
     match event.store_event_kind(store)? {
         Some(kind) => {

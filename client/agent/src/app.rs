@@ -1,0 +1,120 @@
+//! The state that the routes and the background tasks share. `run` builds it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use holdfast_api::ClusterPosition;
+use holdfast_http::MemoryBudget;
+use holdfast_sdk::Client;
+use parking_lot::Mutex;
+use serde::Serialize;
+use tokio::sync::{Notify, watch};
+use tokio::time::{Duration, Instant};
+
+use crate::clock::Clock;
+use crate::config::Config;
+use crate::metrics::Counters;
+use crate::storage::{Outbox, View};
+
+/// How late a heartbeat may be before the link counts as down.
+const LINK_TOLERANCE: Duration = Duration::from_secs(2);
+
+/// A cheaply cloneable handle to the shared state.
+#[derive(Clone)]
+pub struct App(Arc<Shared>);
+
+pub struct Shared {
+    pub config: Config,
+    pub client: Client,
+    pub clock: Clock,
+    /// Lock it before `view`. Both are locked only on blocking threads.
+    pub outbox: Mutex<Outbox>,
+    pub view: Mutex<View>,
+    pub link: Mutex<LinkStatus>,
+    pub sources: Mutex<BTreeMap<String, SourceStatus>>,
+    /// The cluster's position at the last contact.
+    pub position: watch::Sender<Option<ClusterPosition>>,
+    /// Wakes the delivery task.
+    pub has_news: Notify,
+    /// Set to the reason when the agent cannot go on.
+    pub fatal: watch::Sender<Option<String>>,
+    pub counters: Counters,
+    pub bodies: MemoryBudget,
+}
+
+/// How the last exchanges with the cluster went.
+#[derive(Debug, Clone, Default)]
+pub struct LinkStatus {
+    pub contact_at: Option<Instant>,
+    /// Why the last exchange failed.
+    pub error: Option<String>,
+    /// Why the cluster refused the last heartbeat.
+    pub heartbeat_error: Option<String>,
+    /// Why the cluster last told the agent to retry an event later.
+    pub deferral: Option<String>,
+    pub has_duplicate: bool,
+    /// Whether the feed has shown that the cluster may have lost events.
+    pub must_check_epoch: bool,
+}
+
+/// How the last poll of a source went.
+#[derive(Debug, Clone, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SourceStatus {
+    /// Everything that the source had by this time is in the outbox. Until its first poll, it is the start of the agent.
+    #[serde(skip)]
+    pub read_through_ms: i64,
+    /// Whether the last poll read everything.
+    pub current: bool,
+    /// The number of events that this process has taken from it.
+    pub events: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
+
+impl std::ops::Deref for App {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        &self.0
+    }
+}
+
+impl App {
+    pub fn new(shared: Shared) -> Self {
+        Self(Arc::new(shared))
+    }
+
+    /// Runs disk work on a blocking thread. It finishes even if the caller is cancelled.
+    pub async fn blocking<T: Send + 'static>(&self, work: impl FnOnce(&Self) -> T + Send + 'static) -> T {
+        let app = self.clone();
+        match tokio::task::spawn_blocking(move || work(&app)).await {
+            Ok(result) => result,
+            Err(error) => {
+                self.fatal.send_replace(Some(format!("a task failed: {error}")));
+                std::future::pending().await
+            }
+        }
+    }
+
+    /// Runs `work` on the view. A corrupt view stops the agent, whose next start rebuilds it.
+    pub async fn with_view<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut View) -> rusqlite::Result<T> + Send + 'static,
+    ) -> rusqlite::Result<T> {
+        let result = self.blocking(|app| work(&mut app.view.lock())).await;
+        result.inspect_err(|error| self.report_view_error(error))
+    }
+
+    pub fn report_view_error(&self, error: &rusqlite::Error) {
+        if crate::storage::is_corrupt(error) {
+            self.fatal
+                .send_replace(Some(format!("the view is corrupt ({error}); the next start rebuilds it")));
+        }
+    }
+
+    pub fn is_online(&self) -> bool {
+        let (link, limit) = (self.link.lock(), 2 * self.config.heartbeat + LINK_TOLERANCE);
+        link.error.is_none() && link.contact_at.is_some_and(|at| at.elapsed() < limit)
+    }
+}

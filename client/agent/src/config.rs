@@ -1,0 +1,236 @@
+//! Parses and validates the agent's settings. A flag overrides an environment variable, which overrides the TOML file, which
+//! overrides the default.
+
+use std::ffi::OsString;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::{Args, Parser};
+use holdfast_api::DEFAULT_SILENT_AFTER_SECONDS;
+use holdfast_http::Cors;
+use holdfast_process::settings::{ConfigError, in_range, millis, parse_with_manual, wrong};
+use holdfast_process::{Process, read_text, settings};
+use holdfast_sdk::ApiKey;
+use holdfast_sdk::model::StoreId;
+use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
+use serde::Deserialize;
+
+use crate::hours::{OpeningHours, time_zone};
+use crate::sources::{self, Source};
+
+const DEFAULT_ADDRESS: &str = "127.0.0.1:8084";
+/// The shortest key that a till may have. A shorter one could be guessed, because the agent does not limit attempts.
+const MIN_TILL_KEY_BYTES: usize = 16;
+
+/// The Holdfast store agent. It runs in one store, takes the tills' events and answers their stock look-ups, also while the link to
+/// the cluster is down, and delivers every event once the link is up.
+///
+/// Each setting can be given as a flag, as an environment variable (HOLDFAST_AGENT_ plus the name in capitals, such as
+/// HOLDFAST_AGENT_STORE), or in a TOML file under its name with underscores (keep_days = 14). A flag overrides the environment, and
+/// the environment overrides the file.
+///
+/// Exit codes: 0 shut down on request; 1 stopped after an error (see the log); 2 could not start.
+#[derive(Debug, Parser)]
+#[command(name = "holdfast-agent", version = holdfast_api::VERSION)]
+struct Cli {
+    #[command(flatten)]
+    settings: Settings,
+    /// Print the first events that each source would send, and exit. Nothing is stored or sent
+    #[arg(long, conflicts_with = "repair")]
+    preview: bool,
+    /// Rebuild a corrupt outbox from what can be read of it and from the view's copies, and exit. The corrupt files are kept
+    #[arg(long)]
+    repair: bool,
+}
+
+settings! {
+    config = "HOLDFAST_AGENT_CONFIG";
+    /// Allow a non-loopback listen address without TLS, or without any key. Anyone on the network can then read what tills send
+    insecure_listen_any;
+    /// Stop when standard input closes, so that the agent does not outlive its parent process
+    stop_when_stdin_closes;
+
+    /// The store that this agent serves. Required
+    [value_name = "STORE"] store: String = "HOLDFAST_AGENT_STORE";
+    /// Directory for the outbox and the view. It holds sales that exist nowhere else [default: holdfast-agent-data]
+    [value_name = "DIR"] dir: PathBuf = "HOLDFAST_AGENT_DIR";
+    /// Address to listen on for tills [default: 127.0.0.1:8084]
+    [value_name = "ADDRESS"] http: String = "HOLDFAST_AGENT_HTTP";
+    /// Cluster nodes, as a comma-separated list of host:port [default: 127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282]
+    [value_name = "ADDRESSES"] endpoints: String = "HOLDFAST_ENDPOINTS";
+    /// File containing the CA certificates of the cluster. Setting it turns on TLS to the cluster
+    [value_name = "FILE"] ca: PathBuf = "HOLDFAST_CA";
+    /// File containing the store's API key, which needs the stock role. Tills may present it to the agent too
+    [value_name = "FILE"] api_key_file: PathBuf = "HOLDFAST_AGENT_API_KEY_FILE";
+    /// File containing further keys that tills may present, one per line. They are valid only at this agent
+    [value_name = "FILE"] till_key_file: PathBuf = "HOLDFAST_AGENT_TILL_KEY_FILE";
+    /// Directory containing tls.crt, tls.key and ca.crt. Setting it turns on TLS for tills
+    [value_name = "DIR"] tls: PathBuf = "HOLDFAST_AGENT_TLS";
+    /// Origins whose web pages may call this agent (CORS), separated by commas, such as https://till.example; * allows any.
+    /// CORS is off if not set
+    [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_AGENT_CORS_ORIGINS";
+    /// TOML file that lists folders and databases from which to read events
+    [value_name = "FILE"] sources: PathBuf = "HOLDFAST_AGENT_SOURCES";
+    /// Seconds of opening time after which the cluster regards the store as silent if its events are overdue [default: 180]
+    [value_name = "SECONDS"] silent_after_seconds: u64 = "HOLDFAST_AGENT_SILENT_AFTER_SECONDS";
+    /// When the store trades, such as "Mon-Sat 08:00-20:00, Sun 10:00-16:00, 2027-12-25 closed". Needed only if the agent, its
+    /// link or a source is switched off while the store is closed [default: always]
+    [value_name = "HOURS"] opening_hours: String = "HOLDFAST_AGENT_OPENING_HOURS";
+    /// Time zone of the opening hours, such as Europe/London [default: this machine's]
+    [value_name = "ZONE"] time_zone: String = "HOLDFAST_AGENT_TIME_ZONE";
+    /// Interval between heartbeats, in milliseconds. At most a third of the silence limit is used [default: 5000]
+    [value_name = "MS"] heartbeat_ms: u64 = "HOLDFAST_AGENT_HEARTBEAT_MS";
+    /// Days for which a delivered event is kept, so that it can be sent again after the cluster is restored [default: 7]
+    [value_name = "DAYS"] keep_days: u32 = "HOLDFAST_AGENT_KEEP_DAYS";
+    /// Number of threads that serve requests [default: 1]
+    [value_name = "THREADS"] worker_threads: usize = "HOLDFAST_AGENT_WORKER_THREADS";
+    /// Directory for JSON logs, one file per day [default: log in the agent's directory]
+    [value_name = "DIR"] log_dir: PathBuf = "HOLDFAST_AGENT_LOG_DIR";
+    /// Log level: off, error, warn, info, debug, trace, or directives such as info,holdfast_agent=debug [default: info]
+    [value_name = "LEVEL"] log_level: String = "HOLDFAST_AGENT_LOG_LEVEL";
+}
+
+/// What the process was started to do.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Task {
+    Serve,
+    Preview,
+    Repair,
+}
+
+/// The validated settings of the agent.
+#[derive(Debug, Clone)]
+pub struct Config {
+    pub(crate) task: Task,
+    pub(crate) store: StoreId,
+    pub(crate) dir: PathBuf,
+    pub(crate) http: SocketAddr,
+    pub(crate) endpoints: Vec<String>,
+    pub(crate) ca: Option<PathBuf>,
+    pub(crate) api_key: Option<ApiKey>,
+    /// Every key that a till may present. Without any, the agent does not authenticate.
+    pub(crate) till_keys: Vec<ApiKey>,
+    pub(crate) tls: Option<PathBuf>,
+    pub(crate) cors: Option<Cors>,
+    pub(crate) sources: Vec<Source>,
+    pub(crate) silent_after: Duration,
+    pub(crate) opening_hours: Option<OpeningHours>,
+    pub(crate) heartbeat: Duration,
+    pub(crate) keep_days: u32,
+    /// Runtime, logging and shutdown settings.
+    pub process: Process,
+}
+
+impl Config {
+    /// Reads the settings from the command line and the environment. Exits the process for `--help` and `--version`.
+    ///
+    /// # Errors
+    /// Fails if the command line or a setting is invalid.
+    pub fn from_env() -> Result<Self, ConfigError> {
+        Self::from_args(std::env::args_os())
+    }
+
+    fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
+        let (cli, matches) = parse_with_manual::<Cli>(args)?;
+        let task = match (cli.preview, cli.repair) {
+            (true, _) => Task::Preview,
+            (_, true) => Task::Repair,
+            _ => Task::Serve,
+        };
+        Self::new(task, &cli.settings.with_file(&matches)?)
+    }
+
+    fn new(task: Task, settings: &Settings) -> Result<Self, ConfigError> {
+        let Some(store) = &settings.store else {
+            return wrong("store is required: pass --store with the id of this agent's store".to_owned());
+        };
+        let store = StoreId::new(store).map_err(|error| ConfigError(format!("store: {error}")))?;
+        let api_key = api_key(settings.api_key_file.as_deref())?;
+        let mut till_keys = settings.till_key_file.as_deref().map_or(Ok(Vec::new()), till_keys)?;
+        till_keys.extend(api_key.clone());
+        let any = settings.insecure_listen_any || settings.tls.is_some();
+        let http = http_address(settings.http.as_deref().unwrap_or(DEFAULT_ADDRESS), DEFAULT_ADDRESS, any)?;
+        if !http.ip().is_loopback() && till_keys.is_empty() && !settings.insecure_listen_any {
+            return wrong(format!(
+                "anyone could report sales at {http}: set --api-key-file or --till-key-file"
+            ));
+        }
+        let silent_after = settings.silent_after_seconds.unwrap_or(DEFAULT_SILENT_AFTER_SECONDS);
+        let silent_after = Duration::from_secs(in_range("silent_after_seconds", silent_after, 1, 604_800)?);
+        let zone = settings.time_zone.as_deref().map(time_zone).transpose().map_err(ConfigError)?;
+        let hours = settings.opening_hours.as_deref().map(|text| OpeningHours::parse(text, zone));
+        let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-agent-data".into());
+        Ok(Self {
+            task,
+            store,
+            http,
+            endpoints: endpoints(settings.endpoints.as_deref())?,
+            ca: ca_file("ca", settings.ca.as_deref())?,
+            api_key,
+            till_keys,
+            tls: settings.tls.clone(),
+            cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
+            sources: settings
+                .sources
+                .as_deref()
+                .map_or(Ok(Vec::new()), sources::load)
+                .map_err(ConfigError)?,
+            silent_after,
+            opening_hours: hours
+                .transpose()
+                .map_err(|error| ConfigError(format!("opening_hours: {error}")))?,
+            heartbeat: millis("heartbeat_ms", settings.heartbeat_ms.unwrap_or(5000), 10)?
+                .min(silent_after / 3),
+            keep_days: in_range("keep_days", settings.keep_days.unwrap_or(7), 1, 366)?,
+            process: settings.process(dir.join("log"))?,
+            dir,
+        })
+    }
+}
+
+fn till_keys(path: &Path) -> Result<Vec<ApiKey>, ConfigError> {
+    let invalid = |why: String| ConfigError(format!("till_key_file: {}: {why}", path.display()));
+    let text = read_text(path).map_err(|error| invalid(error.to_string()))?;
+    let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let keys: Vec<ApiKey> = lines.map(ApiKey::new).collect();
+    if keys.is_empty() || keys.iter().any(|key| key.len() < MIN_TILL_KEY_BYTES) {
+        return Err(invalid(format!(
+            "expected keys of at least {MIN_TILL_KEY_BYTES} characters, one per line; `openssl rand -hex 24` makes one"
+        )));
+    }
+    Ok(keys)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(args: &[&str]) -> Result<Config, ConfigError> {
+        Config::from_args(["holdfast-agent"].iter().chain(args).map(Into::into))
+    }
+
+    #[test]
+    fn the_agent_listens_on_loopback_and_reports_well_within_its_silence_limit() {
+        let config = parse(&["--store", "S1", "--silent-after-seconds", "3"]).unwrap();
+        assert_eq!(
+            (config.http.to_string(), config.heartbeat),
+            (DEFAULT_ADDRESS.into(), Duration::from_secs(1))
+        );
+    }
+
+    #[test]
+    fn a_wrong_value_names_the_setting_and_the_remedy() {
+        assert!(parse(&[]).unwrap_err().0.contains("--store"));
+        for (args, part) in [
+            (&["--http", "10.0.0.1:8084"][..], "--tls"),
+            (&["--http", "10.0.0.1:8084", "--tls", "certificates"], "--till-key-file"),
+            (&["--time-zone", "Mars/Olympus"], "Europe/London"),
+            (&["--opening-hours", "weekdays"], "Mon-Sat 08:00-20:00"),
+            (&["--keep-days", "0"], "keep_days must be 1 to"),
+        ] {
+            let message = parse(&[&["--store", "S1"], args].concat()).unwrap_err().0;
+            assert!(message.contains(part), "{args:?}: {message}");
+        }
+    }
+}

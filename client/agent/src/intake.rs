@@ -1,0 +1,204 @@
+//! Takes events from tills and sources: corrects their time, stores them in the outbox and adds them to the view.
+//!
+//! An event is corrected once. A retry is recognised by what the till sent, so it never gets a second time.
+
+use std::collections::BTreeMap;
+
+use holdfast_api::{Epoch, Problem, time};
+use holdfast_http::response::malformed;
+use holdfast_metrics::add;
+use holdfast_sdk::model::{StoreId, UtcMillis, fingerprint};
+use holdfast_service::events::{self, EventResult, EventStatus};
+use holdfast_service::letters::Letter;
+use serde::Serialize;
+use serde_json::value::{RawValue, to_raw_value};
+use xxhash_rust::xxh3::xxh3_64;
+
+use crate::app::App;
+use crate::storage::{Entry, Report, View, Warning};
+
+/// The most of an invalid event that its dead letter keeps, in bytes. The cluster refuses very large letters.
+const MAX_FAULT_BYTES: usize = 64 << 10;
+/// An event without `sentAt` that is dated further ahead than this gets the time of its arrival. The cluster would otherwise date it
+/// by its delivery, which may be days later.
+const MAX_AHEAD_MS: i64 = 60_000;
+
+pub enum Input {
+    Event(Box<RawValue>),
+    /// Text that is no event, which an operator must see as a dead letter.
+    Invalid {
+        text: String,
+        reason: String,
+    },
+}
+
+/// The result of one event, as the till sees it.
+#[derive(Serialize)]
+pub struct Accepted {
+    #[serde(flatten)]
+    pub result: EventResult,
+    /// Always true. It tells that the status is the agent's, and that the cluster has yet to see the event.
+    queued: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<Warning>,
+    /// Whether the outbox did not have the event before.
+    #[serde(skip)]
+    pub is_new: bool,
+}
+
+/// Stores `inputs` with one fsync, and returns their results in order. This call blocks.
+///
+/// # Errors
+/// If the outbox cannot be written. None of the inputs is then stored.
+pub fn accept(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
+    let store = &app.config.store;
+    let mut outbox = app.outbox.lock();
+    let now = Now { ms: app.clock.stamp_ms(), is_synchronised: app.clock.is_synchronised() };
+    let mut entries: Vec<Entry> = {
+        let view = app.view.lock();
+        inputs.into_iter().map(|input| entry(store, input, now, &view)).collect()
+    };
+    let is_new = outbox.append(&mut entries)?;
+    add(&app.counters.accepted, is_new.iter().filter(|is_new| **is_new).count() as u64);
+    // The events are safe now. If the view cannot be written, it catches up with a later request.
+    let mut warnings = app.view.lock().catch_up(&mut outbox).unwrap_or_else(|error| {
+        tracing::warn!(%error, "look-ups do not include the latest events, because the view cannot be written");
+        app.report_view_error(&error);
+        BTreeMap::new()
+    });
+    drop(outbox);
+    app.has_news.notify_one();
+    let result = |(entry, is_new): (Entry, bool)| {
+        let warnings = warnings.remove(&entry.number).unwrap_or_default();
+        add(&app.counters.promises_taken, u64::from(warnings.iter().any(Warning::is_about_promise)));
+        let status = if is_new { EventStatus::Applied } else { EventStatus::Repeated };
+        let event_id = Some(entry.event_id).filter(|id| !id.is_empty());
+        let mut result = EventResult { event_id, status, seq: None, dead_letter_id: None, problem: None };
+        if let Some(reason) = entry.fault {
+            let letter = Letter::refused(store, entry.body.into_bytes(), &reason);
+            (result.status, result.dead_letter_id) = (EventStatus::DeadLettered, Some(letter.id.to_string()));
+            result.problem = Some(malformed(reason));
+        }
+        Accepted { result, queued: true, warnings, is_new }
+    };
+    Ok(entries.into_iter().zip(is_new).map(result).collect())
+}
+
+/// Tells why an event without `sentAt` is invalid, if it is.
+pub fn check(store: &StoreId, event: &RawValue) -> Result<(), String> {
+    events::command(store, event).map(drop)
+}
+
+#[derive(Clone, Copy)]
+struct Now {
+    ms: i64,
+    is_synchronised: bool,
+}
+
+fn entry(store: &StoreId, input: Input, now: Now, view: &View) -> Entry {
+    let (mut text, event_id, reason) = match input {
+        Input::Event(event) => match valid_entry(store, &event, now, view) {
+            Ok(entry) => return entry,
+            Err(reason) => (event.get().to_owned(), events::id_of(&event), reason),
+        },
+        Input::Invalid { text, reason } => (text, None, reason),
+    };
+    let fingerprint = xxh3_64(text.as_bytes());
+    let end = (0..=text.len().min(MAX_FAULT_BYTES)).rev().find(|&end| text.is_char_boundary(end));
+    text.truncate(end.unwrap_or(0));
+    let event_id = event_id.filter(|id| id.len() <= MAX_FAULT_BYTES).unwrap_or_default();
+    Entry {
+        number: 0,
+        event_id,
+        fingerprint,
+        accepted_ms: now.ms,
+        body: text,
+        fault: Some(reason),
+        basis: None,
+    }
+}
+
+fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Result<Entry, String> {
+    let mut members = Members::of(event);
+    let sent_at = members.take_sent_at()?;
+    let as_sent = if sent_at.is_some() { &members.to_event() } else { event };
+    let command = events::command(store, as_sent)?;
+    let (_, reported) = command.event().ok_or("the event has no id")?;
+    let occurred_ms = corrected(reported.occurred_at.0, sent_at.map(|at| at.0), now);
+    let mut is_changed = sent_at.is_some() || occurred_ms != reported.occurred_at.0;
+    if is_changed {
+        members.set("occurredAt", &time::rfc3339(UtcMillis(occurred_ms)));
+    }
+    let mut basis: Option<Epoch> = None;
+    if let Some(report) = Report::of(as_sent.get()).filter(Report::is_count_without_basis)
+        && let Ok(Some((epoch, seq))) = view.count_basis(&report, occurred_ms)
+    {
+        members.set("asOfSeq", &seq);
+        (basis, is_changed) = (Some(epoch), true);
+    }
+    Ok(Entry {
+        number: 0,
+        event_id: reported.id.to_string(),
+        fingerprint: fingerprint(&command),
+        accepted_ms: now.ms,
+        body: if is_changed { members.to_event().get().to_owned() } else { event.get().to_owned() },
+        fault: None,
+        basis: basis.map(|epoch| epoch.as_str().to_owned()),
+    })
+}
+
+/// When an event occurred by the agent's clock. A till's clock may be wrong by any amount, but it can tell how long ago that was.
+fn corrected(occurred_ms: i64, sent_ms: Option<i64>, now: Now) -> i64 {
+    match sent_ms {
+        Some(sent_ms) => (now.ms - (sent_ms - occurred_ms).max(0)).max(0),
+        None if now.is_synchronised && occurred_ms > now.ms + MAX_AHEAD_MS => now.ms,
+        None => occurred_ms,
+    }
+}
+
+/// The members of an event, undecoded.
+pub struct Members(BTreeMap<String, Box<RawValue>>);
+
+impl Members {
+    /// What is not a JSON object has no members.
+    pub fn of(event: &RawValue) -> Self {
+        Self(serde_json::from_str(event.get()).unwrap_or_default())
+    }
+
+    pub fn remove(&mut self, name: &str) -> Option<Box<RawValue>> {
+        self.0.remove(name)
+    }
+
+    fn take_sent_at(&mut self) -> Result<Option<UtcMillis>, String> {
+        let Some(value) = self.remove("sentAt") else { return Ok(None) };
+        let text =
+            serde_json::from_str::<Option<String>>(value.get()).unwrap_or_else(|_| Some(value.to_string()));
+        time::parse_member("sentAt", text.as_deref())
+    }
+
+    fn set(&mut self, name: &str, value: &impl Serialize) {
+        self.0.insert(name.to_owned(), to_raw_value(value).expect("a time and a number are JSON"));
+    }
+
+    pub fn to_event(&self) -> Box<RawValue> {
+        to_raw_value(&self.0).expect("the members are JSON")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_age_of_an_event_is_taken_from_a_till_that_sends_its_clock() {
+        let (now, hour) = (Now { ms: 1_800_000_000_000, is_synchronised: true }, 3_600_000);
+        for till_ms in [now.ms, now.ms - hour, now.ms + hour, 978_307_200_000] {
+            assert_eq!(corrected(till_ms - 5000, Some(till_ms), now), now.ms - 5000);
+        }
+        // The till's clock was set back between the event and the request.
+        assert_eq!(corrected(now.ms, Some(978_307_200_000), now), now.ms);
+        assert_eq!(corrected(now.ms - hour, None, now), now.ms - hour);
+        assert_eq!(corrected(now.ms + hour, None, now), now.ms);
+        assert_eq!(corrected(now.ms + hour, None, Now { is_synchronised: false, ..now }), now.ms + hour);
+    }
+}

@@ -1,0 +1,28 @@
+//! The store agent. It runs in one store, acknowledges the tills' events once they are on its disk, delivers them to the cluster, and
+//! answers stock look-ups from a local view. It makes no promises and never refuses a sale.
+//!
+//! | module | job |
+//! |---|---|
+//! | `routes` | the HTTP API for tills |
+//! | `sources` | reads events from folders and from the tills' own databases |
+//! | `link` | everything that talks to the cluster: delivery, heartbeats, the feed and the catalog |
+//! | `intake` | corrects an event's time and stores it |
+//! | `storage` | the outbox, and the view that is derived from it and from the feed |
+//!
+//! Each module uses only those below it.
+
+mod app;
+mod clock;
+mod config;
+mod hours;
+mod intake;
+mod link;
+mod metrics;
+mod routes;
+mod run;
+mod sources;
+mod storage;
+
+pub use config::Config;
+pub use link::{BATCH_EVENTS, is_backlog};
+pub use run::{run, run_command};

@@ -1,0 +1,115 @@
+//! Sends some entries of the outbox to the cluster, and tells what became of each.
+
+use holdfast_api::{BatchCommand, Epoch, ErrorCode, Problem};
+use holdfast_metrics::one;
+use holdfast_sdk::model::Refusal;
+use holdfast_service::events::{self, Destination, EventStatus};
+use holdfast_service::letters::{self, Letter};
+use holdfast_service::of_cluster;
+use serde_json::value::RawValue;
+
+use crate::app::App;
+use crate::intake::Members;
+use crate::storage::Entry;
+
+/// The most events in one request. A checkout may wait for one such batch of one store, so it is kept small.
+pub const BATCH_EVENTS: usize = 250;
+
+/// A store has at most this many events at a time while it is in step with the cluster: a few baskets.
+const MAX_LIVE_EVENTS: usize = 50;
+/// How much of an event is kept if the cluster refuses its whole dead letter as too large, in bytes.
+const TRUNCATED_LETTER_BYTES: usize = 256;
+
+/// Whether a batch of this many events gives way to the cluster's other writes.
+#[must_use]
+pub const fn is_backlog(events: usize) -> bool {
+    events > MAX_LIVE_EVENTS
+}
+
+#[derive(Default)]
+pub struct Sent {
+    /// The last ledger record that any of the events wrote.
+    pub seq: u64,
+    /// The numbers of the entries that the cluster wants later, with the times at which they were accepted.
+    pub deferred: Vec<(u64, i64)>,
+}
+
+/// Sends `entries` to a cluster whose history is `epoch`.
+///
+/// # Errors
+/// If the outcome is unknown or the whole request was refused. All of the entries must then be sent again.
+pub async fn send(app: &App, entries: &[Entry], epoch: &Epoch) -> Result<Sent, Problem> {
+    let (store, client) = (&app.config.store, &app.client);
+    let to = Destination { store, client, letters: client, is_backlog: is_backlog(entries.len()) };
+    let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
+    for entry in entries {
+        match (&entry.fault, RawValue::from_string(entry.body.clone())) {
+            (Some(reason), _) => faults.push((entry, reason.clone())),
+            (None, Ok(body)) => {
+                let is_stale = entry.basis.as_ref().is_some_and(|basis| basis != epoch.as_str());
+                bodies.push(if is_stale { count_in_new_epoch(app, body).await? } else { body });
+                valid.push(entry);
+            }
+            // The placeholder that a repair leaves for a delivered event.
+            (None, Err(_)) => {}
+        }
+    }
+    let (mut sent, bodies): (_, Vec<&RawValue>) = (Sent::default(), bodies.iter().map(Box::as_ref).collect());
+    for (entry, result) in valid.into_iter().zip(events::apply(to, &bodies).await?) {
+        sent.seq = sent.seq.max(result.seq.unwrap_or(0));
+        match (result.status, result.problem) {
+            (EventStatus::Applied | EventStatus::Repeated, _) => one(&app.counters.delivered),
+            (EventStatus::DeadLettered, _) => one(&app.counters.dead_lettered),
+            (EventStatus::Retry, Some(problem)) if problem.code == ErrorCode::DeadLetterTooLarge => {
+                faults.push((
+                    entry,
+                    "the event was refused or is in conflict, and is too large to keep".to_owned(),
+                ));
+            }
+            (EventStatus::Retry, problem) => sent.defer(app, entry, problem),
+        }
+    }
+    for (entry, reason) in faults {
+        match keep_letter(app, entry.body.as_bytes(), &reason).await? {
+            Ok(()) => one(&app.counters.dead_lettered),
+            Err(problem) => sent.defer(app, entry, Some(problem)),
+        }
+    }
+    Ok(sent)
+}
+
+impl Sent {
+    fn defer(&mut self, app: &App, entry: &Entry, problem: Option<Problem>) {
+        self.deferred.push((entry.number, entry.accepted_ms));
+        app.link.lock().deferral = problem.map(|problem| problem.detail);
+    }
+}
+
+async fn keep_letter(app: &App, body: &[u8], reason: &str) -> Result<Result<(), Problem>, Problem> {
+    let mut kept = Ok(());
+    for length in [body.len(), body.len().min(TRUNCATED_LETTER_BYTES)] {
+        let letter = Letter::refused(&app.config.store, body[..length].to_vec(), reason);
+        let result = letters::keep(&app.client, &[letter]).await.map_err(of_cluster);
+        kept = match result {
+            // The cluster takes events even while it has no space for letters.
+            Err(problem) if problem.code == ErrorCode::StorageLow => Err(problem),
+            result => result?.remove(0),
+        };
+        if !kept.as_ref().is_err_and(|problem| problem.code == ErrorCode::DeadLetterTooLarge) {
+            break;
+        }
+    }
+    Ok(kept)
+}
+
+/// The form in which to send a count whose `asOfSeq` belongs to an earlier history, in which that number meant other movements. The
+/// count goes without it, unless the cluster already has it with it.
+async fn count_in_new_epoch(app: &App, count: Box<RawValue>) -> Result<Box<RawValue>, Problem> {
+    let mut members = Members::of(&count);
+    members.remove("asOfSeq");
+    let without = members.to_event();
+    let Ok(command) = events::command(&app.config.store, &without) else { return Ok(count) };
+    let replies =
+        app.client.batch(vec![BatchCommand { command, idempotency_key: None }]).await.map_err(of_cluster)?;
+    Ok(if replies.iter().any(|reply| reply.result == Err(Refusal::EventExists)) { count } else { without })
+}

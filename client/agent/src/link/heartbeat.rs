@@ -1,0 +1,123 @@
+//! Reads the cluster's time and epoch, and tells it how complete the store's events are. `deliver` calls it.
+
+use holdfast_api::time::{self, rfc3339};
+use holdfast_api::{Epoch, Heartbeat, MAX_SILENT_AFTER_SECONDS};
+use holdfast_sdk::Error;
+use holdfast_sdk::model::{Reference, UtcMillis};
+use tokio::time::Instant;
+
+use super::text;
+use crate::app::App;
+
+/// How far the store's events have been delivered.
+pub struct Completeness {
+    through_ms: i64,
+    /// The undelivered events. A source that has not been read to its end counts as one.
+    pub backlog: u64,
+    /// Whether there is nothing to send at the moment.
+    pub is_idle: bool,
+}
+
+impl Completeness {
+    pub fn of_sources(app: &App) -> Self {
+        let sources = app.sources.lock();
+        Self {
+            through_ms: sources.values().map(|source| source.read_through_ms).min().unwrap_or(i64::MAX),
+            backlog: sources.values().filter(|source| !source.current).count() as u64,
+            is_idle: true,
+        }
+    }
+
+    pub fn limit_to(&mut self, through_ms: i64) {
+        self.through_ms = self.through_ms.min(through_ms);
+    }
+}
+
+/// An id that tells an operator the machine, and differs between any two processes.
+pub fn agent_id() -> String {
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap_or_default();
+    let host: String = host.chars().filter(char::is_ascii_graphic).take(64).collect();
+    format!("{host}/{}/{:08x}", std::process::id(), fastrand::u32(..))
+}
+
+/// Sets the clock, and returns the cluster's epoch. If that is not the one in which events were delivered, delivery starts anew.
+pub async fn contact(app: &App) -> Result<Epoch, String> {
+    let started = Instant::now();
+    let status = app.client.store_status(&app.config.store).await.map_err(|error| match error.code() {
+        Some(holdfast_api::ErrorCode::UnknownRoute) => {
+            "the cluster's release has no store agents; upgrade it, and check that --endpoints names its nodes".to_owned()
+        }
+        _ => text(error),
+    })?;
+    let position = status.cluster.ok_or("the cluster's response lacks its position")?;
+    let now = time::parse(&position.now).ok_or("the cluster's response has an invalid time")?;
+    app.clock.synchronise(now.0, started.elapsed());
+    let (epoch, seq) = (position.epoch.clone(), position.seq);
+    app.link.lock().contact_at = Some(Instant::now());
+    app.position.send_replace(Some(position));
+    let check = move |app: &App| {
+        let outbox = app.outbox.lock();
+        let mut view = app.view.lock();
+        // A corrupt outbox cannot be sent again. The epoch stays as it is, so that it is sent after the repair.
+        if view.state().delivery.epoch.as_ref() != Some(&epoch) && !outbox.is_corrupt() {
+            let events = view.state().delivery.sent_through.saturating_sub(outbox.pruned_through());
+            if events > 0 {
+                tracing::warn!(events, "the cluster has been restored; sending the delivered events again");
+                holdfast_metrics::one(&app.counters.resends);
+            }
+            view.rewind(epoch.clone(), outbox.pruned_through());
+            if let Err(error) = view.forget_delivery_times() {
+                tracing::debug!(%error, "the events that are sent again keep their first time of delivery");
+            }
+        }
+        view.note(|state| {
+            state.clock = app.clock.anchor();
+            if state.seq_in(&epoch) >= Some(seq) {
+                state.current_at_ms = now.0;
+            }
+        });
+        epoch
+    };
+    Ok(app.blocking(check).await)
+}
+
+/// Sends a heartbeat, unless the agent cannot tell what the store has sold. A refusal does not stop delivery.
+pub async fn send(app: &App, agent_id: &str, completeness: &Completeness) -> Result<(), String> {
+    // While the outbox refuses events, the tills have some that the agent knows nothing of.
+    let is_refusing = |app: &App| {
+        let mut outbox = app.outbox.lock();
+        outbox.recheck();
+        outbox.problem().is_some()
+    };
+    if app.blocking(is_refusing).await {
+        return Ok(());
+    }
+    let (through_ms, limit) = (completeness.through_ms, app.config.silent_after);
+    let hours = app.config.opening_hours.as_ref();
+    let limit = hours.map_or(limit, |hours| hours.elapsed_until_open_for(through_ms, limit));
+    let mut heartbeat = Heartbeat::new(rfc3339(UtcMillis(through_ms)));
+    (heartbeat.backlog, heartbeat.agent_id) = (completeness.backlog, Reference::new(agent_id).ok());
+    heartbeat.silent_after_seconds = Some(limit.as_secs().clamp(1, MAX_SILENT_AFTER_SECONDS));
+    match app.client.heartbeat(&app.config.store, heartbeat).await {
+        Ok(status) => {
+            let mut link = app.link.lock();
+            if status.duplicate_agents && !link.has_duplicate {
+                let agents: Vec<&str> = status.agents.iter().map(|agent| agent.agent_id.as_str()).collect();
+                tracing::error!(
+                    ?agents,
+                    own = agent_id,
+                    "another agent reports for this store; stop one of them"
+                );
+            }
+            (link.has_duplicate, link.heartbeat_error) = (status.duplicate_agents, None);
+            Ok(())
+        }
+        Err(Error::Refused(problem)) => {
+            if app.link.lock().heartbeat_error.replace(problem.detail.clone()).is_none() {
+                tracing::warn!(error = problem.detail, "the cluster refuses heartbeats");
+            }
+            Ok(())
+        }
+        Err(error) => Err(text(error)),
+    }
+}

@@ -1,0 +1,38 @@
+//! The tasks that talk to the cluster. None of them blocks a till, and each retries for ever.
+
+mod batch;
+mod copies;
+mod deliver;
+mod follow;
+mod heartbeat;
+
+use std::time::Duration;
+
+use tokio::task::JoinSet;
+
+pub use self::batch::{BATCH_EVENTS, is_backlog};
+use crate::app::App;
+
+/// The longest pause after a failure. It is random, so that the stores of a chain do not all return at the same instant.
+const MAX_RETRY_DELAY: Duration = Duration::from_secs(2);
+
+pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
+    tasks.spawn(deliver::run(app.clone()));
+    tasks.spawn(follow::run(app.clone()));
+    tasks.spawn(copies::catalog(app.clone()));
+    tasks.spawn(copies::incoming(app.clone()));
+}
+
+async fn pause_after_failure() {
+    tokio::time::sleep(MAX_RETRY_DELAY.mul_f64(0.1 + 0.9 * fastrand::f64())).await;
+}
+
+/// Waits until the cluster has responded once.
+async fn first_contact(app: &App) {
+    // The sender lives as long as the app.
+    let _ = app.position.subscribe().wait_for(Option::is_some).await;
+}
+
+fn text(error: impl std::fmt::Display) -> String {
+    error.to_string()
+}

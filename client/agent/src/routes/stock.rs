@@ -1,0 +1,177 @@
+//! The routes that read stock from the view. Every quantity includes the pending events.
+
+use axum::extract::{Path, Request, State};
+use axum::http::Uri;
+use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem};
+use holdfast_http::body::{json_object, read_body};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_sdk::model::{Code, ItemId, PairAvailability, StoreId, UtcMillis};
+use serde::Serialize;
+use serde_json::json;
+
+use super::{REQUEST_TIMEOUT, check_store, check_store_in_path, no_view, unreadable};
+use crate::app::App;
+use crate::storage::{LocalRow, StockRow, View};
+
+/// The maximum size of a query for availability, in bytes. It is the same as on a node.
+const MAX_QUERY_BYTES: usize = 4 << 20;
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct RowBody {
+    store_id: StoreId,
+    item_id: String,
+    #[serde(flatten)]
+    row: StockRow,
+    on_hand: i64,
+    sellable: i64,
+    oversold: bool,
+    incoming: u64,
+    pending_events: usize,
+}
+
+impl RowBody {
+    fn new(store: &StoreId, local: LocalRow) -> Self {
+        Self {
+            store_id: store.clone(),
+            on_hand: local.row.on_hand(),
+            sellable: local.row.sellable(),
+            oversold: local.row.is_oversold(),
+            incoming: local.incoming(),
+            pending_events: local.pending_events,
+            item_id: local.item,
+            row: local.row,
+        }
+    }
+}
+
+/// The position and the age of the rows in a response.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Freshness {
+    seq: u64,
+    cursor: String,
+    lag_ms: u64,
+    online: bool,
+}
+
+#[derive(Serialize)]
+struct Dated<T> {
+    #[serde(flatten)]
+    body: T,
+    #[serde(flatten)]
+    freshness: Freshness,
+}
+
+async fn read<T: Send + 'static>(
+    app: &App,
+    find: impl FnOnce(&View) -> rusqlite::Result<T> + Send + 'static,
+) -> Result<(T, Freshness), Problem> {
+    let (now_ms, online) = (app.clock.now_ms(), app.is_online());
+    let found = app.with_view(move |view| {
+        let Some((cursor, lag_ms)) = view.state().cursor.as_ref().zip(view.state().lag_ms(now_ms)) else {
+            return Ok(None);
+        };
+        Ok(Some((find(view)?, Freshness { seq: cursor.seq, cursor: cursor.to_string(), lag_ms, online })))
+    });
+    found.await.map_err(unreadable)?.ok_or_else(no_view)
+}
+
+/// Reads one row by its item's id or barcode.
+pub async fn row(
+    State(app): State<App>,
+    Path((store, text)): Path<(String, String)>,
+    uri: Uri,
+) -> HandlerResult {
+    check_store_in_path(&app, &store)?;
+    Params::of(&uri, &[])?;
+    // A GS1 element string can have a control character, which no id has.
+    let (text, is_code) = match id::<ItemId>(&text) {
+        Ok(item) => (item.to_string(), false),
+        Err(invalid) => (Code::new(&text).map_err(|_| invalid)?.to_string(), true),
+    };
+    let find = move |view: &View| {
+        let (item, _) = view.identify(&text, is_code)?;
+        let is_kit = view.catalog_item(&item)?.is_some_and(|entry| !entry.components.is_empty());
+        Ok((view.row(&item)?, item, is_kit))
+    };
+    let (((row, item, is_kit), freshness), store) = (read(&app, find).await?, &app.config.store);
+    let Some(row) = row else {
+        let advice = if is_kit { "; it is a kit, so read it with POST /availability" } else { "" };
+        return Err(Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}{advice}"))
+            .with("rows", json!([{"storeId": store, "itemId": item}]))
+            .with("seq", freshness.seq)
+            .with("cursor", freshness.cursor)
+            .with("lagMs", freshness.lag_ms)
+            .into());
+    };
+    Ok(json(200, &Dated { body: RowBody::new(store, row), freshness }))
+}
+
+pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {
+    check_store_in_path(&app, &store)?;
+    let params = Params::of(&uri, &["code", "prefix", "lowStock", "oversold", "after", "limit"])?;
+    let (only_low, only_oversold) = (params.boolean("lowStock")?, params.boolean("oversold")?);
+    let (code, prefix, limit) = (params.id::<Code>("code")?, params.prefix().into_owned(), params.limit()?);
+    let after = params.id::<ItemId>("after")?.map(|item| item.to_string()).unwrap_or_default();
+    if code.is_some() && (only_low || only_oversold || !prefix.is_empty() || !after.is_empty()) {
+        return Err(malformed("code finds one row, so it cannot be combined with a filter or after").into());
+    }
+    let passes = move |row: &StockRow| (!only_low || row.is_low()) && (!only_oversold || row.is_oversold());
+    let find = move |view: &View| match code {
+        Some(code) => Ok(Vec::from_iter(view.row(&view.identify(code.as_str(), true)?.0)?)),
+        None => view.rows(&prefix, &after, limit + 1, passes),
+    };
+    let ((mut rows, freshness), store) = (read(&app, find).await?, &app.config.store);
+    let next = (rows.len() > limit).then(|| rows[limit - 1].item.clone());
+    rows.truncate(limit);
+
+    #[derive(Serialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Page<'a> {
+        store_id: &'a StoreId,
+        rows: Vec<RowBody>,
+        next: Option<String>,
+    }
+    let rows = rows.into_iter().map(|row| RowBody::new(store, row)).collect();
+    Ok(json(200, &Dated { body: Page { store_id: store, rows, next }, freshness }))
+}
+
+/// Reads many items, each named by its id or its barcode.
+pub async fn availability(State(app): State<App>, request: Request) -> HandlerResult {
+    let (parts, body) = request.into_parts();
+    Params::of(&parts.uri, &[])?;
+    let (body, _permit) = read_body(&app.bodies, body, MAX_QUERY_BYTES, REQUEST_TIMEOUT).await?;
+    let query: AvailabilityQuery = json_object(&parts.headers, &body)?;
+    if query.group_id.is_some() {
+        let detail = format!("this agent serves only store {}; name it in storeIds", app.config.store);
+        return Err(Problem::new(ErrorCode::Forbidden, detail).into());
+    }
+    let due = query.accepted_times(UtcMillis(app.clock.now_ms()))?;
+    let (items, stores) = query.resolve(|_| None)?;
+    stores.iter().try_for_each(|store| check_store(&app, store))?;
+    let find = move |view: &View| {
+        let of_row = |item: &str| {
+            rusqlite::Result::Ok(view.row(item)?.map(|LocalRow { row, transfers, .. }| {
+                PairAvailability::new(row.sellable(), row.on_hand(), transfers.into_iter())
+                    .accepting(due.as_ref().filter(|_| !row.retired))
+            }))
+        };
+        let of_item = |named: &ItemId| {
+            let (item, _) = view.identify(named.as_str(), false)?;
+            let parts = view.parts_of(item.clone())?;
+            if parts[0].0 == item {
+                return of_row(&item);
+            }
+            let parts = parts.iter().map(|(part, per)| Ok((of_row(part)?, *per)));
+            Ok(PairAvailability::of_kit(parts.collect::<rusqlite::Result<Vec<_>>>()?.into_iter()))
+        };
+        let pairs = items.iter().map(of_item).collect::<rusqlite::Result<Vec<_>>>()?;
+        Ok((items, pairs))
+    };
+    let ((items, pairs), freshness) = read(&app, find).await?;
+    let mut availability = Availability::of(freshness.seq, items, &stores, pairs);
+    availability.lag_ms = Some(freshness.lag_ms);
+    Ok(json(200, &availability))
+}

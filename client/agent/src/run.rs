@@ -1,0 +1,115 @@
+//! Opens the agent's directory, starts its tasks, and shuts them down on a signal. `main` calls it.
+
+use std::time::Duration;
+
+use holdfast_http::{Limits, MemoryBudget, connections_within_reach, listen, serve, with_cors};
+use holdfast_process::{Outcome, ShutdownSignal, write_stdout};
+use holdfast_sdk::{Client, Options};
+use holdfast_service::certificates;
+use parking_lot::Mutex;
+use tokio::sync::{Notify, oneshot, watch};
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+use crate::app::{App, Shared};
+use crate::clock::Clock;
+use crate::config::{Config, Task};
+use crate::routes::router;
+use crate::storage::{self, DirectoryLock};
+use crate::{link, sources};
+
+/// The maximum number of concurrent connections, which is far more than a store has tills and scanners.
+const MAX_CONNECTIONS: usize = 512;
+/// The memory budget for request bodies. It fits two of the largest.
+const BODIES_BYTES: usize = 2 * holdfast_service::events::MAX_BODY_BYTES;
+/// How long shutdown waits for requests in flight.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
+/// The time limit for connecting to a node. A store's link can be much slower than a data centre's.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+
+/// Runs the agent until it is asked to stop or hits a fatal error.
+pub async fn run(config: Config) -> Outcome {
+    serve_store(config).await.unwrap_or_else(Outcome::CannotStart)
+}
+
+/// Runs `--preview` or `--repair`, if one was given. Neither writes a log.
+#[must_use]
+pub fn run_command(config: &Config) -> Option<Outcome> {
+    let report = match config.task {
+        Task::Serve => return None,
+        Task::Preview => tokio::runtime::Builder::new_current_thread()
+            .enable_all()
+            .build()
+            .map_err(|error| format!("cannot start the async runtime: {error}"))
+            .and_then(|runtime| runtime.block_on(sources::preview(&config.store, &config.sources))),
+        Task::Repair => storage::repair(&config.dir, &config.store),
+    };
+    let written = report.and_then(|text| write_stdout(text.as_bytes()).map_err(|error| error.to_string()));
+    Some(written.map_or_else(Outcome::CannotStart, |()| Outcome::ShutDown))
+}
+
+async fn serve_store(config: Config) -> Result<Outcome, String> {
+    let _lock = DirectoryLock::take(&config.dir)?;
+    let listener = listen(config.http)?;
+    let tls = certificates(config.tls.as_deref())?;
+    let mut shutdown = ShutdownSignal::new(config.process.stop_when_stdin_closes)
+        .map_err(|error| format!("cannot install signal handlers: {error}"))?;
+    let app = build(config)?;
+    let Config { store, http, dir, cors, .. } = &app.config;
+    tracing::info!(%store, %http, dir = %dir.display(), "started");
+
+    let (stop, stopped) = oneshot::channel::<()>();
+    let limits = Limits { connections: connections_within_reach(MAX_CONNECTIONS), ..Limits::default() };
+    let serving = tokio::spawn(serve(listener, tls, with_cors(router(&app), cors.clone()), limits, async {
+        // The sender is only ever dropped.
+        let _ = stopped.await;
+    }));
+    let mut tasks = JoinSet::new();
+    sources::spawn(&app, &mut tasks);
+    link::spawn(&app, &mut tasks);
+
+    let mut fatal = app.fatal.subscribe();
+    let reason = tokio::select! {
+        () = shutdown.wait() => None,
+        reason = fatal.wait_for(Option::is_some) => reason.ok().and_then(|reason| reason.clone()),
+        Some(Err(error)) = tasks.join_next() => Some(format!("a task failed: {error}")),
+    };
+    drop(stop);
+    if timeout(DRAIN_TIMEOUT, serving).await.is_err() {
+        tracing::warn!("the drain timeout expired with requests still in flight");
+    }
+    tasks.shutdown().await;
+    if let Some(reason) = reason {
+        tracing::error!(reason, "stopping after a fatal error");
+        return Ok(Outcome::Stopped(reason));
+    }
+    app.blocking(|app| {
+        let (outbox, mut view) = (app.outbox.lock(), app.view.lock());
+        view.note(|state| state.clock = app.clock.anchor());
+        storage::checkpoint(&outbox, &view);
+    })
+    .await;
+    tracing::info!("stopped");
+    Ok(Outcome::ShutDown)
+}
+
+fn build(config: Config) -> Result<App, String> {
+    let (ca, api_key) = (config.ca.clone(), config.api_key.clone());
+    let options = Options { ca, api_key, connect_timeout: CONNECT_TIMEOUT, ..Options::default() };
+    let client = Client::new(&config.endpoints, options).map_err(|error| error.to_string())?;
+    let (outbox, view) = storage::open(&config.dir, &config.store)?;
+    Ok(App::new(Shared {
+        clock: Clock::resume(view.state().clock.as_ref(), outbox.last_accepted_ms()),
+        outbox: Mutex::new(outbox),
+        view: Mutex::new(view),
+        link: Mutex::default(),
+        sources: Mutex::default(),
+        position: watch::Sender::new(None),
+        has_news: Notify::new(),
+        fatal: watch::Sender::new(None),
+        counters: Default::default(),
+        bodies: MemoryBudget::new(BODIES_BYTES),
+        client,
+        config,
+    }))
+}

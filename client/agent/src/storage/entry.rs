@@ -1,0 +1,100 @@
+//! An event as the outbox stores it. The view keeps its copies in the same form.
+
+use rusqlite::{Connection, Row, params};
+use xxhash_rust::xxh3::Xxh3;
+
+use super::corrupt;
+
+pub const SCHEMA: &str = "
+    CREATE TABLE events (
+        number INTEGER PRIMARY KEY, event_id TEXT NOT NULL, fingerprint INTEGER NOT NULL, accepted_ms INTEGER NOT NULL,
+        body TEXT NOT NULL, fault TEXT, basis TEXT, checksum INTEGER NOT NULL
+    );";
+
+/// A read ends once it has this many bytes of events, which bounds the agent's memory and its requests.
+const MAX_READ_BYTES: usize = 1 << 20;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Entry {
+    /// The position in the outbox. Numbers start at 1 and have no gaps.
+    pub number: u64,
+    /// Empty if the text has none.
+    pub event_id: String,
+    /// The hash of the event as the till sent it, without `sentAt`.
+    pub fingerprint: u64,
+    pub accepted_ms: i64,
+    /// The event as it is sent, with its corrected time. It is empty for a delivered event that a repair could not read.
+    pub body: String,
+    /// Why the body is no valid event. It is then delivered as a dead letter.
+    pub fault: Option<String>,
+    /// For a count to which the agent added `asOfSeq`, the epoch of that number.
+    pub basis: Option<String>,
+}
+
+impl Entry {
+    /// SQLite checks the structure of its pages, but not their contents.
+    fn checksum(&self) -> i64 {
+        let mut hash = Xxh3::new();
+        for number in [self.number, self.fingerprint, self.accepted_ms.cast_unsigned()] {
+            hash.update(&number.to_le_bytes());
+        }
+        for text in [Some(&self.event_id), Some(&self.body), self.fault.as_ref(), self.basis.as_ref()] {
+            hash.update(text.map_or(&[0xfe][..], |text| text.as_bytes()));
+            hash.update(&[0xff]);
+        }
+        hash.digest().cast_signed()
+    }
+
+    pub(super) fn insert(&self, connection: &Connection) -> rusqlite::Result<()> {
+        let Self { number, event_id, fingerprint, accepted_ms, body, fault, basis } = self;
+        let mut insert = connection.prepare_cached("INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?)")?;
+        let fingerprint = fingerprint.cast_signed();
+        insert.execute(params![
+            number,
+            event_id,
+            fingerprint,
+            accepted_ms,
+            body,
+            fault,
+            basis,
+            self.checksum()
+        ])?;
+        Ok(())
+    }
+
+    /// Decodes a result of `SELECT * FROM events`.
+    pub(super) fn from_row(row: &Row<'_>) -> rusqlite::Result<Self> {
+        let entry = Self {
+            number: row.get(0)?,
+            event_id: row.get(1)?,
+            fingerprint: row.get::<_, i64>(2)?.cast_unsigned(),
+            accepted_ms: row.get(3)?,
+            body: row.get(4)?,
+            fault: row.get(5)?,
+            basis: row.get(6)?,
+        };
+        if entry.checksum() != row.get::<_, i64>(7)? {
+            return Err(corrupt(format!("event {} fails its checksum", entry.number)));
+        }
+        Ok(entry)
+    }
+
+    /// Reads up to `limit` entries that directly follow number `after` and each other.
+    pub(super) fn read(connection: &Connection, after: u64, limit: usize) -> rusqlite::Result<Vec<Self>> {
+        let mut select =
+            connection.prepare_cached("SELECT * FROM events WHERE number > ? ORDER BY number")?;
+        let (mut rows, mut entries, mut bytes) = (select.query([after])?, Vec::new(), 0);
+        while entries.len() < limit
+            && bytes < MAX_READ_BYTES
+            && let Some(row) = rows.next()?
+        {
+            let (entry, expected) = (Self::from_row(row)?, after + 1 + entries.len() as u64);
+            if entry.number != expected {
+                return Err(corrupt(format!("event {expected} is missing")));
+            }
+            bytes += entry.body.len();
+            entries.push(entry);
+        }
+        Ok(entries)
+    }
+}

@@ -1,0 +1,326 @@
+//! The effects of the events whose movements have not arrived, and the warnings that a till gets for them.
+//!
+//! This is an estimate for local reads. Only the cluster books an event.
+
+use std::collections::{BTreeMap, HashMap};
+
+use holdfast_api::Epoch;
+use holdfast_api::time::Timestamp;
+use holdfast_sdk::model::{EventId, ItemId, MAX_TOTAL};
+use rusqlite::params;
+use serde::{Deserialize, Serialize};
+
+use super::View;
+use super::rows::StockRow;
+use crate::storage::{Entry, Outbox};
+
+/// The number of events that one transaction takes in.
+const EVENTS_AT_ONCE: usize = 2000;
+
+/// The members of a valid event that decide its effect on the shelf.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    #[serde(rename = "type")]
+    kind: String,
+    occurred_at: Timestamp,
+    item_id: Option<ItemId>,
+    code: Option<String>,
+    qty: Option<i64>,
+    counted: Option<i64>,
+    as_of_seq: Option<u64>,
+    lines: Option<Vec<Units>>,
+    block_id: Option<String>,
+    voids_event_id: Option<EventId>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Units {
+    item_id: Option<ItemId>,
+    code: Option<String>,
+    qty: i64,
+}
+
+impl Report {
+    pub fn of(event: &str) -> Option<Self> {
+        serde_json::from_str(event).ok()
+    }
+
+    pub fn is_count_without_basis(&self) -> bool {
+        self.counted.is_some() && self.as_of_seq.is_none()
+    }
+}
+
+/// How an event changes a row. `qty` is the change to on hand, except for a count.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Effect {
+    Free,
+    /// The units were committed to an order, so `reserved` changes with them.
+    Committed,
+    Blocked,
+    Count,
+}
+
+impl Effect {
+    const ALL: [Self; 4] = [Self::Free, Self::Committed, Self::Blocked, Self::Count];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Free => "free",
+            Self::Committed => "committed",
+            Self::Blocked => "blocked",
+            Self::Count => "count",
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Change {
+    occurred_ms: i64,
+    effect: Effect,
+    qty: i64,
+}
+
+/// A row with pending changes applied.
+pub(super) struct Shelf {
+    pub row: StockRow,
+    pub events: usize,
+    counted_ms: Option<i64>,
+}
+
+impl Shelf {
+    /// Applies a change. A count absorbs the changes that occurred before it, whether they were applied earlier or later.
+    fn apply(&mut self, Change { occurred_ms, effect, qty }: Change) {
+        let (row, is_counted) = (&mut self.row, self.counted_ms.is_some_and(|at| occurred_ms <= at));
+        let mut on_hand = row.on_hand();
+        match effect {
+            Effect::Count if self.counted_ms.is_some_and(|at| occurred_ms < at) => {}
+            Effect::Count => (on_hand, self.counted_ms) = (qty, Some(occurred_ms)),
+            _ if is_counted => {}
+            _ => {
+                on_hand = on_hand.saturating_add(qty).clamp(-MAX_TOTAL.cast_signed(), MAX_TOTAL.cast_signed())
+            }
+        }
+        let held = match effect {
+            Effect::Committed => Some(&mut row.committed),
+            Effect::Blocked => Some(&mut row.blocked),
+            Effect::Free | Effect::Count => None,
+        };
+        if let Some(held) = held {
+            let before = std::mem::replace(held, held.saturating_add_signed(qty).min(MAX_TOTAL));
+            row.reserved = row.reserved.saturating_sub(before) + *held;
+        }
+        row.available = on_hand.saturating_sub_unsigned(row.reserved);
+        self.events += 1;
+    }
+
+    /// How many of the `qty` units that have just left were promised to carts and orders.
+    fn promised_among(&self, qty: u64) -> u64 {
+        let promised = self.row.reserved.saturating_sub(self.row.blocked);
+        qty.min(promised).min(self.row.available.min(0).unsigned_abs())
+    }
+}
+
+/// Something that the person at the till should know. The event is accepted all the same.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Warning {
+    code: &'static str,
+    item_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    qty: Option<u64>,
+    detail: String,
+}
+
+impl Warning {
+    pub const fn is_about_promise(&self) -> bool {
+        self.qty.is_some()
+    }
+
+    fn promised(item_id: String, qty: u64) -> Self {
+        let detail = format!("{qty} of these units of {item_id} are promised to an order");
+        Self { code: "promised_to_order", item_id, qty: Some(qty), detail }
+    }
+
+    fn unknown(item_id: String) -> Self {
+        let detail = format!("the store has no row for {item_id}, so the event may become a dead letter");
+        Self { code: "unknown_item", item_id, qty: None, detail }
+    }
+}
+
+impl View {
+    /// Takes in the events that the outbox has and the view lacks. Returns the warnings by event number.
+    pub fn catch_up(&mut self, outbox: &mut Outbox) -> rusqlite::Result<BTreeMap<u64, Vec<Warning>>> {
+        let (mut warnings, mut shelves) = (BTreeMap::new(), HashMap::new());
+        while self.state.derived_through < outbox.last_number() {
+            // An outbox that cannot be read reports that itself.
+            let entries = outbox.read(self.state.derived_through, EVENTS_AT_ONCE).unwrap_or_default();
+            let through = entries.last().map(|last| last.number);
+            let Some(through) = through
+                .or((outbox.pruned_through() > self.state.derived_through).then(|| outbox.pruned_through()))
+            else {
+                break;
+            };
+            self.write(|view| {
+                for entry in &entries {
+                    entry.insert(&view.connection)?;
+                    let found = view.add_pending(entry, outbox, &mut shelves)?;
+                    warnings.extend((!found.is_empty()).then_some((entry.number, found)));
+                }
+                view.state.derived_through = through;
+                Ok(())
+            })?;
+            if shelves.len() > EVENTS_AT_ONCE {
+                shelves.clear();
+            }
+        }
+        Ok(warnings)
+    }
+
+    /// `shelves` caches the rows that earlier events have changed, because reading one means summing its pending events.
+    fn add_pending(
+        &self,
+        entry: &Entry,
+        outbox: &mut Outbox,
+        shelves: &mut HashMap<String, Option<Shelf>>,
+    ) -> rusqlite::Result<Vec<Warning>> {
+        let Some(report) = Report::of(&entry.body).filter(|_| entry.fault.is_none()) else {
+            return Ok(Vec::new());
+        };
+        // The cluster books an id once, so a second event with it has no effect here either.
+        let is_reused = outbox.find(&entry.event_id).is_some_and(|first| first.number != entry.number);
+        let is_void = self
+            .connection
+            .prepare_cached("SELECT 1 FROM voids WHERE event_id = ?")?
+            .exists([&entry.event_id])?;
+        let changes = match &report.voids_event_id {
+            _ if is_reused || is_void => Vec::new(),
+            Some(voided) => self.void(voided.as_str(), entry.number, outbox, shelves)?,
+            None => self.changes(&report)?,
+        };
+        let mut warnings = Vec::new();
+        for (part, (item, change)) in changes.into_iter().enumerate() {
+            if !shelves.contains_key(&item) {
+                let shelf = self.feed_row(&item)?.map(|(row, _)| self.shelf(&item, row)).transpose()?;
+                shelves.insert(item.clone(), shelf);
+            }
+            let Change { occurred_ms, effect, qty } = change;
+            let mut insert =
+                self.connection.prepare_cached("INSERT INTO pending VALUES (?, ?, ?, ?, ?, ?, ?)")?;
+            insert.execute(params![
+                item,
+                entry.event_id,
+                entry.number,
+                part,
+                occurred_ms,
+                effect.name(),
+                qty
+            ])?;
+            let Some(shelf) = shelves.get_mut(&item).and_then(Option::as_mut) else {
+                warnings.extend(self.state.cursor.is_some().then(|| Warning::unknown(item)));
+                continue;
+            };
+            let available = shelf.row.available;
+            shelf.apply(change);
+            let taken =
+                shelf.promised_among(available.saturating_sub(shelf.row.available).max(0).unsigned_abs());
+            if taken > 0 && effect != Effect::Count && report.voids_event_id.is_none() {
+                warnings.push(Warning::promised(item, taken));
+            }
+        }
+        Ok(warnings)
+    }
+
+    /// Records that event `voided` never happened, and returns the changes that undo it.
+    fn void(
+        &self,
+        voided: &str,
+        number: u64,
+        outbox: &mut Outbox,
+        shelves: &mut HashMap<String, Option<Shelf>>,
+    ) -> rusqlite::Result<Vec<(String, Change)>> {
+        let is_first =
+            self.connection.execute("INSERT OR IGNORE INTO voids VALUES (?, ?)", params![voided, number])?
+                == 1;
+        let original = outbox.find(voided).filter(|original| is_first && original.number < number);
+        let Some(report) = original.and_then(|original| Report::of(&original.body)) else {
+            return Ok(Vec::new());
+        };
+        let mut changes = self.changes(&report)?;
+        for (item, _) in changes.extract_if(.., |(_, change)| change.effect == Effect::Count) {
+            self.remove_pending(&item, voided)?;
+            shelves.remove(&item);
+        }
+        changes.iter_mut().for_each(|(_, change)| change.qty = -change.qty);
+        Ok(changes)
+    }
+
+    fn changes(&self, report: &Report) -> rusqlite::Result<Vec<(String, Change)>> {
+        let (effect, sign) = match report.kind.as_str() {
+            "COUNT" => (Effect::Count, 1),
+            "FULFILLMENT" => (Effect::Committed, -1),
+            "WASTE" if report.block_id.is_some() => (Effect::Blocked, -1),
+            "SALE" | "WASTE" => (Effect::Free, -1),
+            _ => (Effect::Free, 1),
+        };
+        let (item_id, code) = (report.item_id.clone(), report.code.clone());
+        let own = report.qty.or(report.counted).map(|qty| Units { item_id, code, qty });
+        let (mut changes, occurred_ms) = (Vec::new(), report.occurred_at.get().0);
+        for units in own.iter().chain(report.lines.iter().flatten()) {
+            let (item, per_scan) = match (&units.item_id, &units.code) {
+                (Some(item), _) if effect == Effect::Count => (item.to_string(), 1),
+                (Some(item), _) => {
+                    self.identify(item.as_str(), false).map(|(item, per)| (item, per.get()))?
+                }
+                (None, code) => self
+                    .identify(code.as_deref().unwrap_or_default(), true)
+                    .map(|(item, per)| (item, per.get()))?,
+            };
+            let parts = match effect {
+                Effect::Count => vec![(item, 1)],
+                _ => self.parts_of(item)?.into_iter().map(|(part, per)| (part, per.get())).collect(),
+            };
+            for (part, per_kit) in parts {
+                let qty =
+                    units.qty.unsigned_abs().saturating_mul(per_scan).saturating_mul(per_kit).min(MAX_TOTAL);
+                changes.push((part, Change { occurred_ms, effect, qty: sign * qty.cast_signed() }));
+            }
+        }
+        Ok(changes)
+    }
+
+    pub(super) fn remove_pending(&self, item: &str, event_id: &str) -> rusqlite::Result<()> {
+        let mut delete =
+            self.connection.prepare_cached("DELETE FROM pending WHERE item = ? AND event_id = ?")?;
+        delete.execute([item, event_id]).map(drop)
+    }
+
+    /// Applies an item's pending changes to its row, in the order in which they occurred. At equal times a count comes last.
+    pub(super) fn shelf(&self, item: &str, row: StockRow) -> rusqlite::Result<Shelf> {
+        let sql = "SELECT number, occurred_ms, effect, qty FROM pending WHERE item = ?";
+        let mut select = self.connection.prepare_cached(sql)?;
+        let (mut stored, mut changes) = (select.query([item])?, Vec::new());
+        while let Some(row) = stored.next()? {
+            let (number, name) = (row.get::<_, u64>(0)?, row.get_ref(2)?.as_str().unwrap_or_default());
+            let effect = Effect::ALL.into_iter().find(|effect| effect.name() == name).unwrap_or(Effect::Free);
+            if self.state.delivery.is_pending(number) {
+                changes.push((number, Change { occurred_ms: row.get(1)?, effect, qty: row.get(3)? }));
+            }
+        }
+        changes.sort_unstable_by_key(|(number, change)| {
+            (change.occurred_ms, change.effect == Effect::Count, *number)
+        });
+        let mut shelf = Shelf { row, events: 0, counted_ms: None };
+        changes.into_iter().for_each(|(_, change)| shelf.apply(change));
+        Ok(shelf)
+    }
+
+    /// The `asOfSeq` of a count, with its epoch: what the store had received when it counted. It is unknown if the row has moved since.
+    pub fn count_basis(&self, count: &Report, occurred_ms: i64) -> rusqlite::Result<Option<(Epoch, u64)>> {
+        let Some((item, _)) = self.changes(count)?.pop() else { return Ok(None) };
+        let has_not_moved = self.feed_row(&item)?.is_some_and(|(_, changed_ms)| changed_ms <= occurred_ms);
+        let cursor = self.state.cursor.clone().filter(|_| has_not_moved);
+        Ok(cursor.and_then(|cursor| Some((cursor.epoch?, cursor.seq))))
+    }
+}

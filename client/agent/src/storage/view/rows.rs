@@ -1,0 +1,242 @@
+//! The store's rows: loaded from a snapshot, kept current from the feed, and read together with the pending events.
+
+use std::collections::HashMap;
+use std::collections::hash_map::Entry;
+
+use holdfast_api::{Cursor, Movement, Row};
+use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, UtcMillis};
+use rusqlite::{OptionalExtension, params};
+use serde::{Deserialize, Serialize};
+
+use super::{View, from_json, to_json};
+
+/// The balances and the policy of a row. The members have the names and the meaning that they have at the sync service.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct StockRow {
+    pub available: i64,
+    pub reserved: u64,
+    pub version: u64,
+    pub last_seq: u64,
+    pub safety_stock: u64,
+    pub backorder_limit: u64,
+    pub retired: bool,
+    pub committed: u64,
+    pub blocked: u64,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub low_stock_at: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub preordered: Option<u64>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub signal_basis: Option<String>,
+}
+
+impl StockRow {
+    pub const fn on_hand(&self) -> i64 {
+        self.available.saturating_add_unsigned(self.reserved)
+    }
+
+    pub const fn sellable(&self) -> i64 {
+        if self.retired {
+            0
+        } else {
+            self.beyond_safety_stock().saturating_add_unsigned(self.backorder_limit)
+        }
+    }
+
+    const fn beyond_safety_stock(&self) -> i64 {
+        self.available.saturating_sub_unsigned(self.safety_stock)
+    }
+
+    pub fn is_oversold(&self) -> bool {
+        self.available.saturating_add_unsigned(self.backorder_limit + self.preordered.unwrap_or(0)) < 0
+    }
+
+    pub fn is_low(&self) -> bool {
+        let is_shelf = self.signal_basis.as_deref() == Some(SignalBasis::Shelf.name());
+        let signalled = if is_shelf { self.beyond_safety_stock() } else { self.sellable() };
+        !self.retired && self.low_stock_at.is_some_and(|level| i128::from(signalled) <= i128::from(level))
+    }
+
+    /// The row after a movement, or `None` if it removes the row, which is what retiring a retired row does.
+    fn after(row: Option<Self>, movement: Movement) -> Option<Self> {
+        let (row, retires) = (row.unwrap_or_default(), movement.kind == "RETIRED");
+        (!(retires && row.retired)).then(|| Self {
+            available: movement.available,
+            reserved: movement.reserved,
+            version: movement.version,
+            last_seq: movement.seq,
+            safety_stock: movement.safety_stock.unwrap_or(row.safety_stock),
+            backorder_limit: movement.backorder_limit.unwrap_or(row.backorder_limit),
+            retired: (row.retired || retires) && movement.kind != "REACTIVATED",
+            committed: movement.committed.unwrap_or(0),
+            blocked: movement.blocked.unwrap_or(0),
+            low_stock_at: movement.low_stock_at,
+            preordered: movement.preordered,
+            signal_basis: movement.signal_basis,
+        })
+    }
+}
+
+impl From<&Row> for StockRow {
+    fn from(row: &Row) -> Self {
+        Self {
+            available: row.available,
+            reserved: row.reserved,
+            version: row.version,
+            last_seq: row.last_seq,
+            safety_stock: row.safety_stock,
+            backorder_limit: row.backorder_limit,
+            retired: row.retired,
+            committed: row.committed,
+            blocked: row.blocked,
+            low_stock_at: row.low_stock_at,
+            preordered: row.preordered,
+            signal_basis: row.signal_basis.clone(),
+        }
+    }
+}
+
+/// A row as it will be once the pending events have been applied.
+pub struct LocalRow {
+    pub item: String,
+    pub row: StockRow,
+    /// The number of pending events that it includes.
+    pub pending_events: usize,
+    /// The quantities in transit to the store, with their dates.
+    pub transfers: Vec<(Option<UtcMillis>, u64)>,
+}
+
+impl LocalRow {
+    pub fn incoming(&self) -> u64 {
+        self.transfers.iter().fold(0, |sum, (_, qty)| MAX_TOTAL.min(sum + qty))
+    }
+}
+
+/// What one transfer or expected delivery has in transit to the store.
+pub struct InTransit {
+    pub item: String,
+    pub transfer: String,
+    pub qty: u64,
+    pub expected_at: Option<UtcMillis>,
+}
+
+impl View {
+    /// Adds rows of a snapshot to the copy that is being loaded. A row that has not moved keeps the time of its last change.
+    pub fn load_rows(&mut self, rows: &[Row], now_ms: i64) -> rusqlite::Result<()> {
+        let sql = "REPLACE INTO new_stock
+                   VALUES (?1, ?2, coalesce((SELECT changed_ms FROM stock WHERE item = ?1 AND json = ?2), ?3))";
+        self.write(|view| {
+            let mut insert = view.connection.prepare(sql)?;
+            let add = |row: &Row| {
+                insert.execute(params![row.item_id, to_json(&StockRow::from(row)), now_ms]).map(drop)
+            };
+            rows.iter().try_for_each(add)
+        })
+    }
+
+    /// Adds transfers to the copy that is being loaded.
+    pub fn load_incoming(&mut self, transfers: &[InTransit]) -> rusqlite::Result<()> {
+        self.write(|view| {
+            transfers.iter().try_for_each(|transfer| view.put_transfer("new_incoming", transfer))
+        })
+    }
+
+    fn put_transfer(&self, table: &str, transfer: &InTransit) -> rusqlite::Result<()> {
+        let InTransit { item, transfer, qty, expected_at } = transfer;
+        let mut insert =
+            self.connection.prepare_cached(&format!("REPLACE INTO {table} VALUES (?, ?, ?, ?)"))?;
+        insert.execute(params![item, transfer, qty, expected_at.map(|at| at.0)]).map(drop)
+    }
+
+    /// Applies the feed up to `cursor`. An event stops being pending in the same transaction in which its movement arrives.
+    pub fn apply_feed(
+        &mut self,
+        movements: Vec<Movement>,
+        cursor: Cursor,
+        now_ms: i64,
+        current_at_ms: Option<i64>,
+    ) -> rusqlite::Result<()> {
+        self.write(|view| {
+            let mut changed: HashMap<String, Option<StockRow>> = HashMap::new();
+            for mut movement in movements {
+                let item = std::mem::take(&mut movement.item_id);
+                if let Some(event) = &movement.event_id {
+                    view.remove_pending(&item, event)?;
+                }
+                if let Some(incoming) =
+                    movement.incoming.take().filter(|it| it.to_store_id == movement.store_id)
+                {
+                    let expected_at = incoming.expected_at.as_deref().and_then(holdfast_api::time::parse);
+                    let (item, transfer, qty) = (item.clone(), incoming.transfer_id, incoming.qty);
+                    view.put_transfer("incoming", &InTransit { item, transfer, qty, expected_at })?;
+                }
+                let row = match changed.entry(item) {
+                    Entry::Occupied(known) => known.into_mut(),
+                    Entry::Vacant(unknown) => {
+                        let stored = view.feed_row(unknown.key())?.map(|(row, _)| row);
+                        unknown.insert(stored)
+                    }
+                };
+                *row = StockRow::after(row.take(), movement);
+            }
+            for (item, row) in changed {
+                match row {
+                    Some(row) => view
+                        .connection
+                        .prepare_cached("REPLACE INTO stock VALUES (?, ?, ?)")?
+                        .execute(params![item, to_json(&row), now_ms])?,
+                    None => view.connection.execute("DELETE FROM stock WHERE item = ?", [item])?,
+                };
+            }
+            view.state.cursor = Some(cursor);
+            view.state.current_at_ms = current_at_ms.unwrap_or(view.state.current_at_ms);
+            Ok(())
+        })
+    }
+
+    /// A row without the pending events, and the time at which the agent received its last movement.
+    pub(super) fn feed_row(&self, item: &str) -> rusqlite::Result<Option<(StockRow, i64)>> {
+        let mut select =
+            self.connection.prepare_cached("SELECT json, changed_ms FROM stock WHERE item = ?")?;
+        select.query_row([item], |row| Ok((from_json(row, 0)?, row.get(1)?))).optional()
+    }
+
+    pub(super) fn has_row(&self, item: &str) -> rusqlite::Result<bool> {
+        self.connection.prepare_cached("SELECT 1 FROM stock WHERE item = ?")?.exists([item])
+    }
+
+    pub fn row(&self, item: &str) -> rusqlite::Result<Option<LocalRow>> {
+        self.feed_row(item)?.map(|(row, _)| self.local_row(item.to_owned(), row)).transpose()
+    }
+
+    /// Up to `limit` rows that pass `filter`, ordered by item. Their ids start with `prefix` and sort after `after`.
+    pub fn rows(
+        &self,
+        prefix: &str,
+        after: &str,
+        limit: usize,
+        filter: impl Fn(&StockRow) -> bool,
+    ) -> rusqlite::Result<Vec<LocalRow>> {
+        let sql = "SELECT item, json FROM stock WHERE item > ? AND item >= ? ORDER BY item";
+        let mut select = self.connection.prepare_cached(sql)?;
+        let (mut stored, mut found) = (select.query([after, prefix])?, Vec::new());
+        while found.len() < limit
+            && let Some(row) = stored.next()?
+            && let Some(item) = Some(row.get::<_, String>(0)?).filter(|item| item.starts_with(prefix))
+        {
+            found.extend(Some(self.local_row(item, from_json(row, 1)?)?).filter(|local| filter(&local.row)));
+        }
+        Ok(found)
+    }
+
+    fn local_row(&self, item: String, row: StockRow) -> rusqlite::Result<LocalRow> {
+        let (shelf, sql) =
+            (self.shelf(&item, row)?, "SELECT expected_ms, qty FROM incoming WHERE item = ? AND qty > 0");
+        let mut select = self.connection.prepare_cached(sql)?;
+        let transfers = select
+            .query_map([&item], |row| Ok((row.get::<_, Option<i64>>(0)?.map(UtcMillis), row.get(1)?)))?;
+        let transfers = transfers.collect::<Result<_, _>>()?;
+        Ok(LocalRow { item, row: shelf.row, pending_events: shelf.events, transfers })
+    }
+}

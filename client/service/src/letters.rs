@@ -1,0 +1,152 @@
+//! Builds dead letters and stores them in the cluster.
+
+use holdfast_api::{BatchCommand, DeadLetter, MAX_BATCH_COMMANDS, Problem};
+use holdfast_sdk::model::{
+    Command, DeadLetterId, Direction, IdError, LetterAction, LetterBody, Reason, Refusal, StoreId,
+};
+use holdfast_sdk::{Client, Error};
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
+
+/// The maximum length of the failure reason stored with a dead letter, in bytes.
+const MAX_REASON_BYTES: usize = 256;
+/// The approximate size limit for one batch of dead letters sent to the cluster, in bytes.
+const MAX_BATCH_BYTES: usize = 2 << 20;
+
+/// A dead letter: a message or event that failed, stored verbatim for an operator to replay or delete.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Letter {
+    /// The letter's ID, a hash of the event or of the message ID, so that storing the same letter twice is idempotent.
+    pub id: DeadLetterId,
+    /// The store that the message was for, or that sent the event.
+    pub store: StoreId,
+    /// Whether the letter holds a webhook message to the store or an event from the store.
+    pub direction: Direction,
+    /// Why the message could not be delivered or the event could not be applied.
+    pub reason: Reason,
+    /// The event as the store sent it, or an `Undelivered` webhook message as JSON.
+    pub body: Vec<u8>,
+    /// Whether a request to store the letter again is a retry for as long as idempotency keys are kept, even if an operator has
+    /// removed the letter.
+    pub is_stored_once: bool,
+}
+
+impl Letter {
+    /// Creates the dead letter for an event that cannot be applied, or for a body that cannot be parsed.
+    pub fn refused(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
+        let id = letter_id(&[store.as_str().as_bytes(), &body]);
+        Self {
+            id,
+            store: store.clone(),
+            direction: Direction::FromStore,
+            reason: reason(why),
+            body,
+            is_stored_once: false,
+        }
+    }
+
+    /// Creates the dead letter for an event that was applied, but contradicts its document.
+    pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, why: &str) -> Self {
+        let id = letter_id(&[store.as_str().as_bytes(), b"conflict", event_id.as_bytes()]);
+        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
+    }
+
+    /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
+    ///
+    /// # Errors
+    /// Fails if the letter's ID, store ID or body is invalid.
+    pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
+        let invalid_id = |error: IdError| Error::Protocol(error.to_string());
+        let direction =
+            if letter.direction == "FROM_STORE" { Direction::FromStore } else { Direction::ToStore };
+        Ok(Self {
+            id: letter.dead_letter_id.parse().map_err(invalid_id)?,
+            store: StoreId::new(&letter.store_id).map_err(invalid_id)?,
+            direction,
+            reason: reason(why),
+            body: letter.body().map_err(Error::Protocol)?,
+            is_stored_once: false,
+        })
+    }
+
+    fn request(&self) -> BatchCommand {
+        let action = LetterAction::Keep {
+            store: self.store.clone(),
+            direction: self.direction,
+            reason: self.reason.clone(),
+            body: LetterBody::new(self.body.as_slice()),
+        };
+        let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
+        BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key }
+    }
+}
+
+/// Returns how many of `letters` fit in one batch, which is at least one.
+fn batch_len(letters: &[Letter]) -> usize {
+    let mut size = 0;
+    let fits = letters.iter().take(MAX_BATCH_COMMANDS).take_while(|letter| {
+        size += letter.body.len() + MAX_REASON_BYTES;
+        size <= MAX_BATCH_BYTES
+    });
+    fits.count().max(1)
+}
+
+/// The ID of the letter that `parts` identify.
+#[must_use]
+pub fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
+    DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
+}
+
+/// Turns any text into a valid failure reason for a dead letter, by replacing control characters and truncating it.
+pub fn reason(text: &str) -> Reason {
+    let mut plain: String = text.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
+    let end = (0..=plain.len().min(MAX_REASON_BYTES)).rev().find(|&end| plain.is_char_boundary(end));
+    plain.truncate(end.unwrap_or(0));
+    Reason::new(plain).unwrap_or_else(|_| Reason::new("no reason was given").expect("it is one"))
+}
+
+/// Stores dead letters, and returns one result per letter, in order. A letter that already exists counts as stored. The cluster
+/// refuses a letter that is too large or that it has no capacity left for.
+///
+/// # Errors
+/// Fails if a request was not accepted or its outcome is unknown.
+pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Error> {
+    let mut kept = Vec::with_capacity(letters.len());
+    let mut rest = letters;
+    while !rest.is_empty() {
+        let (some, after) = rest.split_at(batch_len(rest));
+        // In a batch, a refusal for lack of space comes back as a reply. On the single route the SDK would retry it until the
+        // call timed out.
+        for reply in client.batch(some.iter().map(Letter::request).collect()).await? {
+            kept.push(match reply.result {
+                Ok(_) | Err(Refusal::DeadLetterExists { .. } | Refusal::KeyReused) => Ok(()),
+                Err(refusal) => Err(Problem::from(&refusal)),
+            });
+        }
+        rest = after;
+    }
+    Ok(kept)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_dead_letter_id_is_derived_from_its_store_and_body() {
+        let (one, other) = (StoreId::new("S1").unwrap(), StoreId::new("S2").unwrap());
+        let letter = |store: &StoreId, body: &[u8]| Letter::refused(store, body.to_vec(), "why").id;
+        assert_eq!(letter(&one, b"{}"), letter(&one, b"{}"));
+        assert_ne!(letter(&one, b"{}"), letter(&other, b"{}"));
+        assert_ne!(letter(&one, b"{}"), letter(&one, b"{ }"));
+    }
+
+    #[test]
+    fn any_text_is_sanitized_into_a_valid_reason() {
+        assert_eq!(reason("a\nb").as_str(), "a b");
+        assert_eq!(reason("").as_str(), "no reason was given");
+        let long = reason(&"ä".repeat(200));
+        assert_eq!(long.as_str().len(), 256);
+        assert_eq!(reason(&format!("x{}", "ä".repeat(200))).as_str().len(), 255);
+    }
+}

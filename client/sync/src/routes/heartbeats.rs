@@ -1,0 +1,48 @@
+//! Relays heartbeats to the cluster, for stores that can reach only this service.
+
+use axum::extract::{Path, Request, State};
+use axum::http::{HeaderMap, Uri};
+use holdfast_api::Heartbeat;
+use holdfast_api::routes::StoreRoute;
+use holdfast_http::body::{json_object, read_body};
+use holdfast_http::query::{Params, id};
+use holdfast_http::response::{HandlerResult, json};
+use holdfast_http::{Routes, endpoint};
+use holdfast_service::of_cluster;
+
+use super::catalog::relay;
+use crate::app::App;
+
+/// The maximum size of a heartbeat, in bytes.
+const MAX_BODY_BYTES: usize = 64 << 10;
+
+/// Returns this module's routes.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        StoreRoute::Get => endpoint(status),
+        StoreRoute::Heartbeat => endpoint(heartbeat),
+        StoreRoute::StopMonitoring => endpoint(stop_monitoring),
+    })
+}
+
+async fn status(State(app): State<App>, headers: HeaderMap, uri: Uri) -> HandlerResult {
+    relay(&app, &headers, uri.path(), &uri).await
+}
+
+async fn heartbeat(State(app): State<App>, Path(store): Path<String>, request: Request) -> HandlerResult {
+    let (store, (parts, body)) = (id(&store)?, request.into_parts());
+    Params::of(&parts.uri, &[])?;
+    let (body, _permit) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
+    let body: Heartbeat = json_object(&parts.headers, &body)?;
+    Ok(json(200, &app.client_for(&parts.headers).heartbeat(&store, body).await.map_err(of_cluster)?))
+}
+
+async fn stop_monitoring(
+    State(app): State<App>,
+    Path(store): Path<String>,
+    headers: HeaderMap,
+    uri: Uri,
+) -> HandlerResult {
+    Params::of(&uri, &[])?;
+    Ok(json(200, &app.client_for(&headers).stop_monitoring(&id(&store)?).await.map_err(of_cluster)?))
+}
