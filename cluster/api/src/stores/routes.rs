@@ -15,9 +15,9 @@ families! {
         Heartbeat: ("POST", "/stores/{storeId}/heartbeat", STOCK, Named),
         StopMonitoring: ("DELETE", "/stores/{storeId}/heartbeat", STOCK, Named),
     }
-    /// The route that lists the stores that send heartbeats. The sync service has another list at this path.
+    /// The route that lists the stores that send heartbeats. `/stores` is taken by the sync service's list.
     StoreListRoute {
-        List: ("GET", "/stores", READ, LookedUp),
+        List: ("GET", "/heartbeats", READ, LookedUp),
     }
 }
 

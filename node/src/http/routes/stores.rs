@@ -1,4 +1,4 @@
-//! Handlers for `/stores`: heartbeats, and whether a store is silent.
+//! Handlers for heartbeats, and for whether a store is silent.
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
