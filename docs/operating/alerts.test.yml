@@ -1089,3 +1089,218 @@ tests:
               runbook: docs/operating/monitoring.md#alerts
       - alertname: HoldfastBackupStale
         eval_time: 130m
+  - name: each silent store has one alert, even if all of two stores are silent
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '1x14 0x15'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n1"}'
+        values: '2x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n1"}'
+        values: '2x9 1x20'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S2"}'
+        values: '0x9 stale'
+      - series: 'holdfast_leader{job="holdfast-node",instance="n2"}'
+        values: '0x14 1x15'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n2"}'
+        values: '2x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n2"}'
+        values: '2x9 1x20'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S2"}'
+        values: '0x9 stale'
+    alert_rule_test:
+      - alertname: HoldfastStoreSilent
+        eval_time: 4m
+      - alertname: HoldfastStoreSilent
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S1
+            exp_annotations:
+              summary: "Store S1 has been silent for 6m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+          - exp_labels:
+              severity: ticket
+              store: S2
+            exp_annotations:
+              summary: "Store S2 has been silent for 6m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 6m
+      - alertname: HoldfastStoreSilent
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S1
+            exp_annotations:
+              summary: "Store S1 has been silent for 16m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: most stores are silent, then exactly half
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n1"}'
+        values: '5x14 6x15'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n1"}'
+        values: '3x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S2"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S3"}'
+        values: '0x30'
+      - series: 'holdfast_leader{job="holdfast-node",instance="n2"}'
+        values: '0x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n2"}'
+        values: '5x14 6x15'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n2"}'
+        values: '3x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S2"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S3"}'
+        values: '0x30'
+    alert_rule_test:
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 1m
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+            exp_annotations:
+              summary: "3 stores are silent, more than half of those monitored: check the path from the stores to the cluster."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastStoreSilent
+        eval_time: 10m
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 16m
+      - alertname: HoldfastStoreSilent
+        eval_time: 16m
+      - alertname: HoldfastStoreSilent
+        eval_time: 21m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S1
+            exp_annotations:
+              summary: "Store S1 has been silent for 21m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+          - exp_labels:
+              severity: ticket
+              store: S2
+            exp_annotations:
+              summary: "Store S2 has been silent for 21m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+          - exp_labels:
+              severity: ticket
+              store: S3
+            exp_annotations:
+              summary: "Store S3 has been silent for 21m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: the store series of a follower are ignored
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n1"}'
+        values: '4x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S4"}'
+        values: '0x30'
+      - series: 'holdfast_leader{job="holdfast-node",instance="n2"}'
+        values: '0x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n2"}'
+        values: '4x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n2"}'
+        values: '3x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S2"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S3"}'
+        values: '0x30'
+      - series: 'holdfast_store_duplicate_agents{job="holdfast-node",instance="n2",store="S1"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: HoldfastStoreSilent
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S4
+            exp_annotations:
+              summary: "Store S4 has been silent for 10m 0s: it may have less stock than the cluster shows."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 10m
+      - alertname: HoldfastDuplicateAgents
+        eval_time: 10m
+  - name: no store alert fires without a leader
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '0x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n1"}'
+        values: '4x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n1",store="S4"}'
+        values: '0x30'
+      - series: 'holdfast_leader{job="holdfast-node",instance="n2"}'
+        values: '0x30'
+      - series: 'holdfast_stores_monitored{job="holdfast-node",instance="n2"}'
+        values: '4x30'
+      - series: 'holdfast_stores_silent{job="holdfast-node",instance="n2"}'
+        values: '3x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S1"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S2"}'
+        values: '0x30'
+      - series: 'holdfast_store_silent_since_timestamp_seconds{job="holdfast-node",instance="n2",store="S3"}'
+        values: '0x30'
+      - series: 'holdfast_store_duplicate_agents{job="holdfast-node",instance="n2",store="S1"}'
+        values: '1x30'
+    alert_rule_test:
+      - alertname: HoldfastStoreSilent
+        eval_time: 10m
+      - alertname: HoldfastMostStoresSilent
+        eval_time: 10m
+      - alertname: HoldfastDuplicateAgents
+        eval_time: 10m
+  - name: duplicate agents raise one alert unless they overlap only briefly
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_leader{job="holdfast-node",instance="n2"}'
+        values: '0x30'
+      - series: 'holdfast_store_duplicate_agents{job="holdfast-node",instance="n1",store="S1"}'
+        values: '1x9 stale'
+      - series: 'holdfast_store_duplicate_agents{job="holdfast-node",instance="n2",store="S1"}'
+        values: '1x9 stale'
+      - series: 'holdfast_store_duplicate_agents{job="holdfast-node",instance="n1",store="S2"}'
+        values: '1x2 stale'
+    alert_rule_test:
+      - alertname: HoldfastDuplicateAgents
+        eval_time: 2m
+      - alertname: HoldfastDuplicateAgents
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S1
+            exp_annotations:
+              summary: "Several agents send heartbeats for store S1."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastDuplicateAgents
+        eval_time: 11m

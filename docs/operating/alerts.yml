@@ -182,7 +182,7 @@ groups:
           summary: "{{ $labels.instance }} is overloaded and is shedding requests."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastTableFull
-        expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full|api_keys_full|groups_full"}[10m])) > 0
+        expr: max by (code) (increase(holdfast_refusals_total{code=~"key_table_full|event_table_full|dead_letters_full|subscriptions_full|api_keys_full|groups_full|monitoring_full"}[10m])) > 0
         labels:
           severity: page
         annotations:
@@ -291,6 +291,37 @@ groups:
           severity: ticket
         annotations:
           summary: "{{ $value }} dead letters need to be replayed or deleted by an operator."
+          runbook: docs/operating/monitoring.md#alerts
+      # Every node exports the store series, but only the leader's are certain to be current. Without a leader, these three are quiet.
+      - alert: HoldfastStoreSilent
+        expr: >-
+          time() - max by (store) (holdfast_store_silent_since_timestamp_seconds and on (instance) holdfast_leader == 1)
+          unless on () (holdfast_stores_silent >= 3 and holdfast_stores_silent > holdfast_stores_monitored / 2
+          and on (instance) holdfast_leader == 1)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Store {{ $labels.store }} has been silent for {{ $value | humanizeDuration }}: it may have less stock than the cluster shows."
+          runbook: docs/operating/monitoring.md#alerts
+      # This condition is also the exception in HoldfastStoreSilent. Change both together.
+      - alert: HoldfastMostStoresSilent
+        expr: >-
+          max(holdfast_stores_silent >= 3 and holdfast_stores_silent > holdfast_stores_monitored / 2
+          and on (instance) holdfast_leader == 1)
+        for: 2m
+        labels:
+          severity: page
+        annotations:
+          summary: "{{ $value }} stores are silent, more than half of those monitored: check the path from the stores to the cluster."
+          runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastDuplicateAgents
+        expr: max by (store) (holdfast_store_duplicate_agents == 1 and on (instance) holdfast_leader == 1)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "Several agents send heartbeats for store {{ $labels.store }}."
           runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastOrdersFailing
         expr: sum(rate(holdfast_order_requests_failed_total[5m])) / sum(rate(holdfast_order_request_seconds_count[5m])) > 0.05
