@@ -17,6 +17,8 @@ use crate::room::RunConfig;
 
 /// The name of the API key that load generators use. The cluster records this name as the actor of every command.
 const LOAD_KEY_NAME: &str = "storefront";
+/// The name of the API key of agents and tills, and of the file with its secret.
+const STORE_KEY_NAME: &str = "store";
 
 /// How a cluster is secured.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -104,6 +106,25 @@ impl Credentials {
     pub fn configure_service(&self, service: &mut Command) {
         service.arg("--tls").arg(self.dir.join("server")).arg("--ca").arg(self.ca());
         service.arg("--api-key-file").arg(&self.load_key_file);
+    }
+
+    /// Adds the flags of `holdfast-sync`.
+    pub fn configure_sync(&self, sync: &mut Command) {
+        sync.arg("--tls").arg(self.dir.join("server"));
+        self.configure_cli(sync);
+    }
+
+    /// Adds the flags of `holdfast-agent`. Its key is that of [`Self::create_store_key`].
+    pub fn configure_agent(&self, agent: &mut Command) {
+        agent.arg("--tls").arg(self.dir.join("server")).arg("--ca").arg(self.ca());
+        agent.arg("--api-key-file").arg(self.dir.join(STORE_KEY_NAME));
+    }
+
+    /// Adds the arguments with which `holdfast` creates the API key of agents and tills, and returns its secret.
+    pub fn create_store_key(&self, cli: &mut Command) -> Result<String> {
+        let file = self.dir.join(STORE_KEY_NAME);
+        cli.args(["key", "create", STORE_KEY_NAME, "--role", "stock", "--secret-file"]).arg(&file);
+        secret(&file)
     }
 
     /// Adds the flags with which `holdfast` acts as the administrator.

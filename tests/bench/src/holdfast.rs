@@ -1,6 +1,7 @@
 //! Starts and controls a Holdfast cluster, and optionally an order service.
 
 mod check;
+mod services;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,6 +11,7 @@ use std::time::{Duration, Instant};
 use holdfast_sdk::{ApiKey, Client, Options};
 use rustix::process::Signal;
 
+pub use self::services::Service;
 use crate::credentials::Credentials;
 use crate::delays::Delays;
 use crate::endpoint::Endpoint;
@@ -101,7 +103,7 @@ impl Holdfast {
     fn new(config: &RunConfig, number: u8, count: usize) -> Result<Self> {
         let dir = config.dir.join(format!("holdfast-{number}"));
         let first_address = 10 * number + 1;
-        // The address after the members' is the order service's.
+        // The address after the members' is that of the services.
         let hosts: Vec<String> = (first_address..).take(count + 1).map(|last| config.address(last)).collect();
         let credentials =
             Credentials::generate(config, config.dir.join(format!("credentials-{number}")), &hosts)?;

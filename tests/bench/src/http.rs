@@ -1,9 +1,9 @@
-//! A JSON HTTP client for setup and verification. It does not generate the measured load.
+//! A JSON HTTP client for setup and verification, and for a till, which sends one request at a time.
 
 use std::time::Duration;
 
-use reqwest::Certificate;
-use reqwest::header::AUTHORIZATION;
+use reqwest::header::{AUTHORIZATION, CONTENT_TYPE};
+use reqwest::{Certificate, StatusCode};
 use serde_json::Value;
 
 use crate::credentials::Credentials;
@@ -19,10 +19,15 @@ pub struct Http(reqwest::Client);
 impl Http {
     /// A client for servers on loopback. With `credentials`, it trusts their CA and authenticates as the administrator.
     pub fn new(credentials: Option<&Credentials>) -> Result<Self> {
+        Self::with_key(credentials.map(|credentials| (credentials, credentials.admin_key.as_str())))
+    }
+
+    /// Like [`Self::new`], with another API key.
+    pub fn with_key(credentials: Option<(&Credentials, &str)>) -> Result<Self> {
         let mut client = reqwest::Client::builder().timeout(TIMEOUT).no_proxy();
-        if let Some(credentials) = credentials {
+        if let Some((credentials, key)) = credentials {
             let pem = std::fs::read(credentials.ca()).during("the CA certificate")?;
-            let bearer = format!("Bearer {}", credentials.admin_key).parse().during("the admin key")?;
+            let bearer = format!("Bearer {key}").parse().during("an API key")?;
             client = client
                 .add_root_certificate(Certificate::from_pem(&pem).during("the CA certificate")?)
                 .default_headers([(AUTHORIZATION, bearer)].into_iter().collect());
@@ -44,6 +49,20 @@ impl Http {
     /// As [`Self::get`].
     pub async fn post(&self, url: &str, body: &Value) -> Result<Value> {
         Self::send(url, self.0.post(url).json(body)).await
+    }
+
+    /// Posts store events that are JSON already. The response is not parsed, because its status tells whether all were applied.
+    ///
+    /// # Errors
+    /// Fails on a transport error or a status other than 200.
+    pub async fn post_events(&self, url: &str, body: String) -> Result<()> {
+        let request = self.0.post(url).header(CONTENT_TYPE, "application/json").body(body);
+        let response = request.send().await.during(url)?;
+        let (status, body) = (response.status(), response.bytes().await.during(url)?);
+        if status == StatusCode::OK {
+            return Ok(());
+        }
+        fail(format!("{url}: {status} {:.1000}", String::from_utf8_lossy(&body)))
     }
 
     async fn send(url: &str, request: reqwest::RequestBuilder) -> Result<Value> {

@@ -74,6 +74,8 @@ struct Cli {
     /// Size on disk of each store of `ledger`, in GB [default: 10, or 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u64).range(1..=10_000))]
     ledger_gb: Option<u64>,
+    #[command(flatten)]
+    agent: parts::agent::Options,
     /// An empty directory for the data of all servers
     #[arg(long)]
     dir: PathBuf,
@@ -107,6 +109,7 @@ impl Cli {
             due_holds: self.due_holds.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             commands: self.commands.unwrap_or(if self.quick { FULL_COMMANDS / 10 } else { FULL_COMMANDS }),
             ledger_gb: self.ledger_gb.unwrap_or(if self.quick { 1 } else { 10 }),
+            agent: self.agent.clone(),
             is_quick: self.quick,
             registry: ProcessRegistry::new(self.dir.join("processes")),
         }

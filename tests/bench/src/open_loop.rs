@@ -13,6 +13,7 @@ use tokio::time::sleep_until;
 use crate::endpoint::{Connection, Endpoint};
 use crate::failure::{During, Result, fail};
 use crate::holdfast::{Holdfast, path_of};
+use crate::stats::quantile_millis;
 
 /// More connections than are ever busy, so that no request waits for a free one.
 const CONNECTIONS: usize = 256;
@@ -159,11 +160,7 @@ impl Timeline {
     pub fn millis(&self, from: Instant, to: Instant, quantile: f64) -> Result<f64> {
         let within = self.0.iter().filter(|completed| completed.due >= from && completed.due < to);
         let mut latencies: Vec<Duration> = within.map(|completed| completed.latency).collect();
-        latencies.sort_unstable();
-        let rank = (latencies.len() as f64 * quantile).ceil() as usize;
-        let latency =
-            latencies.get(rank.saturating_sub(1)).during("a reservation scheduled in the period")?;
-        Ok(latency.as_secs_f64() * 1000.0)
+        quantile_millis(&mut latencies, quantile).during("a reservation scheduled in the period")
     }
 }
 

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::load::{OPENSSL_CONF, SCRIPT};
+use crate::parts::agent;
 use crate::process::ProcessRegistry;
 
 /// The settings that all benchmarks of a run share.
@@ -34,6 +35,8 @@ pub struct RunConfig {
     pub commands: u64,
     /// The size on disk to which the `ledger` benchmark grows each storage backend, in GB.
     pub ledger_gb: u64,
+    /// The flags of the `agent` benchmark.
+    pub agent: agent::Options,
     /// Whether `--quick` was given.
     pub is_quick: bool,
     /// The list of child processes, for cleanup by `scripts/bench`.

@@ -1,5 +1,7 @@
 //! Summary statistics over the rounds of a measurement.
 
+use std::time::Duration;
+
 use serde::{Deserialize, Serialize};
 
 /// The minimum, median and maximum of a set of values.
@@ -35,6 +37,13 @@ impl Spread {
         let pairs = left.iter().zip(right).filter(|(_, right)| **right > 0.0);
         Self::of(pairs.map(|(left, right)| left / right))
     }
+}
+
+/// A quantile of `latencies` by nearest rank, in milliseconds. Returns `None` if there are none.
+pub fn quantile_millis(latencies: &mut [Duration], quantile: f64) -> Option<f64> {
+    latencies.sort_unstable();
+    let rank = (latencies.len() as f64 * quantile).ceil() as usize;
+    Some(latencies.get(rank.saturating_sub(1))?.as_secs_f64() * 1000.0)
 }
 
 #[cfg(test)]

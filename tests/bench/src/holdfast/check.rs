@@ -41,7 +41,7 @@ impl Holdfast {
     }
 
     /// Audits every node, `concurrency` at a time, and then waits for equal digests.
-    async fn audit(&self, concurrency: usize) -> Result<()> {
+    pub async fn audit(&self, concurrency: usize) -> Result<()> {
         let audits = self.members().map(async |node| {
             let audit = self.command_at(&[self.address(node)], &["audit", "--only-endpoints"]).output().await;
             let audit = audit.during("holdfast audit")?;

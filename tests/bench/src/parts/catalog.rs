@@ -36,27 +36,34 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let before = resident(&cluster)?;
     let text_bytes = put(&cluster, items / 2..items).await?;
     let beyond_text = resident(&cluster)?.saturating_sub(before + text_bytes);
-    let mut all = vec![single_value(MEMORY, "bytes", beyond_text as f64 / (items - items / 2) as f64)];
+    let memory = single_value(MEMORY, "bytes", beyond_text as f64 / (items - items / 2) as f64);
+    let mut all = Vec::new();
     for round in 0..config.rounds {
         let measured = search_under_load(&mut cluster, items - 1).await?;
         measured.iter().for_each(|series| print_sample(round, series, &series.samples[0]));
         merge(&mut all, measured);
     }
+    all.push(memory);
     let mut figures = Figures::new(Part::Catalog, all, vec![cluster.check().await?]);
     figures.set_goal(MEMORY, Goal::AtMost(200.0));
     figures.compare(SEARCHING, IDLE, None);
     Ok(figures)
 }
 
+/// The id of the catalog item with this number.
+pub fn item_id(number: u64) -> String {
+    format!("ARTICLE-{number}")
+}
+
 fn entry(number: u64) -> Result<CatalogItem> {
-    let mut entry = CatalogItem::new(ItemId::new(format!("ARTICLE-{number}")).during("an id")?);
+    let mut entry = CatalogItem::new(ItemId::new(item_id(number)).during("an id")?);
     entry.name = Some(format!("Stoneware mug, blue, model {number}").parse().during("a name")?);
     entry.codes = vec![(format!("{number:013}").parse().during("a code")?, Quantity::ONE)];
     Ok(entry)
 }
 
 /// Puts the items with these numbers, and returns the bytes of their ids, names and codes.
-async fn put(cluster: &Holdfast, numbers: std::ops::Range<u64>) -> Result<u64> {
+pub async fn put(cluster: &Holdfast, numbers: std::ops::Range<u64>) -> Result<u64> {
     let (client, mut text_bytes) = (cluster.client()?, 0);
     for first in numbers.clone().step_by(BATCH_SIZE as usize) {
         let mut commands = Vec::new();

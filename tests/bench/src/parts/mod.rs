@@ -1,6 +1,7 @@
 //! The individual benchmarks, called *parts*. Each module starts its servers, measures and compares its cases, and verifies the
 //! outcome.
 
+pub mod agent;
 mod archive;
 mod backup;
 mod baseline;
@@ -90,6 +91,8 @@ pub enum Part {
     Fulfillment,
     /// The memory of --growth-rows catalog items, and reservations during searches by name
     Catalog,
+    /// The store agent: latency, backlogs and memory, and checkouts while many stores reconnect
+    Agent,
     /// Orders, till events and reads at default settings, for --commands commands
     Trading,
     /// New ids and old orders, with --commands records in the archive
@@ -226,6 +229,7 @@ impl Part {
             Self::Profile => profile::measure(config).await,
             Self::Fulfillment => fulfillment::measure(config).await,
             Self::Catalog => catalog::measure(config).await,
+            Self::Agent => agent::measure(config).await,
             Self::Trading => trading::measure(config, traded).await,
             Self::Archive => archive::measure(config, traded.take()).await,
             Self::Baseline => baseline::measure(config).await,

@@ -13,6 +13,7 @@ use std::path::Path;
 
 use serde::Serialize;
 
+pub use self::table::figure;
 use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::machine::Machine;
@@ -150,6 +151,10 @@ impl Report {
         let plot = format!("{DIRECTORY}/{name}");
         let (shown, length) = match figures.timeline.last() {
             Some(end) => ("memory and rate over the run", format!("one run of {:.0} s", end.seconds)),
+            // Its measurements last as long as their events take.
+            None if figures.part == Part::Agent => {
+                ("median and range of each series", rounds_in_words(self.settings.rounds))
+            }
             // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
             None => {
                 ("median and range of each series", self.length(figures.rounds().min(self.settings.rounds)))
@@ -180,7 +185,7 @@ impl Report {
     }
 
     fn length(&self, rounds: usize) -> String {
-        format!("{rounds} round{} of {} s", if rounds == 1 { "" } else { "s" }, self.settings.seconds)
+        format!("{} of {} s", rounds_in_words(rounds), self.settings.seconds)
     }
 
     /// States when the run took place, how long it was and on which machine, with a warning if the machine was busy.
@@ -197,6 +202,10 @@ impl Report {
             "{at} UTC, {length}. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on {file_system}.{quiet}"
         )
     }
+}
+
+fn rounds_in_words(rounds: usize) -> String {
+    format!("{rounds} round{}", if rounds == 1 { "" } else { "s" })
 }
 
 /// The names of all generated sections that the main page can have.
@@ -247,6 +256,7 @@ impl Part {
             Self::Profile => "profile",
             Self::Fulfillment => "fulfillment",
             Self::Catalog => "catalog",
+            Self::Agent => "agent",
             Self::Ledger => "ledger",
             Self::Trading => "trading",
             Self::Archive => "archive",

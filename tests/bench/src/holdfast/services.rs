@@ -1,0 +1,84 @@
+//! Starts the sync service and store agents beside a cluster, for the `agent` benchmark.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use holdfast_sdk::model::StoreId;
+use holdfast_sdk::{ApiKey, Client, Options};
+use rustix::process::Signal;
+
+use super::Holdfast;
+use crate::credentials::Credentials;
+use crate::failure::{During, Result};
+use crate::http::{Http, eventually};
+use crate::load::output;
+use crate::process::Daemon;
+
+const SYNC_PORT: u16 = 8083;
+const AGENT_PORT: u16 = 8084;
+
+/// A service that runs until it is dropped.
+pub struct Service {
+    pub daemon: Daemon,
+    /// The scheme, host and port.
+    pub url: String,
+    pub dir: PathBuf,
+}
+
+impl Holdfast {
+    /// Creates the key of agents and tills, which has the `stock` role for `stores`. Returns a client that presents it.
+    pub async fn create_store_key(&self, stores: &[&StoreId]) -> Result<Http> {
+        let Some(credentials) = &self.credentials else { return Http::new(None) };
+        let mut command = self.command(&[]);
+        let key = credentials.create_store_key(command.as_std_mut())?;
+        command.args(stores.iter().flat_map(|store| ["--store", store.as_str()]));
+        output(command, &[0]).await?;
+        Http::with_key(Some((credentials, &key)))
+    }
+
+    /// Returns an SDK client that has the load generators' key and connections of its own.
+    pub fn load_client(&self) -> Result<Client> {
+        let credentials = self.credentials.as_ref();
+        let options = Options {
+            ca: credentials.map(Credentials::ca),
+            api_key: credentials.map(|credentials| ApiKey::new(&credentials.load_bearer)),
+            ..Options::default()
+        };
+        Client::new(self.endpoints(), options).during("a client of Holdfast")
+    }
+
+    /// Starts the sync service, and waits until it has its view.
+    pub async fn start_sync(&self) -> Result<Service> {
+        let mut command = Command::new(self.config.bin.join("holdfast-sync"));
+        command.args(["--endpoints", &self.endpoints().join(",")]);
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_sync(&mut command);
+        }
+        self.start_service(command, &self.dir.join("sync"), SYNC_PORT).await
+    }
+
+    /// Starts the agent of `store` with these `endpoints`, and waits until it takes events. It always has the same directory.
+    pub async fn start_agent(&self, store: &StoreId, endpoints: &[String]) -> Result<Service> {
+        let mut command = Command::new(self.config.bin.join("holdfast-agent"));
+        command.args(["--store", store.as_str(), "--endpoints", &endpoints.join(",")]);
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_agent(&mut command);
+        }
+        self.start_service(command, &self.dir.join("agent"), AGENT_PORT).await
+    }
+
+    async fn start_service(&self, mut command: Command, dir: &Path, port: u16) -> Result<Service> {
+        fs::create_dir_all(dir).during(dir.display())?;
+        let (address, data, log) =
+            (format!("{}:{port}", self.host(self.count)), dir.join("data"), dir.join("output.log"));
+        command.args(["--http", &address, "--stop-when-stdin-closes"]);
+        command.arg("--dir").arg(&data).arg("--log-dir").arg(dir.join("log"));
+        let daemon = Daemon::start(command, &log, Signal::TERM, &self.config.registry)?;
+        let url = format!("{}://{address}", self.scheme());
+        let ready = eventually("a service", async || self.http.get(&format!("{url}/readyz")).await).await;
+        // The directory is removed at the end of the run, so the error carries the output.
+        ready.during(fs::read_to_string(&log).unwrap_or_default().trim())?;
+        Ok(Service { daemon, url, dir: data })
+    }
+}
