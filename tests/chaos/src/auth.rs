@@ -54,8 +54,21 @@ pub async fn create_store_keys(api: &ApiClient, time_limit: Duration) -> Result<
 }
 
 async fn create_store_key(api: &ApiClient, store: usize, time_limit: Duration) -> Result<String, String> {
-    let name = Caller::Store(store).actor();
-    let body = Some(json!({"name": name, "roles": ["sell", "stock"], "stores": [STORES[store]]}));
+    create_scoped_key(api, &Caller::Store(store).actor(), &["sell", "stock"], STORES[store], time_limit).await
+}
+
+/// Creates an API key with `roles` in one store, and returns its secret.
+///
+/// # Errors
+/// Fails if the key cannot be created within `time_limit`.
+pub async fn create_scoped_key(
+    api: &ApiClient,
+    name: &str,
+    roles: &[&str],
+    store: &str,
+    time_limit: Duration,
+) -> Result<String, String> {
+    let body = Some(json!({"name": name, "roles": roles, "stores": [store]}));
     let create = Request { method: Method::POST, path: "/keys".to_owned(), key: None, body };
     let revoke = Request { method: Method::DELETE, path: format!("/keys/{name}"), key: None, body: None };
     let deadline = Instant::now() + time_limit;

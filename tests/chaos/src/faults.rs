@@ -66,6 +66,12 @@ pub enum Fault {
     IsolateEach,
     /// A follower is killed, and the leader is asked to transfer leadership to it.
     DeadTransfer,
+    /// A store agent's link to the cluster is cut.
+    AgentCut,
+    /// `kill -9` and restart of a store agent.
+    AgentKill,
+    /// A store agent is killed and loses its unsynced writes.
+    AgentPowerLoss,
 }
 
 impl Fault {
@@ -75,12 +81,15 @@ impl Fault {
         match self {
             Self::Partition => Some(Environment::Namespaces),
             Self::DiskFull => Some(Environment::SmallDisk),
-            Self::PowerLoss | Self::FsyncFails | Self::FsyncLies | Self::FsyncStalls => {
-                Some(Environment::LossyDisks)
-            }
+            Self::PowerLoss
+            | Self::FsyncFails
+            | Self::FsyncLies
+            | Self::FsyncStalls
+            | Self::AgentPowerLoss => Some(Environment::LossyDisks),
             Self::Cut | Self::OneWay | Self::Delay | Self::Drop => None,
             Self::LeaderKill | Self::Kill | Self::Pause | Self::RestartAll | Self::Damage => None,
             Self::LeaderPause | Self::LeaderPartition | Self::IsolateEach | Self::DeadTransfer => None,
+            Self::AgentCut | Self::AgentKill => None,
         }
     }
 
@@ -90,6 +99,12 @@ impl Fault {
         let is_link_fault = matches!(self, Self::Cut | Self::OneWay | Self::Delay | Self::Drop);
         let has_links = environment != Environment::Namespaces;
         self.required_environment().map_or(has_links || !is_link_fault, |only| only == environment)
+    }
+
+    /// Whether this fault hits the store agents. Those faults run concurrently with the cluster's, and not through the nemesis.
+    #[must_use]
+    pub const fn hits_agents(self) -> bool {
+        matches!(self, Self::AgentCut | Self::AgentKill | Self::AgentPowerLoss)
     }
 
     /// Whether this fault is injected alone, into a fully recovered cluster, so that the outage it causes can be measured.
@@ -141,7 +156,8 @@ impl<'a> Nemesis<'a> {
         seed: u64,
         run: &'a mut FaultCounts,
     ) -> Self {
-        let (faults, random) = (faults.to_vec(), fastrand::Rng::with_seed(seed));
+        let faults = faults.iter().copied().filter(|fault| !fault.hits_agents()).collect();
+        let random = fastrand::Rng::with_seed(seed);
         Self {
             cluster,
             history: history.clone(),
@@ -224,6 +240,11 @@ impl<'a> Nemesis<'a> {
 
     fn note(&mut self, fault: Fault, what: &str) {
         self.history.fault(&format!("{fault}: {what}"));
+        self.count(fault);
+    }
+
+    /// Counts one injection of a fault, in the round and in the run.
+    pub fn count(&mut self, fault: Fault) {
         self.injected.note(fault);
         self.run.note(fault);
     }
@@ -244,6 +265,9 @@ impl<'a> Nemesis<'a> {
             Fault::FsyncLies => self.lie_about_fsync().await?,
             Fault::FsyncStalls => self.stall_fsync().await?,
             Fault::Damage => self.damage().await?,
+            Fault::AgentCut | Fault::AgentKill | Fault::AgentPowerLoss => {
+                unreachable!("the nemesis has only the cluster's faults")
+            }
         }
         self.history.fault("healed");
         Ok(())

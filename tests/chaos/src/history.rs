@@ -4,6 +4,7 @@
 //! Times are nanoseconds on the harness's monotonic clock since the history began. A call is recorded before its request is sent, and
 //! its end after the response is read, so an acknowledged operation took effect between the two.
 
+mod agents;
 mod probes;
 
 use std::fs::File;
@@ -18,6 +19,7 @@ use serde::{Deserialize, Serialize};
 use crate::deferred::Attempt;
 use crate::op::{Op, OpResponse};
 
+pub use agents::{Act, AgentEvent, Balances, FinalRow, FinalStore, TillEvent};
 pub use probes::{IsolatedFault, Probe, ProbeWrite, SyncRead, TransferAttempt};
 
 /// The format version. Increment it when a reader of the previous version would misread the file.
@@ -120,6 +122,8 @@ pub enum Event {
     DeadTransfer(Vec<TransferAttempt>),
     /// An attempt of the deferred workload has ended.
     Deferred(Attempt),
+    /// Something happened in a store that has an agent.
+    Agent(AgentEvent),
 }
 
 /// The writer of a history file, shared by all clients and the nemesis.

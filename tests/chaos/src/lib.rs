@@ -4,8 +4,9 @@
 //! `wire` and `web` talk to the nodes, and `clients` and `consumer` generate the workload. `site`, `proxy` and `namespaces` run the
 //! cluster and its network, and `faults` and `damage` inject the faults. `check` sees only the history and the ledger, so it can be
 //! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service, and
-//! `deferred` adds deferred orders, blocks and store-scoped clients.
+//! `deferred` adds deferred orders, blocks and store-scoped clients. `agents` adds store agents, with tills and faults of their own.
 
+mod agents;
 mod archive;
 mod auth;
 pub mod check;

@@ -113,6 +113,7 @@ fn check(dir: &Path) -> Result<ExitCode, String> {
     println!("{report}");
     println!("  done+refused: {}", report.kinds);
     println!("  deferred workload: {}", report.deferred);
+    println!("  agents: {}", report.agents);
     for violation in &report.violations {
         println!("  {violation}");
     }
@@ -254,6 +255,7 @@ fn findings(done: Result<Outcome, String>, tally: &mut Tally) -> Vec<String> {
     println!("{}", describe(&outcome));
     println!("  done+refused: {}", outcome.report.kinds);
     println!("  deferred workload: {}", outcome.report.deferred);
+    println!("  agents: {}", outcome.report.agents);
     outcome.report.violations.iter().for_each(|violation| println!("  {violation}"));
     outcome.report.violations
 }

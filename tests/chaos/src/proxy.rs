@@ -100,7 +100,8 @@ impl Links {
     }
 }
 
-async fn serve(listener: TcpListener, target: SocketAddr, there: LinkWatch, back: LinkWatch) {
+/// Proxies the connections of `listener` to `target`, subject to the state of each direction.
+pub async fn serve(listener: TcpListener, target: SocketAddr, there: LinkWatch, back: LinkWatch) {
     let mut connections = JoinSet::new();
     loop {
         tokio::select! {

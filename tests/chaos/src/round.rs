@@ -12,6 +12,7 @@ use serde_json::Value;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep};
 
+use crate::agents::Agents;
 use crate::archive::{self, HitCounter};
 use crate::auth::{self, StoreKeys};
 use crate::check::{Report, check};
@@ -105,7 +106,7 @@ pub async fn run(dir: &Path, plan: &Plan, injected: &mut FaultCounts) -> Result<
     let readers = Readers::start(&api, &history);
     let mut nemesis = Nemesis::new(cluster, &history, probes.progress(), &plan.faults, plan.seed, injected);
     let mut outcome = Outcome::default();
-    let survived = run_workload(&mut nemesis, probes, keys, plan, &history, &mut outcome).await;
+    let survived = run_workload(&mut nemesis, probes, keys, plan, &history, dir, &mut outcome).await;
     let cluster = nemesis.into_cluster();
     let settled = match survived {
         Ok(()) => settle(&api, readers, &history, dir).await,
@@ -174,8 +175,10 @@ async fn run_workload(
     keys: StoreKeys,
     plan: &Plan,
     history: &Arc<History>,
+    dir: &Path,
     outcome: &mut Outcome,
 ) -> Result<(), String> {
+    let agents = Agents::start(&nemesis.cluster().api, history, dir, plan).await?;
     let begun = Instant::now();
     let hits = HitCounter::start(&nemesis.cluster().api);
     let clients = Clients::start(&nemesis.cluster().api.clone(), history, plan.clients, plan.rate);
@@ -187,6 +190,7 @@ async fn run_workload(
         }
         None => nemesis.inject_faults(plan.length).await,
     };
+    agents.wind_down();
     let recovered = match injection {
         Ok(()) => await_liveness(nemesis.cluster()).await,
         Err(why) => Err(why),
@@ -194,10 +198,12 @@ async fn run_workload(
     let panicked = clients.stop().await + deferred.stop().await;
     outcome.archive_hits = hits.total();
     outcome.load_duration = begun.elapsed();
-    outcome.injected = std::mem::take(&mut nemesis.injected);
     let probed = probes.stop().await;
+    let agent_faults = agents.stop().await;
     recovered?;
     probed?;
+    agent_faults?.into_iter().for_each(|fault| nemesis.count(fault));
+    outcome.injected = std::mem::take(&mut nemesis.injected);
     if panicked > 0 { Err(format!("{panicked} clients panicked")) } else { Ok(()) }
 }
 

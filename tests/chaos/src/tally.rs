@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::time::Duration;
 
-use crate::check::{CountsByKind, Coverage};
+use crate::check::{AgentCounts, CountsByKind, Coverage};
 use crate::faults::{Fault, FaultCounts};
 use crate::history::Probe;
 use crate::round::Outcome;
@@ -23,6 +23,7 @@ pub struct Tally {
     pub injected: FaultCounts,
     kinds: CountsByKind,
     deferred: Coverage,
+    agents: AgentCounts,
     operations: usize,
     load_duration: Duration,
     linearizable: usize,
@@ -49,6 +50,7 @@ impl Tally {
     pub fn add(&mut self, outcome: &Outcome) {
         self.kinds.add(&outcome.report.kinds);
         self.deferred.add(&outcome.report.deferred);
+        self.agents.add(&outcome.report.agents);
         self.operations += outcome.report.operations();
         self.load_duration += outcome.load_duration;
         self.linearizable += outcome.report.linearizable;
@@ -87,7 +89,8 @@ impl fmt::Display for Tally {
             self.archive_hits, self.injected
         )?;
         writeln!(f, "total done+refused: {}", self.kinds)?;
-        write!(f, "total deferred workload: {}", self.deferred)?;
+        writeln!(f, "total deferred workload: {}", self.deferred)?;
+        write!(f, "total agents: {}", self.agents)?;
         if !self.outages.is_empty() {
             write!(f, "\nclient-visible outage in ms, median/worst:")?;
         }

@@ -38,7 +38,8 @@ pub fn check(events: &[Event], report: &mut Report) {
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
-            | Event::Deferred(_) => {}
+            | Event::Deferred(_)
+            | Event::Agent(_) => {}
         }
     }
 }

@@ -60,7 +60,8 @@ pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
-            | Event::Deferred(_) => {}
+            | Event::Deferred(_)
+            | Event::Agent(_) => {}
         }
     }
 }

@@ -7,11 +7,10 @@ use std::collections::{BTreeMap, HashMap};
 use serde_json::Value;
 
 use super::{Call, Report};
-use crate::deferred;
 use crate::history::End;
 use crate::op::{Lines, Op, Reply};
 use crate::shelf::Shelf;
-use crate::wire;
+use crate::{agents, deferred, wire};
 
 /// A row at one of its versions.
 #[derive(Debug, Clone)]
@@ -79,7 +78,7 @@ pub fn check(calls: &[Call], ledger: &[Value], report: &mut Report) -> Effects {
     let mut effects = Effects::default();
     let mut rest = ledger;
     while let Some(first) = rest.first() {
-        if deferred::wire::owns(first) {
+        if deferred::wire::owns(first) || agents::owns(first) {
             rest = &rest[1..];
             continue;
         }

@@ -1,6 +1,7 @@
 //! The checkers, which decide whether a correct cluster could have produced a history and a ledger. Each module checks one property,
 //! and none depends on how the workload was generated.
 
+mod agents;
 mod damage;
 mod deferred;
 mod feed;
@@ -19,6 +20,7 @@ use serde_json::Value;
 use crate::history::{End, Event};
 use crate::op::{Op, Reply};
 
+pub use agents::AgentCounts;
 pub use deferred::Coverage;
 pub use ledger::Effects;
 pub use outage::Outage;
@@ -146,6 +148,8 @@ pub struct Report {
     pub outages: Vec<Outage>,
     /// The coverage cases that the deferred-order workload reached.
     pub deferred: Coverage,
+    /// The events and faults of the store agents.
+    pub agents: AgentCounts,
 }
 
 impl Report {
@@ -199,6 +203,7 @@ pub fn check(events: &[Event], ledger: &[Value]) -> Report {
     linear::check(&calls[..load], &mut report);
     probes::check(events, &calls, &effects, &mut report);
     deferred::check(events, ledger, &mut report);
+    agents::check(events, ledger, &mut report);
     outage::check(events, &mut report);
     transfer::check(events, &mut report);
     feed::check(events, ledger, &mut report);
@@ -246,7 +251,8 @@ fn calls(events: &[Event], report: &mut Report) -> Vec<Call> {
             | Event::SyncRead(_)
             | Event::IsolatedFault(_)
             | Event::DeadTransfer(_)
-            | Event::Deferred(_) => {}
+            | Event::Deferred(_)
+            | Event::Agent(_) => {}
         }
     }
     for (number, call) in &calls {

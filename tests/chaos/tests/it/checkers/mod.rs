@@ -1,5 +1,6 @@
 //! Tests of the checkers: a correct history passes, and one with a planted fault produces the expected violation.
 
+mod agents;
 mod deferred;
 mod probes;
 mod story;
