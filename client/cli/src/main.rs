@@ -108,7 +108,7 @@ enum Command {
     Dev(dev::Dev),
     /// Show each node's role, term, applied index, replication lag and storage sizes
     Status,
-    /// Show a live view of nodes, expiring holds, refusals, stores, dead letters and movements
+    /// Show a live view of nodes, silent stores, expiring holds, refusals, webhooks, dead letters and movements
     ///
     /// Refreshes until interrupted. If standard output is not a terminal, prints once and exits.
     Top(top::Top),
@@ -123,7 +123,7 @@ enum Command {
     ///
     /// Example: holdfast availability S1/MUG S2/TEE
     Availability(availability::AvailabilityArgs),
-    /// Remove a store
+    /// Show which stores are live or silent, stop monitoring a store, or remove one
     #[command(subcommand)]
     Store(stores::StoreCommand),
     /// Manage the names and barcodes of items, and the components of kits
@@ -294,7 +294,11 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     let client = Client::new(cli.endpoints, options)?;
     let makes_many_changes = matches!(
         cli.command,
-        Command::Import(_) | Command::Store(_) | Command::Replay(_) | Command::Bench(_) | Command::Lag(_)
+        Command::Import(_)
+            | Command::Store(stores::StoreCommand::Remove { .. })
+            | Command::Replay(_)
+            | Command::Bench(_)
+            | Command::Lag(_)
     ) || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes());
     let client = match &cli.idempotency_key {
         Some(_) if makes_many_changes => {

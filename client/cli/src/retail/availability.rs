@@ -10,7 +10,7 @@ use holdfast_sdk::{Client, SyncService};
 use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::row_name::{self, RowId, row_name};
-use crate::output::tables::{numbers, sparse_table};
+use crate::output::tables::{numbers, or_blank, sparse_table};
 use crate::retail::occurred::rfc3339_time;
 use crate::retail::row_args::value;
 
@@ -31,6 +31,9 @@ struct Words {
     /// Count the incoming units that are due by this time as sellable, in RFC 3339 format
     #[arg(long, value_name = "TIME", value_parser = rfc3339_time)]
     accept_until: Option<String>,
+    /// Count nothing as sellable in a store that is silent
+    #[arg(long)]
+    live_only: bool,
     /// Read from the sync service at this address, whose view may lag behind the cluster
     #[arg(long, value_name = "HOST:PORT")]
     sync: Option<String>,
@@ -47,9 +50,9 @@ pub struct AvailabilityArgs {
 
 impl Words {
     fn resolve(self) -> Result<AvailabilityArgs, String> {
-        let Self { items: words, store: stores, group, accept_until, sync } = self;
+        let Self { items: words, store: stores, group, accept_until, live_only, sync } = self;
         let args = |mut query: AvailabilityQuery, rows| {
-            query.accept_until = accept_until;
+            (query.accept_until, query.live_only) = (accept_until, live_only);
             AvailabilityArgs { query, rows, sync }
         };
         if stores.is_empty() && group.is_none() {
@@ -141,10 +144,14 @@ fn table(found: &Availability) -> Table {
                 store.on_hand.to_string(),
                 std::mem::take(&mut total),
                 store.incoming.iter().map(dated).collect::<Vec<_>>().join(", "),
+                or_blank(store.silent.then_some("silent")),
             ]);
         }
     }
-    numbers(sparse_table(&["item", "store", "sellable", "on hand", "item total"], &["incoming"], lines), 2)
+    numbers(
+        sparse_table(&["item", "store", "sellable", "on hand", "item total"], &["incoming", "flags"], lines),
+        2,
+    )
 }
 
 fn dated(part: &DatedQuantity) -> String {

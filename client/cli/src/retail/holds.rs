@@ -108,7 +108,7 @@ pub enum HoldCommand {
         #[arg(required_unless_present = "empty", value_parser = sourced_line)]
         lines: Vec<SourcedLineBody>,
         /// Remove all lines. The hold stays open and reserves nothing
-        #[arg(long, conflicts_with_all = ["lines", "allow_split", "accept_until", "force"])]
+        #[arg(long, conflicts_with_all = ["lines", "allow_split", "accept_until", "live_only", "force"])]
         empty: bool,
         #[command(flatten)]
         sourcing: Sourcing,
@@ -185,6 +185,7 @@ impl Reserve {
         (body.ttl_seconds, body.hold_id, body.owner) = (ttl, Some(id), owner);
         body.allow_partial = allow_partial;
         (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
+        body.live_only = sourcing.live_only;
         let held =
             client.hold_sourced(body).await.map_err(|error| error.about(&format!("retry with --id {id}")))?;
         print(out, &held)
@@ -222,6 +223,7 @@ impl HoldCommand {
             Self::Lines { hold, lines, empty: _, sourcing } => {
                 let mut body = NewHoldLines::new(sourcing.lines(lines)?);
                 (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
+                body.live_only = sourcing.live_only;
                 print(out, &client.replace_hold_lines(hold, &body).await?)
             }
         }

@@ -17,6 +17,7 @@ pub mod paging;
 pub mod row_args;
 pub mod sku;
 pub mod sourcing;
+pub mod store_status;
 pub mod stores;
 pub mod subscriptions;
 pub mod transfers;

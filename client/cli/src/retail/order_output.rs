@@ -20,7 +20,8 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
         let amount = amount(payment.amount_minor, payment.currency.as_deref());
         let key = refund_key(payment.idempotency_key.as_deref());
         let kind = if payment.partial { "partial payment" } else { "payment" };
-        format!(", {kind} {}{amount} {}{key}", payment.payment_id, payment.status)
+        let chargeback = if payment.charged_back { " (charged back)" } else { "" };
+        format!(", {kind} {}{amount} {}{chargeback}{key}", payment.payment_id, payment.status)
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;

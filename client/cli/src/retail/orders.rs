@@ -172,7 +172,7 @@ pub struct PlaceArgs {
     #[arg(required_unless_present = "from_hold", value_parser = sourced_line)]
     lines: Vec<SourcedLineBody>,
     /// Order everything that this open hold reserves, without releasing its stock
-    #[arg(long, value_name = "HOLD", conflicts_with_all = ["lines", "allow_split", "accept_until", "force"])]
+    #[arg(long, value_name = "HOLD", conflicts_with_all = ["lines", "allow_split", "accept_until", "live_only", "force"])]
     from_hold: Option<HoldId>,
     /// Keep the units on hand and reserved after payment, until they are fulfilled
     #[arg(long)]
@@ -350,6 +350,7 @@ impl PlaceArgs {
         let mut body = self.from_hold.map_or_else(|| NewOrder::of_lines(lines), NewOrder::of_cart);
         (body.order_id, body.ttl_seconds, body.metadata) = (Some(id), self.ttl, metadata(self.metadata)?);
         (body.allow_split, body.accept_until) = (self.sourcing.allow_split, self.sourcing.accept_until);
+        body.live_only = self.sourcing.live_only;
         (body.owner, body.reference) = (self.owner, self.reference);
         let placed = client.check_out(if self.deferred { body.deferred() } else { body }).await;
         placed.map_err(|error| error.about(&format!("retry with --id {id}")))
@@ -376,6 +377,7 @@ fn metadata(labels: Vec<(String, String)>) -> Result<Option<Metadata>, Error> {
 fn new_lines(lines: Vec<SourcedLineBody>, sourcing: Sourcing) -> Result<NewOrderLines, Error> {
     let mut body = NewOrderLines::new(sourcing.lines(lines)?);
     (body.allow_split, body.accept_until) = (sourcing.allow_split, sourcing.accept_until);
+    body.live_only = sourcing.live_only;
     Ok(body)
 }
 

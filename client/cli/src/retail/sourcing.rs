@@ -16,6 +16,9 @@ pub struct Sourcing {
     /// Also take incoming units that are due by this time, in RFC 3339 format
     #[arg(long, value_name = "TIME", value_parser = rfc3339_time)]
     pub accept_until: Option<String>,
+    /// Take no stock from a store that is silent
+    #[arg(long)]
+    pub live_only: bool,
     /// Reserve every line even beyond what is sellable, because the units are at hand. Needs the stock role, and can oversell a row
     #[arg(long)]
     force: bool,

@@ -1,4 +1,4 @@
-//! `holdfast store`: removes a store that was created by mistake or has closed.
+//! `holdfast store`, and its removal of a store that was created by mistake or has closed.
 //!
 //! A store has no record of its own. It exists while it has rows, so removing it means removing those and what refers to them.
 
@@ -16,6 +16,7 @@ use crate::output::confirm::{Confirmation, Loss};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::row_name::row_name;
 use crate::output::tables::one_row;
+use crate::retail::store_status::{self, StatusArgs};
 
 /// The rows that one atomic batch removes. Each takes up to two commands.
 const ROWS_PER_BATCH: usize = 1000;
@@ -26,11 +27,25 @@ const MAX_NAMED: usize = 10;
 /// Subcommands of `holdfast store`.
 #[derive(Debug, Subcommand)]
 pub enum StoreCommand {
+    /// Show whether stores are live or silent
+    ///
+    /// Without a store, lists the stores that send heartbeats. A backlog is the one in the store's last heartbeat.
+    ///
+    /// Example: holdfast store status --silent
+    Status(StatusArgs),
+    /// Stop expecting heartbeats from a store, as during a refit
+    ///
+    /// The store is then never silent, and its past silences are forgotten. Its next heartbeat resumes monitoring, so stop its agent
+    /// first.
+    Unmonitor {
+        /// Store ID
+        store: StoreId,
+    },
     /// Remove a store that was created by mistake or has closed
     ///
-    /// Counts its rows as 0 and removes them, takes it out of its groups, and deletes its webhook subscriptions. The ledger keeps its
-    /// movements. Says first what will be removed, and needs --yes unless it runs at a terminal. A store with open holds, orders,
-    /// blocks or transfers is refused. An interrupted removal is resumed by running it again.
+    /// Counts its rows as 0 and removes them, takes it out of its groups, deletes its webhook subscriptions, and stops monitoring it.
+    /// The ledger keeps its movements. Says first what will be removed, and needs --yes unless it runs at a terminal. A store with
+    /// open holds, orders, blocks or transfers is refused. An interrupted removal is resumed by running it again.
     ///
     /// A later return of one of its orders creates the row again, with a new history, unless `order return --to` names another
     /// store.
@@ -53,11 +68,27 @@ struct Removal {
     rows: Vec<Row>,
     groups: Vec<Group>,
     subscriptions: Vec<SubscriptionId>,
+    is_monitored: bool,
 }
 
 impl StoreCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let Self::Remove { store, reason, confirmation } = self;
+        match self {
+            Self::Status(args) => args.run(client, out).await,
+            Self::Unmonitor { store } => store_status::unmonitor(client, out, &store).await,
+            Self::Remove { store, reason, confirmation } => {
+                Self::remove(client, out, store, &reason, &confirmation).await
+            }
+        }
+    }
+
+    async fn remove(
+        client: &Client,
+        out: &Output,
+        store: StoreId,
+        reason: &Reason,
+        confirmation: &Confirmation,
+    ) -> CliResult {
         let removal = Removal::read(client, store).await?;
         let store = &removal.store;
         if removal.is_empty() {
@@ -76,12 +107,13 @@ impl StoreCommand {
         if !confirmation.ask(out, &removal.loss())? {
             return Ok(());
         }
-        removal.apply(client, out, &reason).await?;
+        removal.apply(client, out, reason).await?;
         Removal::read(client, store.clone()).await?.check_nothing_remains()?;
         let (rows, units, subscriptions) = (removal.rows.len(), removal.units(), removal.subscriptions.len());
         let groups: Vec<_> = removal.groups.iter().map(|group| &group.group_id).collect();
         let report = json!({
-            "storeId": store, "rows": rows, "units": units, "groups": groups, "subscriptions": subscriptions, "apiKeys": keys
+            "storeId": store, "rows": rows, "units": units, "groups": groups, "subscriptions": subscriptions, "apiKeys": keys,
+            "unmonitored": removal.is_monitored
         });
         out.print(&report, |_| {
             let counts =
@@ -106,11 +138,12 @@ impl Removal {
         groups.retain(|group| group.store_ids.contains(&store));
         let found: Vec<_> = client.subscriptions(Some(&store), false).try_collect().await?;
         let subscriptions = found.iter().map(|one| parsed(&one.subscription_id)).collect::<Result<_, _>>()?;
-        Ok(Self { store, rows, groups, subscriptions })
+        let is_monitored = store_status::is_monitored(client, &store).await?;
+        Ok(Self { store, rows, groups, subscriptions, is_monitored })
     }
 
     fn is_empty(&self) -> bool {
-        self.rows.is_empty() && self.groups.is_empty() && self.subscriptions.is_empty()
+        self.rows.is_empty() && self.groups.is_empty() && self.subscriptions.is_empty() && !self.is_monitored
     }
 
     /// Fails if this, read after a removal, is not empty. The operator has not agreed to lose what was added meanwhile.
@@ -122,10 +155,11 @@ impl Removal {
         let rows = self.rows.iter().map(|row| format!("row {}", row_name(store.as_str(), &row.item_id)));
         let groups = self.groups.iter().map(|group| format!("its place in the group {}", group.group_id));
         let subscriptions = self.subscriptions.iter().map(|id| format!("subscription {id}"));
+        let heartbeat = self.is_monitored.then(|| "a heartbeat from its agent".to_owned());
         Err(Failure::Check(format!(
             "the store {store} still exists, because these were added during its removal:\n  {}\n\
              Everything else was removed. Stop what writes to the store, and run the command again.",
-            abridged(rows.chain(groups).chain(subscriptions).collect()).join("\n  ")
+            abridged(rows.chain(groups).chain(subscriptions).chain(heartbeat).collect()).join("\n  ")
         )))
     }
 
@@ -144,6 +178,10 @@ impl Removal {
         }));
         sentences
             .extend(self.subscriptions.iter().map(|id| format!("The webhook subscription {id} is deleted.")));
+        sentences.extend(self.is_monitored.then(|| {
+            "The store is no longer monitored. Stop its agent, because a heartbeat resumes monitoring."
+                .to_owned()
+        }));
         Loss { sentences, needs_consent: true }
     }
 
@@ -183,6 +221,9 @@ impl Removal {
                 client.remove_subscription(subscription).await.map(drop),
                 ErrorCode::UnknownSubscription,
             )?;
+        }
+        if self.is_monitored {
+            client.stop_monitoring(&self.store).await?;
         }
         Ok(())
     }

@@ -1,5 +1,6 @@
 //! `holdfast top`: a live, read-only terminal view of the cluster.
 
+mod heartbeats;
 mod sample;
 mod screen;
 

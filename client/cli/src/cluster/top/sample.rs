@@ -3,11 +3,15 @@
 use std::time::Duration;
 
 use futures_util::join;
-use holdfast_sdk::api::{DeadLetterPage, HoldList, MovementPage, Record, Refusals, Status};
+use holdfast_sdk::api::routes::{Route, StoreListRoute};
+use holdfast_sdk::api::{
+    DeadLetterPage, HoldList, MovementPage, Record, Refusals, Status, StoreStatusPage, path_segment,
+};
 use holdfast_sdk::{Client, Relay};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
+use super::heartbeats::Heartbeats;
 use crate::cluster::members::{NodeResponse, fetch_statuses};
 
 /// The timeout for fetching each list.
@@ -26,6 +30,8 @@ pub struct ClusterSample {
     pub refusals: Option<Refusals>,
     /// The webhook delivery progress of each store, as reported by the sync service.
     pub stores: Option<Value>,
+    /// The stores that send heartbeats.
+    pub heartbeats: Option<Heartbeats>,
     /// Webhook messages that could not be delivered.
     pub letters: Option<DeadLetterPage>,
     /// The latest ledger records, newest first.
@@ -42,6 +48,7 @@ impl ClusterSample {
                 holds: None,
                 refusals: None,
                 stores: None,
+                heartbeats: None,
                 letters: None,
                 records: Vec::new(),
             };
@@ -53,16 +60,17 @@ impl ClusterSample {
             format!("/dead-letters?limit={LIST_LIMIT}&consistency=local"),
         );
         let movements = format!("/movements?after={after}&limit={LIST_LIMIT}&consistency=local");
-        let (holds, refusals, stores, letters, page) = join!(
+        let (holds, refusals, stores, heartbeats, letters, page) = join!(
             get_json(client, holds),
             get_json(client, refusals),
             get_json(client, "/stores?limit=10000".to_owned()),
+            heartbeats(client),
             get_json(client, letters),
             get_json::<MovementPage>(client, movements),
         );
         let mut records = page.map(|page| page.movements).unwrap_or_default();
         records.reverse();
-        Self { nodes, holds, refusals, stores, letters, records }
+        Self { nodes, holds, refusals, stores, heartbeats, letters, records }
     }
 
     /// Returns the highest sequence number that any responding node has applied.
@@ -78,13 +86,26 @@ impl ClusterSample {
         });
         json!({
             "nodes": nodes.collect::<Vec<_>>(), "holds": self.holds, "refusals": self.refusals, "stores": self.stores,
-            "deadLetters": self.letters, "records": self.records,
+            "deadLetters": self.letters, "records": self.records, "heartbeats": self.heartbeats,
         })
     }
 }
 
 fn last_seq(nodes: &[NodeResponse<Status>]) -> Option<u64> {
     nodes.iter().filter_map(|(_, status)| Some(status.as_ref().ok()?.applied_seq)).max()
+}
+
+/// Reads every page from a node's own state, which the SDK's method cannot, because the screen must also work without a leader.
+async fn heartbeats(client: &Client) -> Option<Heartbeats> {
+    let first = format!("{}?limit=10000&consistency=local", StoreListRoute::List.definition().path);
+    let mut page: StoreStatusPage = get_json(client, first.clone()).await?;
+    let mut stores = page.stores;
+    while let Some(after) = page.next {
+        let path = format!("{first}&after={}", path_segment(after.as_str()));
+        page = get_json(client, path).await?;
+        stores.extend(page.stores);
+    }
+    Some(Heartbeats::of(stores))
 }
 
 async fn get_json<T: DeserializeOwned>(client: &Client, path: String) -> Option<T> {

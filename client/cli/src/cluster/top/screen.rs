@@ -4,6 +4,7 @@ use holdfast_sdk::api::{Record, Status};
 use serde_json::Value;
 use unicode_width::UnicodeWidthChar;
 
+use super::heartbeats::Heartbeats;
 use super::sample::ClusterSample;
 use crate::output::row_name::row_name;
 use crate::output::tables::actor;
@@ -73,13 +74,16 @@ pub struct Renderer {
 /// The maximum number of entries shown in each list, except for the list of movements, which fills the rest of the screen.
 const MAX_LIST_LINES: usize = 6;
 
+/// The most stores that are named as silent, or as having duplicate agents. It leaves two lines of the list for the rest.
+const MAX_NAMED_STORES: usize = MAX_LIST_LINES - 2;
+
 impl Renderer {
     /// Renders one frame.
     pub fn text(&self, seen: &ClusterSample) -> String {
         let mut lines = vec![health(seen), figures(seen, self.rate), Vec::new()];
         lines.extend(nodes(seen));
-        let lists = [due(seen), refused(seen), stores(seen), letters(seen)];
-        for list in lists {
+        let lists = [heartbeats(seen), due(seen), refused(seen), stores(seen), letters(seen)];
+        for list in lists.into_iter().filter(|list| !list.is_empty()) {
             lines.push(Vec::new());
             lines.extend(list);
         }
@@ -217,6 +221,41 @@ fn list(name: &str, lines: Option<Vec<Line>>) -> Vec<Line> {
     std::iter::once(title(name)).chain(lines.into_iter().take(MAX_LIST_LINES)).collect()
 }
 
+/// Renders nothing for a cluster in which no store sends heartbeats.
+fn heartbeats(seen: &ClusterSample) -> Vec<Line> {
+    const NAME: &str = "store heartbeats";
+    let Some(Heartbeats { monitored, silent, duplicate_agents }) = &seen.heartbeats else {
+        return list(NAME, None);
+    };
+    if *monitored == 0 {
+        return Vec::new();
+    }
+    let more = |all: usize| (all > MAX_NAMED_STORES).then(|| format!("and {} more", all - MAX_NAMED_STORES));
+    let tone = if silent.is_empty() { Style::Good } else { Style::Bad };
+    let mut lines = vec![vec![
+        (Style::Title, format!("{NAME}  ")),
+        (tone, format!("{} of {monitored} silent", silent.len())),
+    ]];
+    lines.extend(silent.iter().take(MAX_NAMED_STORES).map(|store| {
+        let (since, backlog) =
+            (store.silent_since.as_deref().unwrap_or_default(), store.backlog.unwrap_or_default());
+        vec![
+            (Style::Plain, format!("  {:<23} ", store.store_id.as_str())),
+            (Style::Bad, format!("silent since {since}")),
+            (Style::Plain, format!("  backlog {backlog}")),
+        ]
+    }));
+    lines.extend(
+        more(silent.len()).map(|more| plain(format!("  {more}: see holdfast store status --silent"))),
+    );
+    if !duplicate_agents.is_empty() {
+        let names = duplicate_agents.iter().take(MAX_NAMED_STORES).map(ToString::to_string);
+        let names = Vec::from_iter(names.chain(more(duplicate_agents.len()))).join(", ");
+        lines.push(vec![(Style::Warning, format!("  duplicate agents: {names}"))]);
+    }
+    lines
+}
+
 fn due(seen: &ClusterSample) -> Vec<Line> {
     let lines = seen.holds.as_ref().map(|list| {
         let line = |hold: &holdfast_sdk::api::Hold| {
@@ -319,6 +358,7 @@ mod tests {
             holds: None,
             refusals: Some(Refusals { codes: Vec::new(), rows: vec![row] }),
             stores: None,
+            heartbeats: None,
             letters: None,
             records: Vec::new(),
         }

@@ -12,5 +12,6 @@ pub mod import_catalog;
 pub mod import_export;
 pub mod order_progress;
 pub mod pipes;
+pub mod silent_stores;
 pub mod support;
 pub mod webhooks;

@@ -30,6 +30,11 @@ impl Shell {
         (sync, http)
     }
 
+    /// An administrator's HTTP client of the node.
+    pub fn node(&self) -> Http {
+        self.cluster.http(0)
+    }
+
     /// Builds a command from a line, which is split at spaces.
     pub fn command(&self, line: &str) -> Command {
         self.cli.command(&Vec::from_iter(line.split(' ')))
