@@ -5,6 +5,7 @@ import { byId } from "./dom.js";
 import { closeFeed, startFeed } from "./feed.js";
 import { key } from "./key.js";
 import { startLists } from "./lists.js";
+import { startHeartbeats } from "./operator-heartbeats.js";
 import { startLookup } from "./operator-lookup.js";
 import { startRow } from "./row.js";
 import { startSession } from "./session.js";
@@ -40,6 +41,7 @@ function startClusterView(known) {
   startRow();
   startLookup();
   startLists();
+  startHeartbeats();
   startCluster((seq) => {
     if (hasFeed) return;
     hasFeed = true;

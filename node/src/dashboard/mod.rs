@@ -64,6 +64,7 @@ files! {
     store / "store-tasks.js": JS,
     store / "store-view.js": JS,
     store / "store-write.js": JS,
+    operator / "operator-heartbeats.js": JS,
     operator / "operator-lookup.js": JS,
     operator / "operator-movements.js": JS,
     operator / "operator-paging.js": JS,

@@ -1,5 +1,5 @@
 // @ts-check
-// Reads the pages of the store list that follow the first, and links each store to its store view.
+// Reads the pages of a store list that follow the first, and links each store to its store view.
 
 import { ask } from "./api.js";
 import { h } from "./dom.js";
@@ -10,12 +10,13 @@ export const STORES_PATH = "/stores?limit=10000";
 /**
  * @template {{ stores: unknown[], next: string | null }} Page
  * @param {Page} first
+ * @param {string} [path] The path and query from which `first` was read.
  * @returns {Promise<Page>} That page, with the stores of all later pages.
  */
-export async function withAllStores(first) {
+export async function withAllStores(first, path = STORES_PATH) {
   let all = first;
   while (all.next) {
-    const page = await ask(`${STORES_PATH}&${new URLSearchParams({ after: all.next })}`);
+    const page = await ask(`${path}&${new URLSearchParams({ after: all.next })}`);
     all = { ...all, stores: all.stores.concat(page.stores), next: page.next };
   }
   return all;

@@ -1,6 +1,7 @@
 //! The dashboard, in a real browser.
 
 pub mod cluster_view;
+pub mod heartbeats;
 pub mod lookup;
 pub mod pick_list;
 pub mod session;
