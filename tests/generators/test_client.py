@@ -29,6 +29,7 @@ from node_client.api.movements import history, movements, snapshot
 from node_client.api.service import ready
 from node_client.api.settings import settings
 from node_client.api.stock import adjust, create_sku, receive, remove_row, reserve, row, rows_of_store
+from node_client.api.stores import heartbeat, stop_monitoring, store_status, store_statuses
 from node_client.api.transfers import change_transfer, create_transfer, receive_transfer
 from order_client import models as order_models
 from order_client.api.orders import (
@@ -159,6 +160,16 @@ class Node(ClientTest):
         problem = put_catalog_item.sync("CUP", client=self.node, body=entry)
         self.assert_problem(problem, "code_in_use")
         self.assertEqual(problem.item_id, "MUG")
+
+    def test_a_silent_store_refuses_a_live_only_hold(self) -> None:
+        overdue = models.Heartbeat(complete_through=datetime(2020, 1, 2, tzinfo=UTC), agent_id="till-3")
+        silent = heartbeat.sync(self.store, client=self.node, body=overdue)
+        self.assertEqual(store_statuses.sync(client=self.node, silent=True).stores, [silent])
+        self.assertEqual(store_status.sync(self.store, client=self.node).agents[0].agent_id, "till-3")
+        problem = reserve.sync(self.store, "A", client=self.node, body=models.Reserve(qty=1, live_only=True))
+        self.assert_problem(problem, "store_silent")
+        self.assertEqual(problem.store_id, self.store)
+        self.assertFalse(stop_monitoring.sync(self.store, client=self.node).monitored)
 
     def test_an_aborted_batch_lists_its_failures(self) -> None:
         command = models.ReserveCommand(

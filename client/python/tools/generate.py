@@ -19,6 +19,7 @@ import httpx
 import unasync
 
 PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
+AGENT_SCHEMAS = PACKAGE.parents[2] / "agent" / "sdk-schemas.json"
 TOOLS = Path(sys.executable).parent
 HEADER = "# Generated from {source}. Do not edit: run scripts/sdk-python generate.\n"
 # The order service's schemas are a subset of the node's.
@@ -51,6 +52,16 @@ def read_document(service: str, directory: Path | None) -> bytes:
     return response.raise_for_status().content
 
 
+def add_agent_members(document: bytes) -> bytes:
+    """Adds the members that only a store's agent has to the sync service's schemas."""
+    parsed, agent = json.loads(document), json.loads(AGENT_SCHEMAS.read_bytes())
+    schemas = parsed["components"]["schemas"]
+    schemas.update(agent["schemas"])
+    for name, members in agent["members"].items():
+        schemas[name]["properties"].update(members)
+    return json.dumps(parsed).encode()
+
+
 def keep_released_store_event(document: bytes) -> bytes:
     """Narrows `StoreEvent` to its released types, and adds the whole schema as `AnyStoreEvent`.
 
@@ -75,7 +86,7 @@ def keep_released_store_event(document: bytes) -> bytes:
 
 def generate_types(service: str, document: bytes, output: Path) -> None:
     if service == "sync":
-        document = keep_released_store_event(document)
+        document = keep_released_store_event(add_agent_members(document))
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
     command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
     subprocess.run([*command, f"--output={output}"], input=document, check=True)

@@ -126,7 +126,19 @@ function releasedStoreEvent(anyEvent) {
   };
 }
 
-const documents = await Promise.all(["node", "order", "sync"].map(load));
+/** Adds the members that only a store's agent has to the sync service's schemas. @param {Document} sync */
+async function addAgentMembers(sync) {
+  /** @type {{ members: Record<string, Schema>, schemas: Record<string, Schema> }} */
+  const agent = JSON.parse(await readFile(new URL("../../agent/sdk-schemas.json", import.meta.url), "utf8"));
+  const schemas = Object.assign(sync.components.schemas, agent.schemas);
+  for (const [name, members] of Object.entries(agent.members)) {
+    if (!schemas[name]) throw new Error(`the sync service's document lacks the schema ${name}`);
+    Object.assign(/** @type {Schema} */ (schemas[name].properties), members);
+  }
+  return sync;
+}
+
+const documents = await Promise.all([load("node"), load("order"), load("sync").then(addAgentMembers)]);
 
 /** @type {Map<string, Schema>} */
 const definitions = new Map();

@@ -54,6 +54,8 @@ export interface components {
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID";
       /** The event that a `VOID` takes back. It need not have arrived yet. */
       voidsEventId?: EventId | null;
+      /** For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it. */
+      sentAt?: string;
     };
     /** An API key's name and permissions, without its secret. */
     ApiKey: {
@@ -133,6 +135,8 @@ export interface components {
       groupId?: GroupId | null;
       /** The items. */
       itemIds: ItemId[];
+      /** Whether nothing is sellable in a store that is silent. */
+      liveOnly?: boolean;
       /** The stores. */
       storeIds?: StoreId[] | null;
     };
@@ -141,7 +145,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -169,6 +173,8 @@ export interface components {
     CancelOrder: {
       /** The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount. */
       amountMinor?: number | null;
+      /** The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are refunded as usual. */
+      chargedBack?: PaymentId[] | null;
       /** The currency of the amount. */
       currency?: Currency | null;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
@@ -240,6 +246,17 @@ export interface components {
       ifOpenQty?: number | null;
       /** The reason for the shortfall. */
       reason: Reason;
+    };
+    /** What a store needs to know of the cluster to keep its clock and its copies current. */
+    ClusterPosition: {
+      /** An opaque value that changes whenever the catalog does. */
+      catalogDigest: string;
+      /** The feed's epoch. It changes when the cluster is restored, and events may then have to be sent again. */
+      epoch: Epoch;
+      /** The responding node's wall clock, in RFC 3339. */
+      now: string;
+      /** The sequence number of the last ledger record. */
+      seq: number;
     };
     /** A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link. */
     Code: string;
@@ -375,8 +392,8 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
     /** Units of one item that the store handed over. */
@@ -401,14 +418,33 @@ export interface components {
       seq?: number | null;
       /** Whether the event was applied, was a duplicate, became a dead letter or must be sent again. */
       status: EventStatus;
+      /** From a store's agent only. The status is then the agent's, and there is no `seq`. */
+      queued?: boolean;
+      /** From a store's agent only: what the person at the till should know. Absent if there is nothing. */
+      warnings?: EventWarning[];
     };
     /** The response to a request that submits store events. */
     EventResults: {
       /** One result for each submitted event, in request order. */
       results: EventResult[];
+      /** From a store's agent only: the age of the rows on which the warnings rest, or null if it has none yet. */
+      lagMs?: number | null;
+      /** From a store's agent only: whether it can reach the cluster. */
+      online?: boolean;
     };
     /** The outcome of processing a store event. - `APPLIED`: This request applied the event. - `REPEATED`: The event is a duplicate of one already applied. - `DEAD_LETTERED`: The event cannot be applied and was stored as a dead letter. - `RETRY`: The event was not applied. Send it again. */
     EventStatus: "APPLIED" | "REPEATED" | "DEAD_LETTERED" | "RETRY";
+    /** A store agent's remark on an event, which it has accepted all the same. */
+    EventWarning: {
+      /** `promised_to_order` or `unknown_item`. */
+      code: string;
+      /** The item, or the barcode that no item has. */
+      itemId: string;
+      /** With `promised_to_order`, the units that were promised. */
+      qty?: number;
+      /** A sentence to show. */
+      detail: string;
+    };
     Events: StoreEvent | StoreEvent[] | { events: StoreEvent[]; };
     /** Extends a hold's deadline. */
     Extend: {
@@ -467,6 +503,17 @@ export interface components {
     GroupStores: {
       /** The stores in order of preference. A repeated store keeps its first position. */
       storeIds: StoreId[];
+    };
+    /** Says that a store has delivered all of its events up to some time. */
+    Heartbeat: {
+      /** An id of the sending process, by which the cluster notices two agents for one store. */
+      agentId?: Reference | null;
+      /** The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`. */
+      backlog?: number;
+      /** That time, in RFC 3339. A time in the future counts as now. */
+      completeThrough: string;
+      /** The age of `completeThrough` at which the store becomes silent. The default is 180. */
+      silentAfterSeconds?: number | null;
     };
     /** A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires. */
     Hold: {
@@ -802,6 +849,8 @@ export interface components {
       holdId?: HoldId | null;
       /** The lines to reserve. */
       lines: SourcedLineBody[];
+      /** Whether to take no stock from a store that is silent. */
+      liveOnly?: boolean;
       /** The caller's label for the hold's owner, such as a cart id. */
       owner?: Owner | null;
       /** The time to live in seconds. Without it, the hold never expires. */
@@ -815,6 +864,8 @@ export interface components {
       allowSplit?: boolean;
       /** The lines that the hold reserves afterwards. With none, it stays open and reserves nothing. */
       lines: SourcedLineBody[];
+      /** Whether to take no stock from a store that is silent. */
+      liveOnly?: boolean;
     };
     /** Takes back units that have left with an order. */
     NewReturn: {
@@ -1068,6 +1119,8 @@ export interface components {
     Payment: {
       /** The amount in the currency's minor units. */
       amountMinor?: number | null;
+      /** Whether a cancellation has named it as taken back by the buyer's bank. Absent if not. */
+      chargedBack?: boolean;
       /** The ISO 4217 code of the payment's currency, such as `EUR`. */
       currency?: string | null;
       /** The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the `paymentId`. */
@@ -1104,6 +1157,8 @@ export interface components {
       holdId?: HoldId | null;
       /** The ordered lines. */
       lines?: SourcedLineBody[] | null;
+      /** Whether to take no stock from a store that is silent. */
+      liveOnly?: boolean;
       /** The caller's labels, which the order keeps. */
       metadata?: Metadata | null;
       /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. */
@@ -1226,7 +1281,7 @@ export interface components {
       state?: string;
       /** The HTTP status. */
       status: number;
-      /** The store that the caller has no access to. */
+      /** The store that is silent, or that the caller has no access to. */
       storeId?: string;
       /** The highest supported model version. */
       supported?: number;
@@ -1373,6 +1428,8 @@ export interface components {
       ifHoldId?: HoldId | null;
       /** The lines that the order reserves afterwards. */
       lines: SourcedLineBody[];
+      /** Whether to take no stock from a store that is silent. */
+      liveOnly?: boolean;
       /** Why the order was edited. It requires `editId`. */
       reason?: Reason | null;
     };
@@ -1398,6 +1455,8 @@ export interface components {
       force?: boolean;
       /** The hold id. Generated if absent. */
       holdId?: HoldId | null;
+      /** Whether to take no stock from a store that is silent. */
+      liveOnly?: boolean;
       /** The owner that the stock is reserved for. */
       owner?: Owner | null;
       /** The number of units to reserve. */
@@ -1460,7 +1519,7 @@ export interface components {
         response: Availability;
       };
       "POST /batch": {
-        query?: { details?: boolean; modelVersion?: number; };
+        query?: { details?: boolean; modelVersion?: number; background?: boolean; };
         body: BatchBody;
         response: BatchResult;
       };
@@ -1558,6 +1617,10 @@ export interface components {
         path: { groupId: GroupId; };
         body: GroupStores;
         response: Group;
+      };
+      "GET /heartbeats": {
+        query?: { silent?: boolean; after?: StoreId; limit?: number; consistency?: Consistency; };
+        response: StoreStatusPage;
       };
       "GET /holds": {
         query?: { consistency?: Consistency; storeId?: StoreId; itemId?: ItemId; status?: "HELD" | "CONFIRMED" | "RELEASED" | "EXPIRED" | "WRITTEN_OFF"; kind?: "RESERVATION" | "COMMITTED" | "BLOCK"; owner?: Owner; after?: string; limit?: number; };
@@ -1755,6 +1818,20 @@ export interface components {
       "GET /stores": {
         query?: { after?: StoreId; limit?: number; };
         response: unknown;
+      };
+      "GET /stores/{storeId}": {
+        path: { storeId: StoreId; };
+        query?: { consistency?: Consistency; };
+        response: StoreStatus;
+      };
+      "DELETE /stores/{storeId}/heartbeat": {
+        path: { storeId: StoreId; };
+        response: StoreStatus;
+      };
+      "POST /stores/{storeId}/heartbeat": {
+        path: { storeId: StoreId; };
+        body: Heartbeat;
+        response: StoreStatus;
       };
       "GET /subscriptions": {
         query?: { storeId?: StoreId; after?: number; secrets?: "0" | "1"; limit?: number; consistency?: Consistency; };
@@ -2008,6 +2085,13 @@ export interface components {
     };
     /** The quantity that a row's signals follow. */
     SignalBasis: "SELLABLE" | "SHELF";
+    /** A period in which a store was silent. */
+    Silence: {
+      /** When it became silent, in RFC 3339. */
+      from: string;
+      /** When it was live again, in RFC 3339. */
+      to: string;
+    };
     /** A message broker that the feed is published to. */
     SinkBody: {
       /** Every record up to this cursor has been published. Null until the sink has found where to start. */
@@ -2185,6 +2269,13 @@ export interface components {
       /** The current Raft term. */
       term: number;
     };
+    /** A process that has sent heartbeats for a store. */
+    StoreAgent: {
+      /** The id in its heartbeats. */
+      agentId: Reference;
+      /** When its last heartbeat arrived, in RFC 3339. */
+      lastHeartbeatAt: string;
+    };
     /** The availability of an item in one store. */
     StoreAvailability: {
       /** The quantities in transit to the store, earliest first and the undated one last. Absent if there are none. */
@@ -2193,6 +2284,8 @@ export interface components {
       onHand: number;
       /** The quantity that a new hold could reserve. It is negative if the row is overcommitted. */
       sellable: number;
+      /** Whether the store's events are overdue, so that it may have less. Absent if not. */
+      silent?: boolean;
       /** The store. */
       storeId: StoreId;
     };
@@ -2211,9 +2304,45 @@ export interface components {
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT";
+      /** For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it. */
+      sentAt?: string;
     };
     /** A store of the chain. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     StoreId: string;
+    /** What the cluster knows from a store's heartbeats. */
+    StoreStatus: {
+      /** The last four processes that sent heartbeats, oldest first. Absent if there are none. */
+      agents?: StoreAgent[];
+      /** The number of undelivered events in its last heartbeat. Absent unless it is monitored. */
+      backlog?: number | null;
+      /** In `GET /stores/{storeId}` only: the state of the cluster at the time of the read. */
+      cluster?: ClusterPosition | null;
+      /** The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored. */
+      completeThrough?: string | null;
+      /** Whether the heartbeats of several agents alternate. */
+      duplicateAgents: boolean;
+      /** When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored. */
+      lastHeartbeatAt?: string | null;
+      /** Whether the store sends heartbeats. One that does not is never silent. */
+      monitored: boolean;
+      /** The last ten silences that are over, oldest first. Absent if there are none. */
+      silences?: Silence[];
+      /** Whether the store's events are overdue, so that it may have less stock than the cluster believes. */
+      silent: boolean;
+      /** The limit in its last heartbeat. Absent unless it is monitored. */
+      silentAfterSeconds?: number | null;
+      /** When the store became silent, in RFC 3339. Absent while it is live. */
+      silentSince?: string | null;
+      /** The store. */
+      storeId: StoreId;
+    };
+    /** One page of the stores that send heartbeats. */
+    StoreStatusPage: {
+      /** The value of `after` for the next page, or null on the last page. */
+      next: StoreId | null;
+      /** The stores, ordered by id. */
+      stores: StoreStatus[];
+    };
     /** A webhook subscription, which has one store's movements posted to a URL. */
     Subscription: {
       /** A human-readable description. */
@@ -2406,6 +2535,7 @@ export type CatalogItem = components['schemas']['CatalogItem'];
 export type CatalogItemRef = components['schemas']['CatalogItemRef'];
 export type CatalogPage = components['schemas']['CatalogPage'];
 export type Close = components['schemas']['Close'];
+export type ClusterPosition = components['schemas']['ClusterPosition'];
 export type Code = components['schemas']['Code'];
 export type CommitOrder = components['schemas']['CommitOrder'];
 export type Component = components['schemas']['Component'];
@@ -2431,6 +2561,7 @@ export type EventLine = components['schemas']['EventLine'];
 export type EventResult = components['schemas']['EventResult'];
 export type EventResults = components['schemas']['EventResults'];
 export type EventStatus = components['schemas']['EventStatus'];
+export type EventWarning = components['schemas']['EventWarning'];
 export type Events = components['schemas']['Events'];
 export type Extend = components['schemas']['Extend'];
 export type FeedLine = components['schemas']['FeedLine'];
@@ -2442,6 +2573,7 @@ export type GroupId = components['schemas']['GroupId'];
 export type GroupPage = components['schemas']['GroupPage'];
 export type GroupRef = components['schemas']['GroupRef'];
 export type GroupStores = components['schemas']['GroupStores'];
+export type Heartbeat = components['schemas']['Heartbeat'];
 export type Hold = components['schemas']['Hold'];
 export type HoldId = components['schemas']['HoldId'];
 export type HoldLine = components['schemas']['HoldLine'];
@@ -2533,6 +2665,7 @@ export type Sale = components['schemas']['Sale'];
 export type Secret = components['schemas']['Secret'];
 export type ShortLine = components['schemas']['ShortLine'];
 export type SignalBasis = components['schemas']['SignalBasis'];
+export type Silence = components['schemas']['Silence'];
 export type SinkBody = components['schemas']['SinkBody'];
 export type SinkList = components['schemas']['SinkList'];
 export type SnapshotEnd = components['schemas']['SnapshotEnd'];
@@ -2543,9 +2676,12 @@ export type SourcedLineBody = components['schemas']['SourcedLineBody'];
 export type StateBody = components['schemas']['StateBody'];
 export type StatePage = components['schemas']['StatePage'];
 export type Status = components['schemas']['Status'];
+export type StoreAgent = components['schemas']['StoreAgent'];
 export type StoreAvailability = components['schemas']['StoreAvailability'];
 export type StoreEvent = components['schemas']['StoreEvent'];
 export type StoreId = components['schemas']['StoreId'];
+export type StoreStatus = components['schemas']['StoreStatus'];
+export type StoreStatusPage = components['schemas']['StoreStatusPage'];
 export type Subscription = components['schemas']['Subscription'];
 export type SubscriptionBody = components['schemas']['SubscriptionBody'];
 export type SubscriptionId = components['schemas']['SubscriptionId'];

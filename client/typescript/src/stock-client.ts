@@ -1,5 +1,5 @@
-// The typed methods for rows, facts, availability, the catalog and transfers. Each write declares what makes it safe
-// to retry.
+// The typed methods for rows, facts, availability, the catalog, heartbeats and transfers. Each write declares what makes
+// it safe to retry.
 import { BaseClient, type ListQuery, keyUnless } from "./base-client.js";
 import { InvalidArgumentError } from "./errors.js";
 import type * as api from "./generated.js";
@@ -185,6 +185,32 @@ export class StockClient extends BaseClient {
   /** Deletes an item's catalog entry, and keeps its rows. */
   deleteCatalogItem(itemId: string, options?: WriteOptions): Promise<api.CatalogItemRef> {
     return this.write("DELETE /catalog/{itemId}", { path: { itemId } }, "key", options);
+  }
+
+  // Heartbeats
+
+  /** Reports how far a store's events have been delivered. From then on it becomes silent unless it reports again. */
+  heartbeat(storeId: string, body: api.Heartbeat, options?: WriteOptions): Promise<api.StoreStatus> {
+    // A repeated heartbeat is harmless, and the cluster would have to store a key for each one.
+    return this.write("POST /stores/{storeId}/heartbeat", { path: { storeId }, body }, "inherent", options);
+  }
+
+  /** Stops expecting heartbeats from a store, until it sends another one. */
+  stopMonitoring(storeId: string, options?: WriteOptions): Promise<api.StoreStatus> {
+    return this.write("DELETE /stores/{storeId}/heartbeat", { path: { storeId } }, "key", options);
+  }
+
+  /** What the cluster knows from a store's heartbeats. A store that sends none is not `monitored`. */
+  storeStatus(storeId: string, options?: ReadOptions): Promise<api.StoreStatus> {
+    return this.read("GET /stores/{storeId}", { path: { storeId } }, options);
+  }
+
+  /** The caller's stores that send heartbeats, ordered by id. */
+  storeStatuses(
+    query: ListQuery<"GET /heartbeats"> = {},
+    options?: ReadOptions,
+  ): Paginated<api.StoreStatus, api.StoreStatusPage> {
+    return this.list("GET /heartbeats", { query }, (page) => page.stores, options);
   }
 
   // Transfers

@@ -36,6 +36,10 @@ Description: TypeAlias = str
 """A human-readable description."""
 
 
+Epoch: TypeAlias = str
+"""Identifies one history of a cluster. Sequence numbers from different epochs are not comparable."""
+
+
 ErrorCode: TypeAlias = Literal[
     "malformed",
     "idempotency_key_required",
@@ -145,6 +149,9 @@ ErrorCode: TypeAlias = Literal[
     "kit_conflict",
     "invalid_catalog_item",
     "catalog_full",
+    "store_silent",
+    "monitoring_full",
+    "outbox_unavailable",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -258,6 +265,9 @@ request may have taken effect.
 - `kit_conflict`: A kit would have a row, or would be a component.
 - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit.
 - `catalog_full`: The catalog has reached its limit of 10 million items.
+- `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent.
+- `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached.
+- `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
 """
 
 
@@ -584,6 +594,15 @@ class ShortLine(TypedDict):
     """The line's store. Absent if the line names a group."""
 
 
+Silence = TypedDict(
+    "Silence",
+    {
+        "from": str,
+        "to": str,
+    },
+)
+
+
 @final
 class SinkBody(TypedDict):
     """A message broker that the feed is published to."""
@@ -672,6 +691,16 @@ class StatePage(TypedDict):
     """The sequence number of the last feed record applied to the view."""
     storeId: str
     """The ID of the store whose rows are listed."""
+
+
+@final
+class StoreAgent(TypedDict):
+    """A process that has sent heartbeats for a store."""
+
+    agentId: Reference
+    """The id in its heartbeats."""
+    lastHeartbeatAt: str
+    """When its last heartbeat arrived, in RFC 3339."""
 
 
 @final
@@ -780,6 +809,20 @@ WebhookUrl: TypeAlias = str
 
 
 @final
+class EventWarning(TypedDict):
+    """A store agent's remark on an event, which it has accepted all the same."""
+
+    code: str
+    """`promised_to_order` or `unknown_item`."""
+    itemId: str
+    """The item, or the barcode that no item has."""
+    qty: NotRequired[int]
+    """With `promised_to_order`, the units that were promised."""
+    detail: str
+    """A sentence to show."""
+
+
+@final
 class AvailabilityQuery(TypedDict):
     """
     Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
@@ -792,6 +835,8 @@ class AvailabilityQuery(TypedDict):
     """A group whose stores are read."""
     itemIds: list[ItemId]
     """The items."""
+    liveOnly: NotRequired[bool]
+    """Whether nothing is sellable in a store that is silent."""
     storeIds: NotRequired[list[StoreId] | None]
     """The stores."""
 
@@ -845,6 +890,20 @@ class CatalogPage(TypedDict):
 
 
 @final
+class ClusterPosition(TypedDict):
+    """What a store needs to know of the cluster to keep its clock and its copies current."""
+
+    catalogDigest: str
+    """An opaque value that changes whenever the catalog does."""
+    epoch: Epoch
+    """The feed's epoch. It changes when the cluster is restored, and events may then have to be sent again."""
+    now: str
+    """The responding node's wall clock, in RFC 3339."""
+    seq: int
+    """The sequence number of the last ledger record."""
+
+
+@final
 class EventLine(TypedDict):
     """Units of one item that the store handed over."""
 
@@ -855,6 +914,20 @@ class EventLine(TypedDict):
     qty: Quantity
     storeId: NotRequired[StoreId | None]
     """If given, it must be the reporting store."""
+
+
+@final
+class Heartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agentId: NotRequired[Reference | None]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: NotRequired[int]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    completeThrough: str
+    """That time, in RFC 3339. A time in the future counts as now."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
 
 
 @final
@@ -968,7 +1041,7 @@ class Problem(TypedDict):
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
-    """The store that the caller has no access to."""
+    """The store that is silent, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
     title: str
@@ -1024,6 +1097,8 @@ class StoreAvailability(TypedDict):
     """The quantity that is physically present according to the books."""
     sellable: int
     """The quantity that a new hold could reserve. It is negative if the row is overcommitted."""
+    silent: NotRequired[bool]
+    """Whether the store's events are overdue, so that it may have less. Absent if not."""
     storeId: StoreId
     """The store."""
 
@@ -1045,6 +1120,38 @@ class StoreEvent(TypedDict):
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
+    sentAt: NotRequired[str]
+    """For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it."""
+
+
+@final
+class StoreStatus(TypedDict):
+    """What the cluster knows from a store's heartbeats."""
+
+    agents: NotRequired[list[StoreAgent]]
+    """The last four processes that sent heartbeats, oldest first. Absent if there are none."""
+    backlog: NotRequired[int | None]
+    """The number of undelivered events in its last heartbeat. Absent unless it is monitored."""
+    cluster: NotRequired[ClusterPosition | None]
+    """In `GET /stores/{storeId}` only: the state of the cluster at the time of the read."""
+    completeThrough: NotRequired[str | None]
+    """The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored."""
+    duplicateAgents: bool
+    """Whether the heartbeats of several agents alternate."""
+    lastHeartbeatAt: NotRequired[str | None]
+    """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
+    monitored: bool
+    """Whether the store sends heartbeats. One that does not is never silent."""
+    silences: NotRequired[list[Silence]]
+    """The last ten silences that are over, oldest first. Absent if there are none."""
+    silent: bool
+    """Whether the store's events are overdue, so that it may have less stock than the cluster believes."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The limit in its last heartbeat. Absent unless it is monitored."""
+    silentSince: NotRequired[str | None]
+    """When the store became silent, in RFC 3339. Absent while it is live."""
+    storeId: StoreId
+    """The store."""
 
 
 @final
@@ -1092,6 +1199,8 @@ class AnyStoreEvent(TypedDict):
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID"]
     voidsEventId: NotRequired[EventId | None]
     """The event that a `VOID` takes back. It need not have arrived yet."""
+    sentAt: NotRequired[str]
+    """For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it."""
 
 
 @final
@@ -1108,6 +1217,10 @@ class EventResult(TypedDict):
     """The sequence number of the last ledger record that the event wrote, or 0 if it wrote none. Absent unless it was applied."""
     status: EventStatus
     """Whether the event was applied, was a duplicate, became a dead letter or must be sent again."""
+    queued: NotRequired[bool]
+    """From a store's agent only. The status is then the agent's, and there is no `seq`."""
+    warnings: NotRequired[list[EventWarning]]
+    """From a store's agent only: what the person at the till should know. Absent if there is nothing."""
 
 
 @final
@@ -1116,6 +1229,10 @@ class EventResults(TypedDict):
 
     results: list[EventResult]
     """One result for each submitted event, in request order."""
+    lagMs: NotRequired[int | None]
+    """From a store's agent only: the age of the rows on which the warnings rest, or null if it has none yet."""
+    online: NotRequired[bool]
+    """From a store's agent only: whether it can reach the cluster."""
 
 
 @final

@@ -301,6 +301,9 @@ ErrorCode: TypeAlias = Literal[
     "kit_conflict",
     "invalid_catalog_item",
     "catalog_full",
+    "store_silent",
+    "monitoring_full",
+    "outbox_unavailable",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -414,6 +417,9 @@ request may have taken effect.
 - `kit_conflict`: A kit would have a row, or would be a component.
 - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit.
 - `catalog_full`: The catalog has reached its limit of 10 million items.
+- `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent.
+- `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached.
+- `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
 """
 
 
@@ -677,6 +683,8 @@ class Payment(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
+    chargedBack: NotRequired[bool]
+    """Whether a cancellation has named it as taken back by the buyer's bank. Absent if not."""
     currency: NotRequired[str | None]
     """The ISO 4217 code of the payment's currency, such as `EUR`."""
     idempotencyKey: NotRequired[str | None]
@@ -832,6 +840,8 @@ class Reserve(TypedDict):
     """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
     holdId: NotRequired[HoldId | None]
     """The hold id. Generated if absent."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     owner: NotRequired[Owner | None]
     """The owner that the stock is reserved for."""
     qty: Quantity
@@ -994,6 +1004,15 @@ SignalBasis: TypeAlias = Literal["SELLABLE", "SHELF"]
 """The quantity that a row's signals follow."""
 
 
+Silence = TypedDict(
+    "Silence",
+    {
+        "from": str,
+        "to": str,
+    },
+)
+
+
 @final
 class SnapshotEnd(TypedDict):
     """The end marker of a complete snapshot."""
@@ -1107,6 +1126,16 @@ class Status(TypedDict):
     """The number of webhook subscriptions."""
     term: int
     """The current Raft term."""
+
+
+@final
+class StoreAgent(TypedDict):
+    """A process that has sent heartbeats for a store."""
+
+    agentId: Reference
+    """The id in its heartbeats."""
+    lastHeartbeatAt: str
+    """When its last heartbeat arrived, in RFC 3339."""
 
 
 StoreId: TypeAlias = str
@@ -1355,6 +1384,8 @@ class AvailabilityQuery(TypedDict):
     """A group whose stores are read."""
     itemIds: list[ItemId]
     """The items."""
+    liveOnly: NotRequired[bool]
+    """Whether nothing is sellable in a store that is silent."""
     storeIds: NotRequired[list[StoreId] | None]
     """The stores."""
 
@@ -1777,6 +1808,32 @@ class BatchCommandDeleteCatalogItem(TypedDict):
 
 
 @final
+class BatchCommandHeartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agentId: NotRequired[Reference | None]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: NotRequired[int]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    completeThrough: str
+    """That time, in RFC 3339. A time in the future counts as now."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["heartbeat"]
+    silentAfterSeconds: NotRequired[int | None]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    storeId: StoreId
+
+
+@final
+class BatchCommandStopMonitoring(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["stopMonitoring"]
+    storeId: StoreId
+
+
+@final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
@@ -1850,6 +1907,20 @@ class Close(TypedDict):
     """If given, the request is refused unless this many units are in transit."""
     reason: Reason
     """The reason for the shortfall."""
+
+
+@final
+class ClusterPosition(TypedDict):
+    """What a store needs to know of the cluster to keep its clock and its copies current."""
+
+    catalogDigest: str
+    """An opaque value that changes whenever the catalog does."""
+    epoch: Epoch
+    """The feed's epoch. It changes when the cluster is restored, and events may then have to be sent again."""
+    now: str
+    """The responding node's wall clock, in RFC 3339."""
+    seq: int
+    """The sequence number of the last ledger record."""
 
 
 @final
@@ -1945,6 +2016,20 @@ class GroupStores(TypedDict):
 
     storeIds: list[StoreId]
     """The stores in order of preference. A repeated store keeps its first position."""
+
+
+@final
+class Heartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agentId: NotRequired[Reference | None]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: NotRequired[int]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    completeThrough: str
+    """That time, in RFC 3339. A time in the future counts as now."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
 
 
 @final
@@ -2422,7 +2507,7 @@ class Problem(TypedDict):
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
-    """The store that the caller has no access to."""
+    """The store that is silent, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
     title: str
@@ -2549,8 +2634,50 @@ class StoreAvailability(TypedDict):
     """The quantity that is physically present according to the books."""
     sellable: int
     """The quantity that a new hold could reserve. It is negative if the row is overcommitted."""
+    silent: NotRequired[bool]
+    """Whether the store's events are overdue, so that it may have less. Absent if not."""
     storeId: StoreId
     """The store."""
+
+
+@final
+class StoreStatus(TypedDict):
+    """What the cluster knows from a store's heartbeats."""
+
+    agents: NotRequired[list[StoreAgent]]
+    """The last four processes that sent heartbeats, oldest first. Absent if there are none."""
+    backlog: NotRequired[int | None]
+    """The number of undelivered events in its last heartbeat. Absent unless it is monitored."""
+    cluster: NotRequired[ClusterPosition | None]
+    """In `GET /stores/{storeId}` only: the state of the cluster at the time of the read."""
+    completeThrough: NotRequired[str | None]
+    """The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored."""
+    duplicateAgents: bool
+    """Whether the heartbeats of several agents alternate."""
+    lastHeartbeatAt: NotRequired[str | None]
+    """When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored."""
+    monitored: bool
+    """Whether the store sends heartbeats. One that does not is never silent."""
+    silences: NotRequired[list[Silence]]
+    """The last ten silences that are over, oldest first. Absent if there are none."""
+    silent: bool
+    """Whether the store's events are overdue, so that it may have less stock than the cluster believes."""
+    silentAfterSeconds: NotRequired[int | None]
+    """The limit in its last heartbeat. Absent unless it is monitored."""
+    silentSince: NotRequired[str | None]
+    """When the store became silent, in RFC 3339. Absent while it is live."""
+    storeId: StoreId
+    """The store."""
+
+
+@final
+class StoreStatusPage(TypedDict):
+    """One page of the stores that send heartbeats."""
+
+    next: StoreId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stores: list[StoreStatus]
+    """The stores, ordered by id."""
 
 
 @final
@@ -2579,6 +2706,8 @@ class BatchCommandReserve(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
     """The lines to reserve."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     op: Literal["reserve"]
     owner: NotRequired[Owner | None]
     """The caller's label for the hold's owner, such as a cart id."""
@@ -2598,6 +2727,8 @@ class BatchCommandReplaceHoldLines(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
     """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     op: Literal["replaceHoldLines"]
 
 
@@ -2708,6 +2839,8 @@ class BatchCommandPlaceOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
     op: Literal["placeOrder"]
@@ -2745,6 +2878,8 @@ class BatchCommandReplaceOrderLines(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     op: Literal["replaceOrderLines"]
     orderId: OrderId
     reason: NotRequired[Reason | None]
@@ -2757,6 +2892,11 @@ class BatchCommandCancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    chargedBack: NotRequired[list[PaymentId] | None]
+    """
+    The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
+    refunded as usual.
+    """
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     idempotencyKey: NotRequired[str | None]
@@ -2889,6 +3029,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandRemoveDeadLetter
     | BatchCommandPutCatalogItem
     | BatchCommandDeleteCatalogItem
+    | BatchCommandHeartbeat
+    | BatchCommandStopMonitoring
 )
 
 
@@ -2898,6 +3040,11 @@ class CancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    chargedBack: NotRequired[list[PaymentId] | None]
+    """
+    The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
+    refunded as usual.
+    """
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     ifHoldId: NotRequired[HoldId | None]
@@ -3010,6 +3157,8 @@ class NewHold(TypedDict):
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     lines: list[SourcedLineBody]
     """The lines to reserve."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     owner: NotRequired[Owner | None]
     """The caller's label for the hold's owner, such as a cart id."""
     ttlSeconds: NotRequired[int | None]
@@ -3026,6 +3175,8 @@ class NewHoldLines(TypedDict):
     """Whether several stores may share a group line that no single store can supply."""
     lines: list[SourcedLineBody]
     """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
 
 
 @final
@@ -3130,6 +3281,8 @@ class PlaceOrder(TypedDict):
     """The id of the order's new hold. Without it, one is generated."""
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
     orderId: NotRequired[OrderId | None]
@@ -3165,6 +3318,8 @@ class ReplaceOrderLines(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
     reason: NotRequired[Reason | None]
     """Why the order was edited. It requires `editId`."""
 

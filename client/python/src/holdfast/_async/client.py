@@ -11,6 +11,7 @@ from holdfast._async.holds import AsyncHolds
 from holdfast._async.ledger import AsyncLedger
 from holdfast._async.orders import AsyncOrders
 from holdfast._async.stock import AsyncStock
+from holdfast._async.stores import AsyncStores
 from holdfast._async.subscriptions import AsyncSubscriptions
 from holdfast._async.transfers import AsyncTransfers
 from holdfast._core import settings
@@ -19,7 +20,14 @@ from holdfast._io.backends import AsyncBackend
 
 
 class AsyncClient(
-    AsyncStock, AsyncCatalog, AsyncHolds, AsyncOrders, AsyncTransfers, AsyncLedger, AsyncSubscriptions
+    AsyncStock,
+    AsyncCatalog,
+    AsyncStores,
+    AsyncHolds,
+    AsyncOrders,
+    AsyncTransfers,
+    AsyncLedger,
+    AsyncSubscriptions,
 ):
     """A client for one cluster. Create one and share it; it connects at the first request.
 

@@ -15,11 +15,21 @@ from holdfast._sync.holds import Holds
 from holdfast._sync.ledger import Ledger
 from holdfast._sync.orders import Orders
 from holdfast._sync.stock import Stock
+from holdfast._sync.stores import Stores
 from holdfast._sync.subscriptions import Subscriptions
 from holdfast._sync.transfers import Transfers
 
 
-class Client(Stock, Catalog, Holds, Orders, Transfers, Ledger, Subscriptions):
+class Client(
+    Stock,
+    Catalog,
+    Stores,
+    Holds,
+    Orders,
+    Transfers,
+    Ledger,
+    Subscriptions,
+):
     """A client for one cluster. Create one and share it; it connects at the first request.
 
     Every typed write takes effect once. Its idempotency key and its missing ids are generated before the
