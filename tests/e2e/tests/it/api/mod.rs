@@ -10,6 +10,7 @@ pub mod client_ids;
 pub mod feed;
 pub mod feed_orders;
 pub mod fulfillment;
+pub mod heartbeats;
 pub mod json_bodies;
 pub mod late_facts;
 pub mod lists;

@@ -2,6 +2,8 @@
 //! covers the audit log and rate limits.
 
 use holdfast_api::access::{Access, NODE, Need, SYNC, Scope};
+use holdfast_api::routes::StoreListRoute;
+use holdfast_e2e::compat::json::assert_contains;
 use holdfast_e2e::{ADMIN_KEY, Cluster, Http, HttpResponse, Issuer, Node, OrderService, Sync, eventually};
 use holdfast_model::Role;
 use reqwest::Method;
@@ -110,6 +112,9 @@ fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
         "/transfers/{transferId}" => json!({"expectedAt": "2099-01-05T08:00:00Z"}),
         "/transfers/{transferId}/close" => json!({"reason": "lost"}),
+        "/stores/{storeId}/heartbeat" if method == "POST" => {
+            json!({"completeThrough": "2099-01-05T08:00:00Z"})
+        }
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),
@@ -249,6 +254,17 @@ impl AccessTable<'_> {
         });
         line.push(match access.scope {
             Scope::NoStore => "–".to_owned(),
+            // This list has no `storeId` parameter. It is filtered to the caller's stores, so S2 must be missing from it.
+            _ if service == "node" && access.path == StoreListRoute::List.access().path => {
+                for store in ["S1", "S2"] {
+                    let heartbeat = body_of("POST", "/stores/{storeId}/heartbeat", 0);
+                    self.http.post(&format!("/stores/{store}/heartbeat"), heartbeat).await.expect(200);
+                }
+                let scoped = self.http.with_key(Some(&callers.for_role(role).only_s1));
+                let page = scoped.get(access.path).await.expect(200).body;
+                assert_contains(&route, &json!([{"storeId": "S1"}]), &page["stores"]);
+                "–".to_owned()
+            }
             _ => self.call(access, Some(&callers.for_role(role).only_s1), 1).await,
         });
         let refused = line[4..].iter().all(|result| ["forbidden", "–"].contains(&result.as_str()));
