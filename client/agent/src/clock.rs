@@ -92,7 +92,7 @@ impl Clock {
         (state.boot_ms, state.is_synchronised, state.is_fresh) = (time_ms - uptime_ms(), true, true);
     }
 
-    /// What to store for the next process, unless the time is only the wall clock's.
+    /// The anchor to store for the next process, unless the time is only the wall clock's.
     pub fn anchor(&self) -> Option<Anchor> {
         self.is_synchronised().then(|| Anchor::at(self.now_ms()))
     }

@@ -91,7 +91,7 @@ settings! {
     [value_name = "LEVEL"] log_level: String = "HOLDFAST_AGENT_LOG_LEVEL";
 }
 
-/// What the process was started to do.
+/// The task that the command line selects.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Task {
     Serve,

@@ -160,7 +160,7 @@ fn corrected(occurred_ms: i64, sent_ms: Option<i64>, now: Now) -> i64 {
 pub struct Members(BTreeMap<String, Box<RawValue>>);
 
 impl Members {
-    /// What is not a JSON object has no members.
+    /// A value that is not a JSON object has no members.
     pub fn of(event: &RawValue) -> Self {
         Self(serde_json::from_str(event.get()).unwrap_or_default())
     }

@@ -32,7 +32,7 @@ pub struct Status {
     lag_ms: Option<u64>,
     clock_error_ms: Option<i64>,
     duplicate_agents: bool,
-    /// What an operator must look at, in words.
+    /// Descriptions of the conditions that need an operator.
     problems: Vec<String>,
     sources: BTreeMap<String, SourceStatus>,
 }

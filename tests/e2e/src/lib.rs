@@ -3,6 +3,7 @@
 //! Each node gets a temporary directory and a random address in 127.0.0.0/8, so that concurrent tests can all use the default ports.
 //! No process outlives its test: a node exits when its standard input closes.
 
+pub mod agent;
 mod axe;
 mod broker;
 mod browser;
@@ -28,6 +29,7 @@ mod mock_server;
 mod nats_operator;
 mod node;
 mod order;
+mod postgres;
 mod receiver;
 mod refunder;
 mod service;
@@ -37,6 +39,7 @@ mod small_disk;
 mod stream;
 mod sync;
 
+pub use agent::Agent;
 pub use axe::axe_findings;
 pub use broker::{Broker, KafkaMock, NatsServer, Published, RabbitMqServer};
 pub use browser::Browser;
@@ -57,6 +60,7 @@ pub use link::Link;
 pub use mirror::{Mirror, balances};
 pub use node::{Node, binary};
 pub use order::OrderService;
+pub use postgres::Postgres;
 pub use receiver::{Behaviour, Receiver};
 pub use refunder::Refunder;
 pub use service::Service;

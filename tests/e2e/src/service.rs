@@ -1,4 +1,4 @@
-//! Process management shared by the order and sync services.
+//! Process management shared by the order service, the sync service and the store agent.
 
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
@@ -9,7 +9,7 @@ use tokio::process::{Child, Command};
 use crate::node::{own_address, peak_memory_bytes};
 use crate::{Certificates, Cluster, Http, WAIT_LIMIT, binary, eventually};
 
-/// An order or sync service: its address, directory and, while it runs, its process.
+/// A service or an agent: its address, directory and, while it runs, its process.
 pub struct Service {
     /// The address of the service's HTTP API.
     pub address: String,
@@ -20,6 +20,8 @@ pub struct Service {
     executable: Option<PathBuf>,
     /// The flag that names the directory.
     dir_flag: &'static str,
+    /// A command prefix, such as `nsenter`, under which the service runs.
+    wrapper: Vec<String>,
     endpoints: String,
     flags: Vec<String>,
     /// The CA that the service's HTTP clients trust, if the service uses TLS.
@@ -55,6 +57,7 @@ impl Service {
             program,
             executable: None,
             dir_flag,
+            wrapper: Vec::new(),
             endpoints: nodes.join(","),
             flags: flags.iter().map(|&flag| flag.to_owned()).collect(),
             ca: None,
@@ -66,6 +69,16 @@ impl Service {
     /// Uses the executable in the directory `bin`, such as a released one, from the next start on.
     pub fn run_from(&mut self, bin: &Path) {
         self.executable = Some(bin.join(self.program));
+    }
+
+    /// Prefixes the service's command line with `wrapper`, from its next start on. The wrapper must exec the service.
+    pub fn run_inside(&mut self, wrapper: Vec<String>) {
+        self.wrapper = wrapper;
+    }
+
+    /// Uses the nodes at these HTTP addresses from the next start on.
+    pub fn connect_to(&mut self, nodes: &[String]) {
+        self.endpoints = nodes.join(",");
     }
 
     /// Returns an HTTP client of this service.
@@ -102,7 +115,10 @@ impl Service {
         assert!(self.child.is_none(), "the service is already running");
         let output = std::fs::File::options().create(true).append(true).open(self.output_path());
         let file_setting = format!("{}_CONFIG", self.program.to_uppercase().replace('-', "_"));
-        let child = Command::new(self.executable.clone().unwrap_or_else(|| binary(self.program)))
+        let executable = self.executable.clone().unwrap_or_else(|| binary(self.program));
+        let mut line = self.wrapper.iter().map(PathBuf::from).chain([executable]);
+        let child = Command::new(line.next().expect("a program"))
+            .args(line)
             .args(["--http", &self.address, "--endpoints", &self.endpoints, self.dir_flag])
             .arg(&self.dir)
             .arg("--stop-when-stdin-closes")

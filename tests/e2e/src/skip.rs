@@ -18,6 +18,8 @@ pub enum Requirement {
     Axe,
     /// A message broker's program, whose Debian package has the same name.
     Broker(&'static str),
+    /// A PostgreSQL server and its client.
+    Postgres,
     /// The S3 mock, which `scripts/moto` installs.
     S3Mock,
     /// Prometheus's checker, which `scripts/promtool` installs.
@@ -41,6 +43,7 @@ impl Requirement {
             Self::Broker(program) => return (program, format!("apt-get install {program}")),
             Self::Browser => ("browser", "apt-get install chromium chromium-driver"),
             Self::Axe => ("axe", "install npm, then run scripts/axe"),
+            Self::Postgres => ("postgres", "apt-get install postgresql"),
             Self::S3Mock => ("s3-mock", "install python3 with venv, then run scripts/moto"),
             Self::Promtool => ("promtool", "put promtool on the PATH, or run scripts/promtool on Debian"),
             Self::Fuse => ("fuse", "run as root on a machine with /dev/fuse"),

@@ -1,7 +1,7 @@
 //! Reads the cluster's time and epoch, and tells it how complete the store's events are. `deliver` calls it.
 
 use holdfast_api::time::{self, rfc3339};
-use holdfast_api::{Epoch, Heartbeat, MAX_SILENT_AFTER_SECONDS};
+use holdfast_api::{Epoch, ErrorCode, Heartbeat, MAX_SILENT_AFTER_SECONDS};
 use holdfast_sdk::Error;
 use holdfast_sdk::model::{Reference, UtcMillis};
 use tokio::time::Instant;
@@ -43,8 +43,9 @@ pub fn agent_id() -> String {
 /// Sets the clock, and returns the cluster's epoch. If that is not the one in which events were delivered, delivery starts anew.
 pub async fn contact(app: &App) -> Result<Epoch, String> {
     let started = Instant::now();
-    let status = app.client.store_status(&app.config.store).await.map_err(|error| match error.code() {
-        Some(holdfast_api::ErrorCode::UnknownRoute) => {
+    let status = app.client.store_status(&app.config.store).await.map_err(|error| match error.problem() {
+        // With authentication, a route that the server lacks needs the admin role.
+        Some(problem) if problem.code == ErrorCode::UnknownRoute || problem.more.contains_key("role") => {
             "the cluster's release has no store agents; upgrade it, and check that --endpoints names its nodes".to_owned()
         }
         _ => text(error),

@@ -30,7 +30,7 @@ const MEMBERS: [&str; 14] = [
     "voidsEventId",
     "lines",
 ];
-/// What a value of the `type` column can stand for.
+/// The types that a value of the `type` column can stand for.
 const TYPES: [&str; 8] = ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "FULFILLMENT", "VOID", "SKIP"];
 
 pub struct MappingSettings {

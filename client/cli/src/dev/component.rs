@@ -18,7 +18,7 @@ pub enum Component {
 
 impl Component {
     pub const SERVICES: [Self; 2] = [Self::Order, Self::Sync];
-    /// What `--agent` adds.
+    /// The components that `--agent` adds.
     pub const STORE: [Self; 2] = [Self::Link, Self::Agent];
 
     pub fn is_node(self) -> bool {

@@ -19,7 +19,7 @@ pub struct Confirmation {
     dry_run: bool,
 }
 
-/// What a command will delete.
+/// The data that a command will delete.
 #[derive(Debug, Default)]
 pub struct Loss {
     /// One sentence for each kind of record.

@@ -29,7 +29,7 @@ const MISSING_VALUES: [&str; 12] = [
     "<na>",
     "\\n",
 ];
-/// What a total row has in place of the IDs that it sums over.
+/// The labels that a total row has in place of the IDs that it sums over.
 pub const ALL_LABELS: [&str; 9] = [
     "all",
     "(all)",

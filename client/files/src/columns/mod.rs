@@ -105,8 +105,8 @@ pub enum StockOutcome {
 pub struct StockLine {
     /// The line on which the record starts, counted from 1.
     pub line: u64,
-    /// What the record holds.
+    /// The record's contents.
     pub outcome: StockOutcome,
-    /// What the record says about its item. Only the record's first result has this.
+    /// The record's catalog fields. Only the record's first result has this.
     pub catalog: Option<CatalogLine>,
 }

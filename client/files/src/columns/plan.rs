@@ -38,7 +38,7 @@ const UNCARRIED: [(&str, &[&str], &str); 3] = [
         "import creates no transfers, so announce any that this cluster lacks (holdfast transfer expect)",
     ),
 ];
-/// What a column's key may have before or after the name of a state.
+/// The words that a column's key may have before or after the name of a state.
 const STATE_AFFIXES: [&str; 6] = ["", "qty", "quantity", "units", "stock", "noteditable"];
 
 /// A column of units that an import cannot carry over.

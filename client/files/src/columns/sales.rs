@@ -53,7 +53,7 @@ pub enum SaleOutcome {
     Rejected {
         /// The basket's ID, if the record is complete and the ID is valid.
         basket: Option<String>,
-        /// What is wrong with the record.
+        /// The reason why the record is invalid.
         reason: String,
     },
 }

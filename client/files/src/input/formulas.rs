@@ -11,11 +11,11 @@ use super::workbook_limits::corrupt;
 /// The most formulas without a value that a sheet may have, which bounds the memory for their positions at 64 MiB.
 const MAX_UNCALCULATED: usize = 1 << 23;
 
-/// What is wrong with such a cell, and what to do. It completes a sentence that starts with the column.
+/// The error and the remedy for such a cell. It completes a sentence that starts with the column.
 pub const UNCALCULATED: &str =
     "is a formula without a calculated value; recalculate the workbook in a spreadsheet program and save it";
 
-/// What the XML of a workbook says about its formulas.
+/// The state of a workbook's formulas, from its XML.
 #[derive(Clone, Copy, Default)]
 pub struct Formulas {
     is_present: bool,

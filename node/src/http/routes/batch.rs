@@ -60,9 +60,7 @@ enum Encoding {
 
 impl Encoding {
     fn of(parts: &Parts) -> Result<Self, Problem> {
-        // Unlike a read, this route ignores unknown parameters, as it did before it had any.
-        let value =
-            |name| parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix(name));
+        let value = |name| parameter(parts, name);
         let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
         let binary = match value("details=") {
             None | Some("false") => Self::Released,
@@ -72,6 +70,11 @@ impl Encoding {
         };
         Ok(if is_octets(&parts.headers) { binary } else { Self::Json })
     }
+}
+
+/// The value after `prefix` in the query. Unlike a read, this route ignores unknown parameters, as it did before it had any.
+fn parameter<'a>(parts: &'a Parts, prefix: &str) -> Option<&'a str> {
+    parts.uri.query().unwrap_or_default().split('&').find_map(|pair| pair.strip_prefix(prefix))
 }
 
 async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
@@ -115,8 +118,11 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
 /// Waits until no other background batch is running, if this is one. However many stores deliver a backlog at once, another write
 /// then queues behind at most one of their batches.
 async fn background_turn<'a>(app: &'a App, parts: &Parts) -> Result<Option<MutexGuard<'a, ()>>, Problem> {
-    let is_background =
-        parts.uri.query().unwrap_or_default().split('&').any(|pair| pair == "background=true");
+    let is_background = match parameter(parts, "background=") {
+        None | Some("false") => false,
+        Some("true") => true,
+        Some(other) => return Err(malformed(format!("background must be true or false, got {other:?}"))),
+    };
     if !is_background || !app.replica().leads() {
         return Ok(None);
     }

@@ -1,5 +1,6 @@
 //! End-to-end tests with real processes.
 
+mod agent;
 mod api;
 mod cli;
 mod compatibility;

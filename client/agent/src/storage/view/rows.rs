@@ -113,7 +113,7 @@ impl LocalRow {
     }
 }
 
-/// What one transfer or expected delivery has in transit to the store.
+/// The units that one transfer or expected delivery has in transit to the store.
 pub struct InTransit {
     pub item: String,
     pub transfer: String,

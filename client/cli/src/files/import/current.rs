@@ -27,7 +27,7 @@ pub struct CurrentRow {
     pub has_moved: bool,
 }
 
-/// What the cluster has of a file's rows and stores.
+/// The cluster's current state of a file's rows and stores.
 pub struct CurrentRows {
     /// The rows, by their position in the file's table. It stays empty if none of them exists.
     rows: Vec<Option<CurrentRow>>,

@@ -10,7 +10,7 @@ use holdfast_model::{Code, ItemId, ItemName, Quantity};
 pub(super) use self::columns::{CatalogColumns, KIT};
 pub(super) use self::reader::CatalogReader;
 
-/// What one record says about an item's catalog entry.
+/// The part of an item's catalog entry that one record states.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CatalogLine {
     /// The item.

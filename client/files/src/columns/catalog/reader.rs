@@ -14,7 +14,7 @@ use crate::columns::source::Source;
 use crate::columns::warnings::quoted;
 use crate::input::{CellKind, UNCALCULATED};
 
-/// What shops call the variant of a product that has only one.
+/// The placeholder names for the variant of a product that has only one.
 const ONLY_VARIANT: [&str; 3] = ["", "Default Title", "Regular"];
 
 /// Remembers what exports leave out of the further records of a product or a kit.
