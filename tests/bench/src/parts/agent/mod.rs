@@ -22,7 +22,7 @@ use crate::process::cpu_micros;
 use crate::room::RunConfig;
 use crate::rounds::{Sample, Series, print_sample};
 
-/// Servers count as idle once they use less than a quarter of a core for this long.
+/// Servers count as idle once each uses less than a quarter of a core for this long.
 const IDLE_PERIOD: Duration = Duration::from_millis(200);
 /// How long a measurement waits for idle servers before it starts anyway.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -136,11 +136,12 @@ fn record(figures: &mut Figures, name: &str, unit: &'static str, sample: Sample)
 
 /// Waits until the processes have finished what an earlier measurement left them: following the feed, or taking a snapshot.
 async fn until_idle(pids: &[u32]) {
-    let (began, used) = (Instant::now(), || pids.iter().copied().map(cpu_micros).sum::<u64>());
+    let (began, used) = (Instant::now(), || pids.iter().copied().map(cpu_micros).collect::<Vec<u64>>());
     while began.elapsed() < IDLE_TIMEOUT {
         let before = used();
         tokio::time::sleep(IDLE_PERIOD).await;
-        if Duration::from_micros(used().saturating_sub(before)) < IDLE_PERIOD / 4 {
+        let most = used().into_iter().zip(before).map(|(after, before)| after.saturating_sub(before)).max();
+        if Duration::from_micros(most.unwrap_or_default()) < IDLE_PERIOD / 4 {
             return;
         }
     }
