@@ -10,10 +10,8 @@ use serde::{Deserialize, Serialize};
 
 /// The clock waits out a correction of up to this much instead of going back, which could reorder a sale and a count.
 const MAX_HELD_BACK_MS: i64 = 5000;
-/// A response that took longer than this says too little about the time, unless nothing better is known.
-const MAX_ROUND_TRIP: Duration = Duration::from_secs(2);
-/// The most that is added for a response's way back. A longer round trip was spent on retries, which precede the reading.
-const MAX_RETURN_TRIP_MS: i64 = 100;
+/// A response that took longer than this only bounds the time, because it is unknown when within it the cluster read its clock.
+const MAX_ROUND_TRIP: Duration = Duration::from_millis(500);
 
 /// Identifies this boot of the machine. It is empty where the system does not tell.
 static BOOT: LazyLock<String> =
@@ -50,8 +48,6 @@ struct State {
     last_ms: i64,
     /// Whether the time comes from the cluster, in this process or an earlier one.
     is_synchronised: bool,
-    /// Whether this process has read the cluster's time.
-    is_fresh: bool,
 }
 
 impl Clock {
@@ -60,7 +56,7 @@ impl Clock {
         let now = Anchor::at(0);
         let time_ms = anchor.map_or(now.wall_ms, |anchor| anchor.time_at(&now)).max(floor_ms);
         let (boot_ms, is_synchronised) = (time_ms - now.uptime_ms, anchor.is_some());
-        Self(Mutex::new(State { boot_ms, last_ms: floor_ms, is_synchronised, is_fresh: false }))
+        Self(Mutex::new(State { boot_ms, last_ms: floor_ms, is_synchronised }))
     }
 
     /// The time in milliseconds since the Unix epoch.
@@ -79,17 +75,17 @@ impl Clock {
         self.0.lock().is_synchronised
     }
 
-    /// Adopts the time in a response that has just arrived.
+    /// Adopts the time in a response that has just arrived. The clock then runs slightly behind the cluster's. If it ran ahead, the
+    /// cluster would date a fresh event by its arrival, and could place it after a later count.
     pub fn synchronise(&self, cluster_ms: i64, round_trip: Duration) {
         let mut state = self.0.lock();
-        if round_trip > MAX_ROUND_TRIP && state.is_fresh {
-            return;
-        }
-        let time_ms = cluster_ms + (millis(round_trip) / 2).min(MAX_RETURN_TRIP_MS);
+        let latest_ms = cluster_ms + if round_trip > MAX_ROUND_TRIP { millis(round_trip) } else { 0 };
+        let own_ms = state.boot_ms + uptime_ms();
+        let time_ms = if (cluster_ms..=latest_ms).contains(&own_ms) { own_ms } else { cluster_ms };
         if state.last_ms - time_ms > MAX_HELD_BACK_MS {
             state.last_ms = time_ms;
         }
-        (state.boot_ms, state.is_synchronised, state.is_fresh) = (time_ms - uptime_ms(), true, true);
+        (state.boot_ms, state.is_synchronised) = (time_ms - uptime_ms(), true);
     }
 
     /// The anchor to store for the next process, unless the time is only the wall clock's.
@@ -150,6 +146,9 @@ mod tests {
         let clock = Clock::resume(None, 0);
         let first = clock.stamp_ms();
         clock.synchronise(first - 1000, Duration::ZERO);
+        assert!(clock.stamp_ms() > first);
+        // A response that was held up for a minute does not contradict the clock.
+        clock.synchronise(first - 50_000, Duration::from_secs(60));
         assert!(clock.stamp_ms() > first);
         clock.synchronise(first - HOUR_MS, Duration::ZERO);
         assert!(clock.stamp_ms() < first - HOUR_MS / 2);

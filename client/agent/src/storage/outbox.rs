@@ -10,7 +10,7 @@ use holdfast_sdk::model::StoreId;
 use rusqlite::{Connection, OptionalExtension, params};
 
 use super::entry::{self, Entry};
-use super::{FORMAT, connect, corrupt, is_corrupt};
+use super::{FORMAT, connect, corrupt, failure, files_of, is_corrupt};
 
 const SCHEMA: &str = "
     CREATE INDEX events_by_id ON events (event_id, fingerprint);
@@ -75,6 +75,11 @@ impl Outbox {
         // SQLite would delete the log of an empty database.
         if acknowledged > 0 && !self.path.metadata().is_ok_and(|file| file.len() > 0) {
             return Err(corrupt("the file is missing or empty".to_owned()));
+        }
+        // A process that was killed before its fsync leaves events whose retry would be acknowledged without one.
+        for file in files_of(&self.path) {
+            let synced = std::fs::File::open(file).and_then(|file| file.sync_all());
+            synced.map_err(|error| failure(rusqlite::ffi::SQLITE_IOERR_FSYNC, error.to_string()))?;
         }
         let connection = Self::create(&self.path, store, 0)?;
         let owner;
