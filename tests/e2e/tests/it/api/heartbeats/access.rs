@@ -100,23 +100,23 @@ async fn an_invalid_heartbeat_is_refused_with_its_cause_and_changes_nothing() {
     let node = cluster.leader_http().await;
     let sync = Sync::start(&cluster, &[]).await;
     let faults = [
-        ("completeThrough", Value::Null),
-        ("completeThrough", json!("yesterday")),
-        ("completeThrough", json!("2026-01-01T00:00:00")),
-        ("silentAfterSeconds", json!(0)),
-        ("silentAfterSeconds", json!(366 * 86_400 + 1)),
-        ("silentAfterSeconds", json!(u64::MAX)),
-        ("backlog", json!(-1)),
-        ("backlog", json!(1_u64 << 53)),
-        ("agentId", json!("a".repeat(1000))),
-        ("silentAfter", json!(60)),
+        ("completeThrough", Value::Null, "expected a string"),
+        ("completeThrough", json!("yesterday"), "completeThrough must be RFC 3339"),
+        ("completeThrough", json!("2026-01-01T00:00:00"), "completeThrough must be RFC 3339"),
+        ("silentAfterSeconds", json!(0), "silentAfterSeconds must be 1 to"),
+        ("silentAfterSeconds", json!(366 * 86_400 + 1), "silentAfterSeconds must be 1 to"),
+        ("silentAfterSeconds", json!(u64::MAX), "silentAfterSeconds must be 1 to"),
+        ("backlog", json!(-1), "-1"),
+        ("backlog", json!(1_u64 << 53), "backlog must be at most"),
+        ("agentId", json!("a".repeat(1000)), "bytes"),
+        ("silentAfter", json!(60), "silentAfter"),
     ];
     for http in [&node, &sync.http()] {
-        for (member, value) in faults.clone() {
+        for (member, value, cause) in faults.clone() {
             let mut body = current(60);
             body[member] = value;
             let refused = http.post("/stores/S1/heartbeat", body).await.expect_problem(400, "malformed");
-            assert!(refused.text.contains(member), "{member}: {}", refused.text);
+            assert!(refused.text.contains(cause), "{member}: {}", refused.text);
         }
         for body in [json!({}), json!([])] {
             http.post("/stores/S1/heartbeat", body).await.expect_problem(400, "malformed");
@@ -137,9 +137,10 @@ async fn concurrent_background_batches_are_each_applied_once() {
     let mut cluster = Cluster::start(3).await;
     let nodes = [cluster.leader_http().await, cluster.follower_http().await];
     stock(&nodes[0], &["S1"]).await;
+    let occurred_at = &current(60)["completeThrough"];
     // Each batch is sent twice, once to each node.
     let responses = join_all((0..40_usize).map(|index| {
-        let sale = json!({"itemId": "A", "qty": 1, "eventId": format!("sale-{}", index / 2)});
+        let sale = json!({"itemId": "A", "qty": 1, "eventId": format!("sale-{}", index / 2), "occurredAt": occurred_at});
         nodes[index % 2].post("/batch?background=true", batch_of("sale", "S1", sale))
     }))
     .await;
