@@ -41,7 +41,7 @@ struct Inner {
     backups: Arc<Semaphore>,
     audit_turn: Arc<tokio::sync::Mutex<()>>,
     catalog_search_turn: Arc<tokio::sync::Mutex<()>>,
-    background_turn: tokio::sync::Mutex<()>,
+    background_turn: Arc<tokio::sync::Mutex<()>>,
     last_backup: LastBackup,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
@@ -83,7 +83,7 @@ impl App {
             backups,
             audit_turn: Arc::default(),
             catalog_search_turn: Arc::default(),
-            background_turn: tokio::sync::Mutex::default(),
+            background_turn: Arc::default(),
             last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
@@ -198,8 +198,8 @@ impl App {
     }
 
     /// The lock that lets only one background batch run at a time.
-    pub(crate) fn background_turn(&self) -> &tokio::sync::Mutex<()> {
-        &self.0.background_turn
+    pub(crate) fn background_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
+        Arc::clone(&self.0.background_turn)
     }
 
     /// The admission state that limits each store to its share of the dead-letter queue.

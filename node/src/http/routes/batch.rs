@@ -15,15 +15,13 @@ use holdfast_model::{
     Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, codec, encode_released_replies,
     encode_replies, encode_version_6_replies,
 };
-use tokio::sync::MutexGuard;
-use tokio::time::timeout;
 
 use super::calls::calls;
 use crate::auth::Principal;
 use crate::http::App;
 use crate::http::reply::EndedHolds;
 use crate::http::write::idempotency::{KeyText, Submission};
-use crate::http::write::{BufferedRequest, execute_all, is_octets};
+use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
@@ -81,13 +79,16 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let max_bytes = if is_octets(request.headers()) { MAX_COMPACT_BYTES } else { MAX_BATCH_BYTES };
     let buffered = BufferedRequest::read(&app, request, max_bytes).await?;
     let encoding = Encoding::of(&buffered.parts)?;
-    let _turn = background_turn(&app, &buffered.parts).await?;
+    let mut turn = background_turn(&app, &buffered.parts).await?;
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
         Encoding::Released | Encoding::Version6 | Encoding::Current => {
             without_marker(decode_compact(&buffered.body)?)?
         }
     };
+    if let Some(turn) = &mut turn {
+        turn.commands = commands.len();
+    }
     check_batchable(&commands, is_atomic)?;
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
@@ -115,9 +116,8 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     Ok(execute_all(&app, &buffered, submission, |submitted, ended| respond(submitted.replies, ended)).await)
 }
 
-/// Waits until no other background batch is running, if this is one. However many stores deliver a backlog at once, another write
-/// then queues behind at most one of their batches.
-async fn background_turn<'a>(app: &'a App, parts: &Parts) -> Result<Option<MutexGuard<'a, ()>>, Problem> {
+/// Waits for the turn of a background batch on the leader.
+async fn background_turn(app: &App, parts: &Parts) -> Result<Option<BackgroundTurn>, Problem> {
     let is_background = match parameter(parts, "background=") {
         None | Some("false") => false,
         Some("true") => true,
@@ -126,10 +126,7 @@ async fn background_turn<'a>(app: &'a App, parts: &Parts) -> Result<Option<Mutex
     if !is_background || !app.replica().leads() {
         return Ok(None);
     }
-    // The other half of the time is left for the batch itself.
-    let turn = timeout(app.request_timeout() / 2, app.background_turn().lock()).await;
-    turn.map(Some)
-        .map_err(|_| Problem::new(ErrorCode::Overloaded, "too many background batches are waiting; retry"))
+    BackgroundTurn::take(app).await.map(Some)
 }
 
 /// Removes the marker from the start of a binary batch, and returns whether there was one.

@@ -6,6 +6,7 @@
 mod admin;
 mod admission;
 mod attempt;
+mod background;
 mod count_lookup;
 mod dead_letter_share;
 mod execute;
@@ -18,6 +19,7 @@ mod retention_floor;
 mod unicode_ids;
 mod withheld;
 
+pub use background::BackgroundTurn;
 pub use execute::{administer, execute, execute_all};
 pub use idempotency::keyed;
 pub use request::{BufferedRequest, MAX_BODY_BYTES, is_octets};
