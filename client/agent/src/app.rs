@@ -34,6 +34,8 @@ pub struct Shared {
     pub sources: Mutex<BTreeMap<String, SourceStatus>>,
     /// The cluster's position at the last contact.
     pub position: watch::Sender<Option<ClusterPosition>>,
+    /// Whether a backlog is being delivered.
+    pub is_draining: watch::Sender<bool>,
     /// Wakes the delivery task.
     pub has_news: Notify,
     /// Set to the reason when the agent cannot go on.

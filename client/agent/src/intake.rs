@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use holdfast_api::{Epoch, Problem, time};
+use holdfast_api::{Problem, time};
 use holdfast_http::response::malformed;
 use holdfast_metrics::add;
 use holdfast_sdk::model::{StoreId, UtcMillis, fingerprint};
@@ -20,8 +20,8 @@ use crate::storage::{Entry, Report, View, Warning};
 /// The most of an invalid event that its dead letter keeps, in bytes. The cluster refuses very large letters.
 const MAX_FAULT_BYTES: usize = 64 << 10;
 /// An event without `sentAt` that is dated further ahead than this gets the time of its arrival. The cluster would otherwise date it
-/// by its delivery, which may be days later.
-const MAX_AHEAD_MS: i64 = 60_000;
+/// by its delivery, which may be days later. The margin covers the error of the agent's own clock.
+const MAX_AHEAD_MS: i64 = 2000;
 
 pub enum Input {
     Event(Box<RawValue>),
@@ -129,12 +129,12 @@ fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Resu
     if is_changed {
         members.set("occurredAt", &time::rfc3339(UtcMillis(occurred_ms)));
     }
-    let mut basis: Option<Epoch> = None;
+    let mut basis = None;
     if let Some(report) = Report::of(as_sent.get()).filter(Report::is_count_without_basis)
-        && let Ok(Some((epoch, seq))) = view.count_basis(&report, occurred_ms)
+        && let Ok(Some(seen)) = view.count_basis(&report, occurred_ms)
     {
-        members.set("asOfSeq", &seq);
-        (basis, is_changed) = (Some(epoch), true);
+        members.set("asOfSeq", &seen.seq);
+        (basis, is_changed) = (Some(seen.to_text()), true);
     }
     Ok(Entry {
         number: 0,
@@ -143,7 +143,7 @@ fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Resu
         accepted_ms: now.ms,
         body: if is_changed { members.to_event().get().to_owned() } else { event.get().to_owned() },
         fault: None,
-        basis: basis.map(|epoch| epoch.as_str().to_owned()),
+        basis,
     })
 }
 
@@ -176,7 +176,7 @@ impl Members {
         time::parse_member("sentAt", text.as_deref())
     }
 
-    fn set(&mut self, name: &str, value: &impl Serialize) {
+    pub fn set(&mut self, name: &str, value: &impl Serialize) {
         self.0.insert(name.to_owned(), to_raw_value(value).expect("a time and a number are JSON"));
     }
 
@@ -199,6 +199,7 @@ mod tests {
         assert_eq!(corrected(now.ms, Some(978_307_200_000), now), now.ms);
         assert_eq!(corrected(now.ms - hour, None, now), now.ms - hour);
         assert_eq!(corrected(now.ms + hour, None, now), now.ms);
+        assert_eq!(corrected(now.ms + 30_000, None, now), now.ms);
         assert_eq!(corrected(now.ms + hour, None, Now { is_synchronised: false, ..now }), now.ms + hour);
     }
 }

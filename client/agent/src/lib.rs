@@ -24,5 +24,5 @@ mod sources;
 mod storage;
 
 pub use config::Config;
-pub use link::{BATCH_EVENTS, is_backlog};
+pub use link::{BatchSize, is_backlog};
 pub use run::{run, run_command};

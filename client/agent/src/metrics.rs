@@ -53,6 +53,8 @@ impl Status {
             link.deferral
                 .filter(|_| deferred > 0)
                 .map(|why| format!("{deferred} events wait for a retry: {why}")),
+            view.has_no_rows()
+                .then(|| format!("the cluster has no rows for store {}; check --store", app.config.store)),
             link.has_duplicate.then(|| "another agent reports for this store".to_owned()),
         ];
         let of_sources = sources

@@ -105,6 +105,7 @@ fn build(config: Config) -> Result<App, String> {
         link: Mutex::default(),
         sources: Mutex::default(),
         position: watch::Sender::new(None),
+        is_draining: watch::Sender::new(false),
         has_news: Notify::new(),
         fatal: watch::Sender::new(None),
         counters: Default::default(),

@@ -1,26 +1,22 @@
 //! Sends some entries of the outbox to the cluster, and tells what became of each.
 
-use holdfast_api::{BatchCommand, Epoch, ErrorCode, Problem};
+use holdfast_api::{Epoch, ErrorCode, Problem};
 use holdfast_metrics::one;
-use holdfast_sdk::model::Refusal;
 use holdfast_service::events::{self, Destination, EventStatus};
 use holdfast_service::letters::{self, Letter};
 use holdfast_service::of_cluster;
 use serde_json::value::RawValue;
 
+use super::restored_counts;
 use crate::app::App;
-use crate::intake::Members;
-use crate::storage::Entry;
-
-/// The most events in one request. A checkout may wait for one such batch of one store, so it is kept small.
-pub const BATCH_EVENTS: usize = 250;
+use crate::storage::{Entry, Report};
 
 /// A store has at most this many events at a time while it is in step with the cluster: a few baskets.
 const MAX_LIVE_EVENTS: usize = 50;
 /// How much of an event is kept if the cluster refuses its whole dead letter as too large, in bytes.
 const TRUNCATED_LETTER_BYTES: usize = 256;
 
-/// Whether a batch of this many events gives way to the cluster's other writes.
+/// Whether a store with this many undelivered events gives way to the cluster's other writes.
 #[must_use]
 pub const fn is_backlog(events: usize) -> bool {
     events > MAX_LIVE_EVENTS
@@ -34,20 +30,32 @@ pub struct Sent {
     pub deferred: Vec<(u64, i64)>,
 }
 
-/// Sends `entries` to a cluster whose history is `epoch`.
+/// Sends `entries` to a cluster whose history is `epoch`. `later` is the number of events that wait behind them.
 ///
 /// # Errors
 /// If the outcome is unknown or the whole request was refused. All of the entries must then be sent again.
-pub async fn send(app: &App, entries: &[Entry], epoch: &Epoch) -> Result<Sent, Problem> {
+pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> Result<Sent, Problem> {
     let (store, client) = (&app.config.store, &app.client);
-    let to = Destination { store, client, letters: client, is_backlog: is_backlog(entries.len()) };
+    let to = Destination {
+        store,
+        client,
+        letters: client,
+        is_backlog: is_backlog(entries.len().saturating_add(later)),
+    };
     let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
     for entry in entries {
         match (&entry.fault, RawValue::from_string(entry.body.clone())) {
             (Some(reason), _) => faults.push((entry, reason.clone())),
             (None, Ok(body)) => {
-                let is_stale = entry.basis.as_ref().is_some_and(|basis| basis != epoch.as_str());
-                bodies.push(if is_stale { count_in_new_epoch(app, body).await? } else { body });
+                // A void in the same batch uses up the count's id, so the count must not go ahead of it.
+                let voids =
+                    |other: &Entry| Report::of(&other.body).is_some_and(|other| other.voids(&entry.event_id));
+                bodies.push(match entry.count_basis() {
+                    Some(basis) if basis.epoch != *epoch && !entries.iter().any(voids) => {
+                        restored_counts::rebase(app, body, &basis).await?
+                    }
+                    _ => body,
+                });
                 valid.push(entry);
             }
             // The placeholder that a repair leaves for a delivered event.
@@ -100,16 +108,4 @@ async fn keep_letter(app: &App, body: &[u8], reason: &str) -> Result<Result<(), 
         }
     }
     Ok(kept)
-}
-
-/// The form in which to send a count whose `asOfSeq` belongs to an earlier history, in which that number meant other movements. The
-/// count goes without it, unless the cluster already has it with it.
-async fn count_in_new_epoch(app: &App, count: Box<RawValue>) -> Result<Box<RawValue>, Problem> {
-    let mut members = Members::of(&count);
-    members.remove("asOfSeq");
-    let without = members.to_event();
-    let Ok(command) = events::command(&app.config.store, &without) else { return Ok(count) };
-    let replies =
-        app.client.batch(vec![BatchCommand { command, idempotency_key: None }]).await.map_err(of_cluster)?;
-    Ok(if replies.iter().any(|reply| reply.result == Err(Refusal::EventExists)) { count } else { without })
 }

@@ -7,7 +7,8 @@ use std::time::Duration;
 use holdfast_api::{Epoch, Problem};
 use tokio::time::{Instant, timeout_at};
 
-use super::batch::{self, BATCH_EVENTS};
+use super::batch;
+use super::batch_size::BatchSize;
 use super::heartbeat::{self, Completeness};
 use super::{pause_after_failure, text};
 use crate::app::App;
@@ -21,10 +22,11 @@ const DAY_MS: i64 = 86_400_000;
 
 pub async fn run(app: App) {
     let mut courier =
-        Courier { app: &app, batch_events: BATCH_EVENTS, tidy_at: Instant::now(), retried_through: 0 };
+        Courier { app: &app, batch_size: BatchSize::default(), tidy_at: Instant::now(), retried_through: 0 };
     let agent_id = heartbeat::agent_id();
     loop {
         let Err(error) = courier.deliver(&agent_id).await;
+        app.is_draining.send_replace(false);
         if app.link.lock().error.replace(error.clone()).is_none() {
             tracing::warn!(
                 error,
@@ -38,8 +40,7 @@ pub async fn run(app: App) {
 
 struct Courier<'a> {
     app: &'a App,
-    /// The size of the next batch. It shrinks after a failure, in case a slow link or too many late counts caused that.
-    batch_events: usize,
+    batch_size: BatchSize,
     tidy_at: Instant,
     /// The last deferred event that was retried. Retries take turns, so that none is starved.
     retried_through: u64,
@@ -49,7 +50,9 @@ impl Courier<'_> {
     /// Delivers until something fails.
     async fn deliver(&mut self, agent_id: &str) -> Result<Infallible, String> {
         let (app, interval) = (self.app, self.app.config.heartbeat);
+        let started = Instant::now();
         let mut epoch = heartbeat::contact(app).await?;
+        self.batch_size.note_reconnect(started.elapsed());
         // A short backlog goes before the first heartbeat, which would otherwise make the store silent for a moment.
         let (mut heartbeat_at, mut owes_all_clear) = (Instant::now() + interval, true);
         loop {
@@ -77,7 +80,7 @@ impl Courier<'_> {
 
     /// Sends the next batch, if there is one, and tells how complete the store's events are afterwards.
     async fn send_next(&mut self, epoch: &Epoch) -> Result<Completeness, String> {
-        let (app, limit) = (self.app, self.batch_events);
+        let (app, limit) = (self.app, self.batch_size.events());
         // The sources come first: what they have read by now is in the outbox below.
         let mut completeness = Completeness::of_sources(app);
         let (entries, unread, read_ms, is_corrupt) = app
@@ -98,8 +101,11 @@ impl Courier<'_> {
             })
             .await?;
         let last = entries.last().map(|last| (last.number, last.accepted_ms));
-        let sent =
-            if entries.is_empty() { batch::Sent::default() } else { self.send(&entries, epoch).await? };
+        let sent = if entries.is_empty() {
+            batch::Sent::default()
+        } else {
+            self.send(&entries, unread, epoch).await?
+        };
         let (deferred, oldest_deferred_ms) = app
             .blocking(move |app| {
                 let mut view = app.view.lock();
@@ -117,20 +123,24 @@ impl Courier<'_> {
         completeness.limit_to(sent_through_ms);
         completeness.limit_to(oldest_deferred_ms.map_or(i64::MAX, |accepted_ms| accepted_ms - 1));
         completeness.backlog += unread + deferred;
+        app.is_draining.send_replace(last.is_some() && unread > 0);
         completeness.is_idle = last.is_none() || (unread == 0 && !is_corrupt);
         Ok(completeness)
     }
 
-    async fn send(&mut self, entries: &[Entry], epoch: &Epoch) -> Result<batch::Sent, String> {
-        let sent = batch::send(self.app, entries, epoch).await;
-        self.batch_events =
-            if sent.is_ok() { 2 * self.batch_events } else { self.batch_events / 2 }.clamp(1, BATCH_EVENTS);
+    async fn send(&mut self, entries: &[Entry], later: u64, epoch: &Epoch) -> Result<batch::Sent, String> {
+        let started = Instant::now();
+        let sent = batch::send(self.app, entries, later.try_into().unwrap_or(usize::MAX), epoch).await;
+        match sent {
+            Ok(_) => self.batch_size.note_success(entries.len(), started.elapsed()),
+            Err(_) => self.batch_size.note_failure(),
+        }
         sent.map_err(|problem: Problem| problem.detail)
     }
 
     /// Sends one batch of the events that the cluster could not take before.
     async fn retry_deferred(&mut self, epoch: &Epoch) -> Result<(), String> {
-        let (after, limit) = (self.retried_through, self.batch_events);
+        let (after, limit) = (self.retried_through, self.batch_size.events());
         let read = move |app: &App| {
             let mut outbox = app.outbox.lock();
             let view = app.view.lock();
@@ -146,7 +156,7 @@ impl Courier<'_> {
         if entries.is_empty() {
             return Ok(());
         }
-        let sent = self.send(&entries, epoch).await?;
+        let sent = self.send(&entries, 0, epoch).await?;
         let update = move |view: &mut crate::storage::View| {
             view.note(|state| {
                 entries.iter().for_each(|entry| _ = state.delivery.deferred.remove(&entry.number));

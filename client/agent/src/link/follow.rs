@@ -1,5 +1,7 @@
 //! Keeps the view's rows current: loads a snapshot of the store, and then follows its feed.
 
+use std::time::Duration;
+
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_api::{Cursor, Record, time};
 use holdfast_sdk::{FeedError, FeedEvent, FeedFilter};
@@ -10,6 +12,9 @@ use crate::storage::Copy;
 
 /// The most rows or movements in one transaction, which bounds how long a till waits for the view.
 const RECORDS_AT_ONCE: usize = 2000;
+/// How long each transaction gives way to the delivery of a backlog. Writing the store's own movements takes twice as long as
+/// delivering them, and look-ups are right without them.
+const MAX_DRAIN_WAIT: Duration = Duration::from_secs(3);
 
 pub async fn run(app: App) {
     first_contact(&app).await;
@@ -83,6 +88,9 @@ async fn follow(app: &App, after: Cursor) -> Result<(), String> {
             app.with_view(move |view| view.apply_feed(movements, cursor, now_ms, current_at_ms))
                 .await
                 .map_err(text)?;
+            // The feed goes on after a timeout too.
+            let _ =
+                tokio::time::timeout(MAX_DRAIN_WAIT, app.is_draining.subscribe().wait_for(|is| !is)).await;
         }
         match failure {
             None => {}

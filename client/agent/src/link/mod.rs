@@ -1,16 +1,19 @@
 //! The tasks that talk to the cluster. None of them blocks a till, and each retries for ever.
 
 mod batch;
+mod batch_size;
 mod copies;
 mod deliver;
 mod follow;
 mod heartbeat;
+mod restored_counts;
 
 use std::time::Duration;
 
 use tokio::task::JoinSet;
 
-pub use self::batch::{BATCH_EVENTS, is_backlog};
+pub use self::batch::is_backlog;
+pub use self::batch_size::BatchSize;
 use crate::app::App;
 
 /// The longest pause after a failure. It is random, so that the stores of a chain do not all return at the same instant.

@@ -84,6 +84,7 @@ struct Table {
     since: Option<toml::Value>,
     time_zone: Option<String>,
     time_format: Option<String>,
+    decimal_mark: Option<char>,
     event_id_prefix: Option<String>,
     #[serde(default)]
     columns: BTreeMap<String, Columns>,
@@ -154,6 +155,7 @@ impl Table {
             since: self.since.map(|since| since.as_str().map_or_else(|| since.to_string(), str::to_owned)),
             time_zone: self.time_zone,
             time_format: self.time_format,
+            decimal_mark: self.decimal_mark,
             event_id_prefix: self.event_id_prefix.unwrap_or_default(),
             columns: columns.collect(),
             types: self.types,

@@ -3,9 +3,14 @@
 //! Ids are drawn before their transactions commit, so a row can appear after one with a higher id. The reader therefore keeps a
 //! *floor*, above which it reads everything again and again. The floor rises to an id only once that id has been known for the
 //! overlap, and the transactions that were open at the time have ended.
+//!
+//! A new row at or below the floor would never be read. It is noticed by its time, and stops the source for good: the till has
+//! reused its ids, or `start_after` is too high.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
 
 use super::config::{Database, Server, Source};
 use super::mapping::{Fields, field};
@@ -20,6 +25,17 @@ const MAX_REREAD_PAUSE: Duration = Duration::from_secs(120);
 /// The part of the source under which the floor is stored.
 const FLOOR: &str = "";
 
+#[derive(Clone, Serialize, Deserialize)]
+struct Floor {
+    id: i64,
+    /// The latest time among the last rows up to `id`, when the floor was set.
+    latest_ms: Option<i64>,
+    /// Whether `id` is the `start_after` of the settings, which may still be corrected.
+    is_start: bool,
+    /// The id of a row that appeared at or below the floor.
+    missed_id: Option<i64>,
+}
+
 /// A candidate for the next floor.
 struct Mark {
     id: i64,
@@ -32,7 +48,7 @@ pub struct Reader<'a> {
     database: &'a Database,
     connection: Option<postgres::Connection>,
     /// The floor and the highest id that has been read, once the floor has been loaded.
-    range: Option<(i64, i64)>,
+    range: Option<(Floor, i64)>,
     mark: Option<Mark>,
     reread_at: Instant,
 }
@@ -43,46 +59,56 @@ impl<'a> Reader<'a> {
     }
 
     pub async fn poll(&mut self, app: &App) -> Result<(), String> {
-        let name = self.source.name.clone();
-        let (floor, highest) = match self.range {
+        let (mut floor, highest) = match self.range.clone() {
             Some(range) => range,
             None => {
-                let name = name.clone();
-                let stored = app
-                    .with_view(move |view| view.source_position(&name, FLOOR))
-                    .await
-                    .map_err(view_error)?;
-                let floor = stored.unwrap_or(i64::MIN).max(self.database.start_after);
-                *self.range.insert((floor, floor))
+                let floor = self.load_floor(app).await?;
+                self.range.insert((floor.clone(), floor.id)).clone()
             }
         };
+        if floor.missed_id.is_none() {
+            floor.missed_id = self.missed_row(&floor).await?;
+            if floor.missed_id.is_some() {
+                self.store_floor(app, &floor).await?;
+                self.range = Some((floor.clone(), highest));
+            }
+        }
+        if let Some(id) = floor.missed_id {
+            let advice = if floor.is_start { "correct start_after, or if" } else { "if" };
+            return Err(format!(
+                "row {id} is new, but only ids above {} are read; {advice} the till has reused its ids, give the source a new name and a since",
+                floor.id
+            ));
+        }
         let started = Instant::now();
         if started < self.reread_at {
             self.range = Some((floor, self.read_after(app, highest).await?));
             return Ok(());
         }
-        self.check_ids_have_not_restarted(floor).await?;
         let open = self.open_transactions().await?;
         let is_ripe = |mark: &Mark| {
             mark.at.elapsed() >= self.database.overlap && mark.open_transactions.is_disjoint(&open)
         };
-        let next_floor = self.mark.as_ref().filter(|mark| is_ripe(mark)).map(|mark| mark.id);
-        let highest = self.read_after(app, floor).await?;
-        if let Some(id) = next_floor {
-            app.with_view(move |view| view.set_source_position(&name, FLOOR, &id))
-                .await
-                .map_err(view_error)?;
+        let next_floor = match self.mark.as_ref().filter(|mark| is_ripe(mark)).map(|mark| mark.id) {
+            Some(id) => Some(self.floor_at(id, false).await?),
+            None => None,
+        };
+        let highest = self.read_after(app, floor.id).await?;
+        if let Some(next) = next_floor {
+            let latest_ms = next.latest_ms.or(floor.latest_ms);
+            floor = Floor { latest_ms, ..next };
+            self.store_floor(app, &floor).await?;
             self.mark = None;
         }
-        let floor = next_floor.unwrap_or(floor);
-        if self.mark.is_none() && highest > floor {
+        if self.mark.is_none() && highest > floor.id {
             self.mark = Some(Mark {
                 id: highest,
                 at: Instant::now(),
                 open_transactions: self.open_transactions().await?,
             });
         }
-        self.range = Some((floor, highest.max(floor)));
+        let highest = highest.max(floor.id);
+        self.range = Some((floor, highest));
         self.reread_at = Instant::now() + (started.elapsed() * REREAD_PAUSE_FACTOR).min(MAX_REREAD_PAUSE);
         Ok(())
     }
@@ -90,7 +116,6 @@ impl<'a> Reader<'a> {
     /// The first events, of which there may be more than `wanted`.
     pub async fn preview(&mut self, wanted: usize) -> Result<Vec<Input>, String> {
         let (mut inputs, mut after) = (Vec::new(), self.database.start_after);
-        self.check_ids_have_not_restarted(after).await?;
         while inputs.len() < wanted
             && let Some((page, last)) = self.page_after(after).await?
         {
@@ -133,17 +158,48 @@ impl<'a> Reader<'a> {
         Ok(ids.last().map(|last| (inputs, *last)))
     }
 
-    /// New rows below the floor would never be read, as after the till's database was replaced.
-    async fn check_ids_have_not_restarted(&mut self, floor: i64) -> Result<(), String> {
-        let rows =
-            self.select(format!("SELECT max(id) AS id FROM (\n{}\n) AS source", self.database.query)).await?;
-        match rows.first().map(id_of).transpose()?.flatten() {
-            // A `start_after` may name a row that the query leaves out.
-            Some(highest) if highest < floor && floor > self.database.start_after => Err(format!(
-                "the highest id is {highest}, but rows up to {floor} have been read; if the ids have started again, give the source a new name"
-            )),
-            _ => Ok(()),
+    async fn load_floor(&mut self, app: &App) -> Result<Floor, String> {
+        let (name, start) = (self.source.name.clone(), self.database.start_after);
+        let stored = app
+            .with_view(move |view| view.source_position::<Floor>(&name, FLOOR))
+            .await
+            .map_err(view_error)?;
+        if let Some(floor) = stored.filter(|floor| floor.id == start || (floor.id > start && !floor.is_start))
+        {
+            return Ok(floor);
         }
+        let floor = self.floor_at(start, true).await?;
+        self.store_floor(app, &floor).await?;
+        Ok(floor)
+    }
+
+    async fn store_floor(&self, app: &App, floor: &Floor) -> Result<(), String> {
+        let (name, floor) = (self.source.name.clone(), floor.clone());
+        app.with_view(move |view| view.set_source_position(&name, FLOOR, &floor)).await.map_err(view_error)
+    }
+
+    async fn floor_at(&mut self, id: i64, is_start: bool) -> Result<Floor, String> {
+        let rows = self.last_rows_through(id, PAGE_ROWS).await?;
+        let times: Vec<i64> = rows.iter().filter_map(|row| self.source.mapping.occurred_ms(row)).collect();
+        // Times that cannot be read point to a mistake in the settings. Once that is corrected, these rows must not look new.
+        let latest_ms = times.iter().copied().max().or((!rows.is_empty()).then_some(i64::MAX));
+        Ok(Floor { id, latest_ms, is_start, missed_id: None })
+    }
+
+    /// The last row up to the floor, if it is later than the rows that were there when the floor was set.
+    async fn missed_row(&mut self, floor: &Floor) -> Result<Option<i64>, String> {
+        match self.last_rows_through(floor.id, 1).await?.first() {
+            Some(last) if self.source.mapping.occurred_ms(last) > floor.latest_ms => id_of(last),
+            _ => Ok(None),
+        }
+    }
+
+    async fn last_rows_through(&mut self, id: i64, limit: usize) -> Result<Vec<Fields>, String> {
+        let query = &self.database.query;
+        self.select(format!(
+            "SELECT * FROM (\n{query}\n) AS source WHERE id <= {id} ORDER BY id DESC LIMIT {limit}"
+        ))
+        .await
     }
 
     /// The ids of the transactions that have written something and not yet ended. SQLite commits in the order of writing.

@@ -1,28 +1,26 @@
-//! Reads events from the CSV and JSON Lines files in a folder. A file may grow, be replaced or be copied: a row's event id does not
-//! depend on where it stands.
+//! Watches a folder of CSV and JSON Lines files, and reads what is new. A file may grow, be replaced or be copied.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
 use std::time::{Instant, SystemTime};
 
-use holdfast_files::{Record, Table};
-use holdfast_http::json::without_bom;
+use holdfast_api::time;
+use holdfast_sdk::model::UtcMillis;
+use holdfast_service::events;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::value::to_raw_value;
 use xxhash_rust::xxh3::{Xxh3, xxh3_128};
 
 use super::config::{Folder, Source};
-use super::mapping::Fields;
+use super::file::{MAX_LINE_BYTES, for_each_row};
 use super::{store, view_error};
 use crate::app::App;
 use crate::intake::Input;
 
 /// The number of rows that are stored with one fsync.
 const ROWS_AT_ONCE: usize = 1000;
-/// The longest line of JSON, in bytes. It bounds the memory that a file without line ends takes.
-const MAX_LINE_BYTES: u64 = 1 << 20;
 
 /// The size and the modification time of a file.
 type Version = (u64, Option<SystemTime>);
@@ -34,6 +32,8 @@ struct Position {
     /// The hash of those bytes, which tells a file that has grown from one that was replaced.
     hash: u64,
     rows: u64,
+    /// The event of a last row without a line end. It is voided if the row turns out to have been incomplete.
+    open_event: Option<String>,
 }
 
 struct Watched {
@@ -89,7 +89,9 @@ impl Reader {
             app.view.lock().source_position(&source.name, name).map_err(view_error)?.unwrap_or_default();
         let hash_of = |path: &Path, bytes| hash_of_start(path, bytes).map_err(|error| error.to_string());
         let has_grown = known.bytes <= bytes && hash_of(&path, known.bytes)? == known.hash;
-        if bytes == 0 || (has_grown && known.bytes == bytes) {
+        // The whole lines of a file may end before an open row that has been read.
+        let is_read = known.bytes >= bytes && hash_of(&path, known.bytes)? == known.hash;
+        if bytes == 0 || is_read {
             return Ok(());
         }
         let copy = app.config.dir.join(format!("source-{}.tmp", source.name));
@@ -100,25 +102,51 @@ impl Reader {
                 return Err("the file was shortened while it was read".to_owned());
             }
             let skipped = if has_grown { known.rows } else { 0 };
-            let (mut rows, mut inputs) = (0, Vec::new());
+            let (mut rows, mut inputs, mut last_event) = (0, Vec::new(), None);
             for_each_row(source, &self.folder, (name, &copy), &mut |input| {
                 rows += 1;
+                if rows > skipped {
+                    last_event = input.as_ref().and_then(event_id);
+                }
+                if let Some(open) = known.open_event.as_ref().filter(|_| has_grown && rows == skipped + 1)
+                    && last_event.as_ref() != Some(open)
+                {
+                    inputs.push(void(source, open, app.clock.now_ms()));
+                }
                 inputs.extend(input.filter(|_| rows > skipped));
-                if inputs.len() == ROWS_AT_ONCE {
+                if inputs.len() >= ROWS_AT_ONCE {
                     store(app, &source.name, std::mem::take(&mut inputs))?;
                 }
                 Ok(true)
             })?;
             store(app, &source.name, inputs)?;
             // A last row without a line end is read again, in case it has grown.
-            let rows = rows - u64::from(rows > 0 && whole_lines(&copy, bytes) < bytes);
-            let position = Position { bytes, hash: hash_of(&copy, bytes)?, rows };
+            let is_open = rows > 0 && whole_lines(&copy, bytes) < bytes;
+            let (rows, open_event) = (rows - u64::from(is_open), last_event.filter(|_| is_open));
+            let position = Position { bytes, hash: hash_of(&copy, bytes)?, rows, open_event };
             app.view.lock().set_source_position(&source.name, name, &position).map_err(view_error)
         });
         // A copy that stays is overwritten by the next one.
         let _ = std::fs::remove_file(&copy);
         result.map_err(|error| error.replace(&format!("{}: ", copy.display()), ""))
     }
+}
+
+fn event_id(input: &Input) -> Option<String> {
+    match input {
+        Input::Event(event) => events::id_of(event),
+        Input::Invalid { .. } => None,
+    }
+}
+
+fn void(source: &Source, event_id: &str, now_ms: i64) -> Input {
+    let void = serde_json::json!({
+        "eventId": format!("{}-{:032x}-void", source.name, xxh3_128(event_id.as_bytes())),
+        "occurredAt": time::rfc3339(UtcMillis(now_ms)),
+        "type": "VOID",
+        "voidsEventId": event_id,
+    });
+    Input::Event(to_raw_value(&void).expect("a value is JSON"))
 }
 
 /// The first `limit` events of the folder.
@@ -178,89 +206,4 @@ fn hash_of_start(path: &Path, bytes: u64) -> std::io::Result<u64> {
             length => reader.consume(length),
         }
     }
-}
-
-/// Takes the event of one row, or `None` for a row that is skipped, and tells whether to go on.
-type Visit<'a> = &'a mut dyn FnMut(Option<Input>) -> Result<bool, String>;
-
-fn for_each_row(
-    source: &Source,
-    folder: &Folder,
-    (name, path): (&str, &Path),
-    visit: Visit<'_>,
-) -> Result<(), String> {
-    let mut occurrences: HashMap<u64, u32> = HashMap::new();
-    // Equal rows of one file are separate sales, so the id counts them.
-    let mut id_of = |content: &str| {
-        let hash =
-            xxh3_128(format!("{}\n{content}", if folder.file_name_in_id { name } else { "" }).as_bytes());
-        let occurrence = occurrences.entry((hash >> 64) as u64).and_modify(|count| *count += 1).or_insert(1);
-        format!("{}-{hash:032x}-{occurrence}", source.name)
-    };
-    let mut visit_row = |row: Result<Fields, (String, String)>| {
-        visit(match row {
-            Ok(fields) => {
-                source.mapping.input(&fields, || id_of(&serde_json::to_string(&fields).unwrap_or_default()))
-            }
-            Err((text, reason)) => Some(Input::Invalid {
-                text: serde_json::json!({"eventId": id_of(&text), "row": text}).to_string(),
-                reason,
-            }),
-        })
-    };
-    let mut reader = BufReader::new(File::open(path).map_err(|error| error.to_string())?);
-    let is_json = without_bom(reader.fill_buf().map_err(|error| error.to_string())?)
-        .trim_ascii_start()
-        .starts_with(b"{");
-    if is_json || [".jsonl", ".ndjson"].iter().any(|suffix| name.to_lowercase().ends_with(suffix)) {
-        read_json_lines(reader, &mut visit_row)
-    } else {
-        read_table(source, folder, path, &mut visit_row)
-    }
-}
-
-/// Takes a row, or its text and the reason why it cannot be read, and tells whether to go on.
-type VisitRow<'a> = &'a mut dyn FnMut(Result<Fields, (String, String)>) -> Result<bool, String>;
-
-fn read_json_lines(mut reader: impl BufRead, visit: VisitRow<'_>) -> Result<(), String> {
-    let mut line = Vec::new();
-    loop {
-        line.clear();
-        match reader
-            .by_ref()
-            .take(MAX_LINE_BYTES)
-            .read_until(b'\n', &mut line)
-            .map_err(|error| error.to_string())? as u64
-        {
-            0 => return Ok(()),
-            MAX_LINE_BYTES => return Err(format!("a line has more than {MAX_LINE_BYTES} bytes")),
-            _ => {}
-        }
-        let text = without_bom(&line).trim_ascii();
-        let invalid = |error| {
-            (String::from_utf8_lossy(text).into_owned(), format!("the line is no JSON object: {error}"))
-        };
-        if !text.is_empty() && !visit(serde_json::from_slice(text).map_err(invalid))? {
-            return Ok(());
-        }
-    }
-}
-
-fn read_table(source: &Source, folder: &Folder, path: &Path, visit: VisitRow<'_>) -> Result<(), String> {
-    let is_header = |names: &[String]| source.mapping.check_columns(names).is_ok();
-    let table = Table::open(path, &folder.format, &is_header, &indicatif::ProgressBar::hidden());
-    let (mut table, mut record) = (table.map_err(|error| error.to_string())?, Record::default());
-    source.mapping.check_columns(table.header())?;
-    while table.next(&mut record).map_err(|error| error.to_string())? {
-        let cells = table.header().iter().enumerate().map(|(index, name)| {
-            (name.clone(), record.cell(index).map_or(Value::Null, |cell| cell.text.into()))
-        });
-        let row = record
-            .problem()
-            .map_or_else(|| Ok(cells.collect()), |problem| Err((record.text(), problem.to_owned())));
-        if !visit(row)? {
-            break;
-        }
-    }
-    Ok(())
 }

@@ -32,11 +32,14 @@ const MEMBERS: [&str; 14] = [
 ];
 /// The types that a value of the `type` column can stand for.
 const TYPES: [&str; 8] = ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "FULFILLMENT", "VOID", "SKIP"];
+/// A row that is dated this long before `since`, which is ten years, comes from a clock that was reset.
+const RESET_CLOCK_MS: i64 = 3653 * 86_400_000;
 
 pub struct MappingSettings {
     pub since: Option<String>,
     pub time_zone: Option<String>,
     pub time_format: Option<String>,
+    pub decimal_mark: Option<char>,
     pub event_id_prefix: String,
     pub columns: BTreeMap<String, Vec<String>>,
     pub types: BTreeMap<String, String>,
@@ -52,6 +55,7 @@ pub struct Mapping {
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
     times: TimeReader,
+    decimal_mark: Option<char>,
     since: Option<Timestamp>,
     event_id_prefix: String,
 }
@@ -90,6 +94,9 @@ impl Mapping {
         if let Some(unknown) = settings.types.values().find(|kind| !TYPES.contains(&kind.as_str())) {
             return Err(format!("types has {unknown:?}; expected {}", TYPES.join(", ")));
         }
+        if let Some(mark) = settings.decimal_mark.filter(|mark| !matches!(mark, '.' | ',')) {
+            return Err(format!("decimal_mark must be a dot or a comma, got {mark:?}"));
+        }
         let zone = settings.time_zone.as_deref().map(time_zone).transpose()?;
         let since = settings.since.map(|text| TimeReader { zone: zone.clone(), format: None }.read(&text));
         Ok(Self {
@@ -98,6 +105,7 @@ impl Mapping {
             types: settings.types,
             only: settings.only,
             times: TimeReader { zone, format: settings.time_format },
+            decimal_mark: settings.decimal_mark,
             since: since.transpose().map_err(|error| format!("since: {error}"))?,
             event_id_prefix: settings.event_id_prefix,
         })
@@ -148,6 +156,21 @@ impl Mapping {
         Some(parts.join(separator)).filter(|text| !text.is_empty())
     }
 
+    /// A value that is a number in its source has a dot for its decimals, whatever the till's texts have.
+    fn quantity(&self, fields: &Fields, member: &str) -> Option<Result<i64, String>> {
+        let is_number =
+            self.columns[member].iter().all(|column| field(fields, column).is_some_and(Value::is_number));
+        Some(quantity(
+            &self.text(fields, member, " ")?,
+            if is_number { Some('.') } else { self.decimal_mark },
+        ))
+    }
+
+    /// The time of a row, if it can be read.
+    pub fn occurred_ms(&self, fields: &Fields) -> Option<i64> {
+        self.times.read(&self.text(fields, "occurredAt", " ")?).ok().map(Timestamp::as_millisecond)
+    }
+
     fn event(&self, fields: &Fields, id: &str) -> Result<Option<Fields>, String> {
         let text = |member| self.text(fields, member, " ");
         let mut kind = match text("type") {
@@ -158,19 +181,27 @@ impl Mapping {
             return Ok(None);
         }
         let occurred_at = self.times.read(&text("occurredAt").ok_or("the row has no occurredAt")?)?;
-        if self.since.is_some_and(|since| occurred_at < since) {
-            return Ok(None);
+        match self.since.map(|since| since.as_millisecond() - occurred_at.as_millisecond()) {
+            Some(RESET_CLOCK_MS..) => {
+                return Err(format!(
+                    "the row is dated {occurred_at}, over ten years before since; was the till's clock reset?"
+                ));
+            }
+            Some(1..) => return Ok(None),
+            _ => {}
         }
         if !TYPES.contains(&kind.as_str()) {
+            let kind = text("type").unwrap_or(kind);
             return Err(format!("the type {kind:?} is unknown; add it to the source's types"));
         }
         let mut event = Fields::new();
-        match (kind.as_str(), text("counted").filter(|_| kind == "COUNT").or_else(|| text("qty"))) {
+        let counted = self.quantity(fields, "counted").filter(|_| kind == "COUNT");
+        match (kind.as_str(), counted.or_else(|| self.quantity(fields, "qty"))) {
             ("VOID" | "FULFILLMENT", _) => {}
             (_, None) => return Err("the row has no qty".to_owned()),
-            ("COUNT", Some(counted)) => _ = event.insert("counted".into(), quantity(&counted)?.into()),
+            ("COUNT", Some(counted)) => _ = event.insert("counted".into(), counted?.into()),
             (_, Some(qty)) => {
-                let qty = quantity(&qty)?;
+                let qty = qty?;
                 match kind.as_str() {
                     _ if qty == 0 => return Ok(None),
                     "SALE" | "RETURN" if qty < 0 => kind = "RETURN".to_owned(),
@@ -222,8 +253,8 @@ impl Mapping {
         let item =
             ["itemId", "code"].into_iter().find_map(|member| Some((member, self.text(fields, member, " ")?)));
         let ((member, item), qty) =
-            item.zip(self.text(fields, "qty", " ")).ok_or("a FULFILLMENT needs lines, or an item and qty")?;
-        Ok(serde_json::json!([{member: item, "qty": quantity(&qty)?}]))
+            item.zip(self.quantity(fields, "qty")).ok_or("a FULFILLMENT needs lines, or an item and qty")?;
+        Ok(serde_json::json!([{member: item, "qty": qty?}]))
     }
 }
 
@@ -242,6 +273,7 @@ mod tests {
             since: Some("2027-01-05 09:00:00".to_owned()),
             time_zone: Some("Europe/Berlin".to_owned()),
             time_format: None,
+            decimal_mark: None,
             event_id_prefix: String::new(),
             columns: columns
                 .map(|(member, columns)| (member.into(), columns.into_iter().map(Into::into).collect()))
@@ -290,7 +322,9 @@ mod tests {
     fn an_invalid_row_says_why() {
         for (changes, part) in [
             (json!({"QTY": 0.5}), "whole number"),
-            (json!({"kind": "X"}), "types"),
+            (json!({"kind": "x"}), "\"x\" is unknown"),
+            (json!({"QTY": "1.000"}), "decimal_mark"),
+            (json!({"day": "2001-01-01"}), "clock reset"),
             (json!({"kind": "WASTE", "QTY": -1}), "quantity -1"),
             (json!({"time": null}), "occurredAt"),
         ] {

@@ -5,6 +5,7 @@
 
 mod config;
 mod database;
+mod file;
 mod folder;
 mod mapping;
 mod postgres;
@@ -13,6 +14,7 @@ mod values;
 
 use std::fmt::Write;
 
+use holdfast_sdk::model::StoreId;
 use tokio::task::JoinSet;
 
 use self::config::Origin;
@@ -22,6 +24,7 @@ use crate::intake::{Input, accept};
 
 /// The number of events that a preview shows of each source.
 const PREVIEW_EVENTS: usize = 10;
+const ALL_INVALID: &str = "no row is a valid event, so check the source's settings";
 
 pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
     for source in &app.config.sources {
@@ -88,9 +91,10 @@ fn store(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
         return Ok(());
     }
     if app.view.lock().source_position::<bool>(source, HAS_WORKED).map_err(view_error)?.is_none() {
-        let faults: Option<Vec<String>> = inputs.iter().map(|input| fault(app, input)).collect();
+        let faults: Option<Vec<String>> =
+            inputs.iter().map(|input| fault(&app.config.store, input)).collect();
         if let Some(faults) = faults {
-            return Err(format!("no row is a valid event, so check the source's settings: {}", faults[0]));
+            return Err(format!("{ALL_INVALID}: {}", faults[0]));
         }
         app.view.lock().set_source_position(source, HAS_WORKED, &true).map_err(view_error)?;
     }
@@ -101,9 +105,9 @@ fn store(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
     Ok(())
 }
 
-fn fault(app: &App, input: &Input) -> Option<String> {
+fn fault(store: &StoreId, input: &Input) -> Option<String> {
     match input {
-        Input::Event(event) => crate::intake::check(&app.config.store, event).err(),
+        Input::Event(event) => crate::intake::check(store, event).err(),
         Input::Invalid { reason, .. } => Some(reason.clone()),
     }
 }
@@ -113,7 +117,7 @@ fn view_error(error: rusqlite::Error) -> String {
 }
 
 /// Describes the first events that each source would produce if it had never been read.
-pub async fn preview(store: &holdfast_sdk::model::StoreId, sources: &[Source]) -> Result<String, String> {
+pub async fn preview(store: &StoreId, sources: &[Source]) -> Result<String, String> {
     if sources.is_empty() {
         return Err("--preview needs --sources".to_owned());
     }
@@ -126,8 +130,12 @@ pub async fn preview(store: &holdfast_sdk::model::StoreId, sources: &[Source]) -
             }
         };
         let inputs = inputs.map_err(|error| format!("source {}: {error}", source.name))?;
-        let mut lines =
-            vec![format!("source {}:{}", source.name, if inputs.is_empty() { " no events yet" } else { "" })];
+        let faults: Option<Vec<String>> = inputs.iter().map(|input| fault(store, input)).collect();
+        if let Some(first) = faults.as_ref().and_then(|faults| faults.first()) {
+            return Err(format!("source {}: {ALL_INVALID}: {first}", source.name));
+        }
+        let none = " no events; it has no rows, or start_after, since, only and SKIP leave all of them out";
+        let mut lines = vec![format!("source {}:{}", source.name, if inputs.is_empty() { none } else { "" })];
         lines.extend(inputs.iter().take(PREVIEW_EVENTS).map(|input| match input {
             Input::Event(event) => match crate::intake::check(store, event) {
                 Ok(()) => format!("  {event}"),

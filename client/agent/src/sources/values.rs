@@ -57,15 +57,22 @@ fn unknown_format(text: &str) -> String {
     )
 }
 
-/// Reads a whole number, which may have decimal zeros.
-pub fn quantity(text: &str) -> Result<i64, String> {
-    let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, ""));
-    let number = whole.parse().ok().filter(|_| fraction.bytes().all(|digit| digit == b'0'));
-    match number {
-        Some(_) if text.ends_with(",000") => Err(format!("the quantity {text:?} could be in thousands")),
-        Some(number) => Ok(number),
-        None => Err(format!("the quantity {text:?} is not a whole number")),
+/// Reads a whole number, which may have decimal zeros and a minus at either end. With a `decimal_mark`, the other of dot and comma
+/// separates thousands.
+pub fn quantity(text: &str, decimal_mark: Option<char>) -> Result<i64, String> {
+    let not_whole = || format!("the quantity {text:?} is not a whole number");
+    let signed = text.strip_suffix('-').map_or_else(|| text.to_owned(), |digits| format!("-{digits}"));
+    let is_mark = |letter: char| decimal_mark.map_or(matches!(letter, '.' | ','), |mark| letter == mark);
+    let (whole, fraction) = signed.split_once(is_mark).unwrap_or((&signed, ""));
+    let groups: Vec<&str> = whole.split(['.', ',']).collect();
+    if fraction.bytes().any(|digit| digit != b'0') || groups[1..].iter().any(|group| group.len() != 3) {
+        return Err(not_whole());
     }
+    let number: i64 = groups.concat().parse().map_err(|_| not_whole())?;
+    if decimal_mark.is_none() && fraction.len() == 3 && (1..1000).contains(&number.unsigned_abs()) {
+        return Err(format!("the quantity {text:?} could be in thousands; set the source's decimal_mark"));
+    }
+    Ok(number)
 }
 
 #[cfg(test)]
@@ -94,9 +101,17 @@ mod tests {
 
     #[test]
     fn a_quantity_is_whole_and_unambiguous() {
-        assert_eq!(["2", "-2", "2.0", "2.000", "2,00"].map(|text| quantity(text).unwrap()), [2, -2, 2, 2, 2]);
-        for text in ["0.5", "2,000", "1,200", "two", "", "1e3"] {
-            assert!(quantity(text).is_err(), "{text}");
+        assert_eq!(
+            ["2", "-2", "2-", "2.0", "2,00"].map(|text| quantity(text, None).unwrap()),
+            [2, -2, -2, 2, 2]
+        );
+        for text in ["0.5", "2,000", "2.000", "1,200", "two", "", "1e3", "-2-"] {
+            assert!(quantity(text, None).is_err(), "{text}");
         }
+        assert_eq!(
+            ["2,000", "2.000", "1.200,00"].map(|text| quantity(text, Some(',')).unwrap()),
+            [2, 2000, 1200]
+        );
+        assert!(quantity("2.0", Some(',')).is_err());
     }
 }

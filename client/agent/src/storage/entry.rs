@@ -1,6 +1,9 @@
 //! An event as the outbox stores it. The view keeps its copies in the same form.
 
+use holdfast_api::Epoch;
+use holdfast_sdk::model::ItemId;
 use rusqlite::{Connection, Row, params};
+use serde::{Deserialize, Serialize};
 use xxhash_rust::xxh3::Xxh3;
 
 use super::corrupt;
@@ -27,11 +30,31 @@ pub struct Entry {
     pub body: String,
     /// Why the body is no valid event. It is then delivered as a dead letter.
     pub fault: Option<String>,
-    /// For a count to which the agent added `asOfSeq`, the epoch of that number.
+    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`].
     pub basis: Option<String>,
 }
 
+/// What the store had received of an item's row when it counted the item.
+#[derive(Serialize, Deserialize)]
+pub struct CountBasis {
+    pub item: ItemId,
+    pub epoch: Epoch,
+    pub seq: u64,
+    /// The store had every movement that was committed by this time. Unlike `seq`, it keeps its meaning after a restore.
+    pub current_at_ms: i64,
+}
+
+impl CountBasis {
+    pub fn to_text(&self) -> String {
+        serde_json::to_string(self).expect("a basis has only text and numbers")
+    }
+}
+
 impl Entry {
+    pub fn count_basis(&self) -> Option<CountBasis> {
+        serde_json::from_str(self.basis.as_ref()?).ok()
+    }
+
     /// SQLite checks the structure of its pages, but not their contents.
     fn checksum(&self) -> i64 {
         let mut hash = Xxh3::new();

@@ -16,7 +16,7 @@ use holdfast_sdk::model::StoreId;
 use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode};
 
-pub use self::entry::Entry;
+pub use self::entry::{CountBasis, Entry};
 pub use self::outbox::Outbox;
 pub use self::repair::repair;
 pub use self::view::{Copy, InTransit, LocalRow, Report, StockRow, View, Warning};
@@ -53,7 +53,17 @@ pub fn open(dir: &Path, store: &StoreId) -> Result<(Outbox, View), String> {
         view => view,
     };
     let acknowledged = view.as_ref().map_or(0, |view| view.state().derived_through);
-    let mut outbox = Outbox::open(&dir.join(OUTBOX_FILE), store, acknowledged)?;
+    let mut outbox = match Outbox::open(&dir.join(OUTBOX_FILE), store, acknowledged) {
+        Ok(outbox) => outbox,
+        Err(error) if !error.is_unused => return Err(error.message),
+        // Nothing is lost by correcting a mistyped `--store`. The view goes first, because its rows do not name their store.
+        Err(_) => {
+            drop(view);
+            let mut files = files_of(&path).chain(files_of(&dir.join(OUTBOX_FILE)));
+            files.try_for_each(std::fs::remove_file).map_err(|error| unusable(&error))?;
+            return open(dir, store);
+        }
+    };
     let mut view = match (view, outbox.problem()) {
         (Ok(view), _) => view,
         (Err(error), Some(problem)) => return Err(format!("{}, and {}", unusable(&error), problem.detail)),
@@ -131,7 +141,7 @@ fn open_in_place(path: &Path) -> rusqlite::Result<Connection> {
 }
 
 /// The files of a database that exist, its log first.
-fn files_of(database: &Path) -> impl Iterator<Item = PathBuf> {
+fn files_of(database: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     [database.with_extension("db-wal"), database.to_owned()].into_iter().filter(|path| path.exists())
 }
 

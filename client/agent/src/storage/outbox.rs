@@ -22,6 +22,12 @@ const PRUNED_AT_ONCE: u64 = 2000;
 /// The free space with which a disk no longer counts as full. The largest request fits.
 const MIN_FREE_BYTES: u64 = 32 << 20;
 
+pub struct OpenError {
+    pub message: String,
+    /// Whether the outbox was created for another store, and has never had an event.
+    pub is_unused: bool,
+}
+
 pub struct Outbox {
     path: PathBuf,
     /// The connection and its file's inode, or how the outbox is corrupt.
@@ -36,7 +42,7 @@ pub struct Outbox {
 impl Outbox {
     /// Opens the outbox and verifies all of it. It is corrupt if it ends before number `acknowledged`: SQLite takes a corrupt log for
     /// a shorter one.
-    pub fn open(path: &Path, store: &StoreId, acknowledged: u64) -> Result<Self, String> {
+    pub fn open(path: &Path, store: &StoreId, acknowledged: u64) -> Result<Self, OpenError> {
         let mut outbox = Self {
             path: path.to_owned(),
             open: Err(String::new()),
@@ -47,15 +53,21 @@ impl Outbox {
         };
         match outbox.load(store, acknowledged) {
             Ok(owner) if owner == store.as_str() => Ok(outbox),
-            Ok(owner) => Err(format!(
-                "{} has the events of store {owner}, not of {store}; correct --store, or use another --dir",
-                path.display()
-            )),
+            Ok(owner) => Err(OpenError {
+                message: format!(
+                    "{} has the events of store {owner}, not of {store}; correct --store, or use another --dir",
+                    path.display()
+                ),
+                is_unused: outbox.last_number == 0,
+            }),
             Err(error) if is_corrupt(&error) => {
                 outbox.fail(&error);
                 Ok(outbox)
             }
-            Err(error) => Err(format!("{} cannot be used: {error}", path.display())),
+            Err(error) => Err(OpenError {
+                message: format!("{} cannot be used: {error}", path.display()),
+                is_unused: false,
+            }),
         }
     }
 

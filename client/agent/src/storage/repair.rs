@@ -42,7 +42,7 @@ fn repair_if_corrupt(dir: &Path, store: &StoreId) -> Result<String, String> {
     let view = View::open(&dir.join(VIEW_FILE)).ok();
     let acknowledged = view.as_ref().map_or(0, |view| view.state().derived_through);
     let path = dir.join(OUTBOX_FILE);
-    if !Outbox::open(&path, store, acknowledged)?.is_corrupt() {
+    if !Outbox::open(&path, store, acknowledged).map_err(|error| error.message)?.is_corrupt() {
         return Ok("The outbox is intact. Nothing was changed.\n".to_owned());
     }
     rebuild(dir, store, view.as_ref())

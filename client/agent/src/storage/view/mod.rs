@@ -4,6 +4,7 @@ mod catalog;
 mod delivery;
 mod pending;
 mod rows;
+mod warning;
 
 use std::path::Path;
 
@@ -14,8 +15,9 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use self::delivery::Delivery;
-pub use self::pending::{Report, Warning};
+pub use self::pending::Report;
 pub use self::rows::{InTransit, LocalRow, StockRow};
+pub use self::warning::Warning;
 use super::{Entry, connect, entry};
 use crate::clock::Anchor;
 
@@ -43,9 +45,10 @@ impl Copy {
     /// The name and the columns of each table.
     const fn tables(self) -> &'static [(&'static str, &'static str)] {
         match self {
-            Self::Rows => {
-                &[("stock", "item TEXT PRIMARY KEY, json TEXT NOT NULL, changed_ms INTEGER NOT NULL")]
-            }
+            Self::Rows => &[
+                ("stock", "item TEXT PRIMARY KEY, json TEXT NOT NULL, changed_ms INTEGER NOT NULL"),
+                ("counts", "item TEXT PRIMARY KEY, occurred_ms INTEGER NOT NULL"),
+            ],
             Self::Catalog => &[
                 ("catalog", "item TEXT PRIMARY KEY, json TEXT NOT NULL"),
                 ("codes", "code TEXT PRIMARY KEY, item TEXT NOT NULL, qty INTEGER NOT NULL"),

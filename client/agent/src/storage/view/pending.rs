@@ -4,18 +4,20 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use holdfast_api::Epoch;
 use holdfast_api::time::Timestamp;
 use holdfast_sdk::model::{EventId, ItemId, MAX_TOTAL};
 use rusqlite::params;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 use super::View;
 use super::rows::StockRow;
-use crate::storage::{Entry, Outbox};
+use super::warning::Warning;
+use crate::storage::{CountBasis, Entry, Outbox};
 
 /// The number of events that one transaction takes in.
 const EVENTS_AT_ONCE: usize = 2000;
+/// The default of the cluster's `eventWindowMs`.
+const EVENT_WINDOW_MS: i64 = 30 * 86_400_000;
 
 /// The members of a valid event that decide its effect on the shelf.
 #[derive(Deserialize)]
@@ -45,6 +47,15 @@ struct Units {
 impl Report {
     pub fn of(event: &str) -> Option<Self> {
         serde_json::from_str(event).ok()
+    }
+
+    /// The id or code by which the event names its item. It is empty for an event without one.
+    fn item(&self) -> String {
+        self.item_id.as_ref().map(ItemId::to_string).or_else(|| self.code.clone()).unwrap_or_default()
+    }
+
+    pub fn voids(&self, event_id: &str) -> bool {
+        self.voids_event_id.as_ref().is_some_and(|voided| voided.as_str() == event_id)
     }
 
     pub fn is_count_without_basis(&self) -> bool {
@@ -122,33 +133,6 @@ impl Shelf {
     }
 }
 
-/// Something that the person at the till should know. The event is accepted all the same.
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Warning {
-    code: &'static str,
-    item_id: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    qty: Option<u64>,
-    detail: String,
-}
-
-impl Warning {
-    pub const fn is_about_promise(&self) -> bool {
-        self.qty.is_some()
-    }
-
-    fn promised(item_id: String, qty: u64) -> Self {
-        let detail = format!("{qty} of these units of {item_id} are promised to an order");
-        Self { code: "promised_to_order", item_id, qty: Some(qty), detail }
-    }
-
-    fn unknown(item_id: String) -> Self {
-        let detail = format!("the store has no row for {item_id}, so the event may become a dead letter");
-        Self { code: "unknown_item", item_id, qty: None, detail }
-    }
-}
-
 impl View {
     /// Takes in the events that the outbox has and the view lacks. Returns the warnings by event number.
     pub fn catch_up(&mut self, outbox: &mut Outbox) -> rusqlite::Result<BTreeMap<u64, Vec<Warning>>> {
@@ -200,6 +184,11 @@ impl View {
             None => self.changes(&report)?,
         };
         let mut warnings = Vec::new();
+        if is_reused {
+            warnings.push(Warning::reused_id(report.item(), &entry.event_id));
+        } else if report.occurred_at.get().0 < entry.accepted_ms - EVENT_WINDOW_MS {
+            warnings.push(Warning::too_old(report.item()));
+        }
         for (part, (item, change)) in changes.into_iter().enumerate() {
             if !shelves.contains_key(&item) {
                 let shelf = self.feed_row(&item)?.map(|(row, _)| self.shelf(&item, row)).transpose()?;
@@ -311,16 +300,25 @@ impl View {
         changes.sort_unstable_by_key(|(number, change)| {
             (change.occurred_ms, change.effect == Effect::Count, *number)
         });
-        let mut shelf = Shelf { row, events: 0, counted_ms: None };
+        let counted_ms = if changes.is_empty() { None } else { self.counted_ms(item)? };
+        let mut shelf = Shelf { row, events: 0, counted_ms };
         changes.into_iter().for_each(|(_, change)| shelf.apply(change));
         Ok(shelf)
     }
 
-    /// The `asOfSeq` of a count, with its epoch: what the store had received when it counted. It is unknown if the row has moved since.
-    pub fn count_basis(&self, count: &Report, occurred_ms: i64) -> rusqlite::Result<Option<(Epoch, u64)>> {
+    /// What the store had received when it counted. It is unknown if the row has moved since.
+    pub fn count_basis(&self, count: &Report, occurred_ms: i64) -> rusqlite::Result<Option<CountBasis>> {
         let Some((item, _)) = self.changes(count)?.pop() else { return Ok(None) };
         let has_not_moved = self.feed_row(&item)?.is_some_and(|(_, changed_ms)| changed_ms <= occurred_ms);
         let cursor = self.state.cursor.clone().filter(|_| has_not_moved);
-        Ok(cursor.and_then(|cursor| Some((cursor.epoch?, cursor.seq))))
+        let current_at_ms = self.state.current_at_ms;
+        Ok(cursor.and_then(|cursor| {
+            Some(CountBasis {
+                item: ItemId::new(item).ok()?,
+                epoch: cursor.epoch?,
+                seq: cursor.seq,
+                current_at_ms,
+            })
+        }))
     }
 }

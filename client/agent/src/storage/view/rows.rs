@@ -164,6 +164,9 @@ impl View {
                 if let Some(event) = &movement.event_id {
                     view.remove_pending(&item, event)?;
                 }
+                if movement.kind == "COUNTED" && !movement.already_counted {
+                    view.note_count(&item, movement.occurred_at.as_ref().unwrap_or(&movement.at))?;
+                }
                 if let Some(incoming) =
                     movement.incoming.take().filter(|it| it.to_store_id == movement.store_id)
                 {
@@ -193,6 +196,25 @@ impl View {
             view.state.current_at_ms = current_at_ms.unwrap_or(view.state.current_at_ms);
             Ok(())
         })
+    }
+
+    fn note_count(&self, item: &str, occurred_at: &str) -> rusqlite::Result<()> {
+        let Some(at) = holdfast_api::time::parse(occurred_at) else { return Ok(()) };
+        let sql =
+            "INSERT INTO counts VALUES (?1, ?2) ON CONFLICT DO UPDATE SET occurred_ms = max(occurred_ms, ?2)";
+        self.connection.prepare_cached(sql)?.execute(params![item, at.0]).map(drop)
+    }
+
+    /// When the item was last counted, as far as the feed has shown since the rows were loaded.
+    pub(super) fn counted_ms(&self, item: &str) -> rusqlite::Result<Option<i64>> {
+        let mut select = self.connection.prepare_cached("SELECT occurred_ms FROM counts WHERE item = ?")?;
+        select.query_row([item], |row| row.get(0)).optional()
+    }
+
+    /// Whether the rows have been loaded, and there are none.
+    pub fn has_no_rows(&self) -> bool {
+        let has_rows = || self.connection.prepare_cached("SELECT 1 FROM stock")?.exists([]);
+        self.state.cursor.is_some() && has_rows() == Ok(false)
     }
 
     /// A row without the pending events, and the time at which the agent received its last movement.

@@ -2,8 +2,6 @@
 
 use std::time::Instant;
 
-use holdfast_agent::BATCH_EVENTS;
-
 use super::record;
 use super::site::{Link, Route, Site};
 use crate::failure::{Result, fail};
@@ -74,7 +72,7 @@ pub async fn compare(site: &mut Site, events: u64, rounds: usize, figures: &mut 
     figures.compare(&names.drain, DIRECT, Some(Goal::AtLeast(0.7)));
     names.set_goals(figures);
     figures.checks.push(format!(
-        "backlogs went directly in batches of {}, and from the agent in batches of {BATCH_EVENTS}, with one request in flight",
+        "direct backlogs went in batches of {}, with one request in flight, as the agent has",
         figure(POST_EVENTS as f64)
     ));
     Ok(())

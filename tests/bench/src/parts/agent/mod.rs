@@ -12,7 +12,6 @@ mod visibility;
 use std::time::{Duration, Instant};
 
 use clap::{Args, ValueEnum, value_parser};
-use holdfast_agent::BATCH_EVENTS;
 
 use self::fleet::Fleet;
 use self::site::Site;
@@ -70,7 +69,7 @@ struct Sizes {
     stores: usize,
     store_backlog: u64,
     /// The events in one request of a reconnecting store.
-    batch: usize,
+    batch: Option<usize>,
     /// The requests per second of open loops: checkouts, or pairs of a status read and a heartbeat.
     rate: u32,
 }
@@ -85,7 +84,7 @@ impl Sizes {
             large_backlog: options.large_backlog.unwrap_or(size(1_000_000, 10_000)),
             stores: if config.is_quick { 20 } else { 200 },
             store_backlog: options.store_backlog.unwrap_or(size(1000, 500)),
-            batch: options.batch.map_or(BATCH_EVENTS, usize::from),
+            batch: options.batch.map(usize::from),
             rate: if config.is_quick { 200 } else { 1000 },
         }
     }

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_agent::is_backlog;
+use holdfast_agent::{BatchSize, is_backlog};
 use holdfast_sdk::Client;
 use holdfast_sdk::model::StoreId;
 use holdfast_service::events::{self, Destination, EventStatus};
@@ -83,8 +83,9 @@ pub async fn measure(fleet: &mut Fleet, sizes: &Sizes, rounds: usize, figures: &
         figures.compare(CONTROL, ALONE, None);
     }
     let Sizes { stores, store_backlog, batch, rate, .. } = sizes;
+    let batches = batch.map(|batch| format!(", in batches of {batch}")).unwrap_or_default();
     figures.checks.push(format!(
-        "{stores} stores reconnected at once with {store_backlog} events each, in batches of {batch}, during {rate} checkouts a second"
+        "{stores} stores reconnected at once with {store_backlog} events each{batches}, during {rate} checkouts a second"
     ));
     Ok(())
 }
@@ -168,7 +169,8 @@ struct SimulatedAgent {
     client: Client,
     store: StoreId,
     backlog: Vec<Box<RawValue>>,
-    batch: usize,
+    /// A fixed size of its batches, in place of the agent's choice.
+    batch: Option<usize>,
     priority: Priority,
     failures: u32,
 }
@@ -176,13 +178,23 @@ struct SimulatedAgent {
 impl SimulatedAgent {
     /// Returns the time of the first response, and the number of failed requests.
     async fn reconnect(mut self) -> Result<(Instant, u32)> {
+        let (started, mut size) = (Instant::now(), BatchSize::default());
         while let Err(error) = self.client.store_status(&self.store).await {
             self.pause_after(error.to_string()).await?;
         }
         let connected = Instant::now();
-        for events in std::mem::take(&mut self.backlog).chunks(self.batch) {
-            while let Err(failure) = self.send(events).await {
+        size.note_reconnect(connected - started);
+        let backlog = std::mem::take(&mut self.backlog);
+        let mut rest = &backlog[..];
+        while !rest.is_empty() {
+            let (events, later) = rest.split_at(self.batch.unwrap_or(size.events()).min(rest.len()));
+            let sent = Instant::now();
+            if let Err(failure) = self.send(events, rest.len()).await {
+                size.note_failure();
                 self.pause_after(failure.to_string()).await?;
+            } else {
+                size.note_success(events.len(), sent.elapsed());
+                rest = later;
             }
         }
         while let Err(failure) = report(&self.client, &self.store).await {
@@ -191,8 +203,9 @@ impl SimulatedAgent {
         Ok((connected, self.failures))
     }
 
-    async fn send(&self, events: &[Box<RawValue>]) -> Result<()> {
-        let is_backlog = self.priority == Priority::Background && is_backlog(events.len());
+    /// Sends the first `events` of a `backlog`.
+    async fn send(&self, events: &[Box<RawValue>], backlog: usize) -> Result<()> {
+        let is_backlog = self.priority == Priority::Background && is_backlog(backlog);
         let to = Destination { store: &self.store, client: &self.client, letters: &self.client, is_backlog };
         let events: Vec<&RawValue> = events.iter().map(Box::as_ref).collect();
         let results = events::apply(to, &events).await.map_err(|problem| problem.detail).during("a batch")?;

@@ -88,21 +88,51 @@ async fn a_sqlite_till_is_previewed_and_read_including_a_late_row() {
     assert_eq!(store.gone("A").await, 12);
 }
 
-#[tokio::test]
-async fn ids_that_start_again_stop_the_source_with_an_error() {
-    let sources = Sources::new();
+/// A till whose one row has the id 90 and is a minute old, and a store that reads it.
+async fn till_with_one_row(sources: &Sources, start_after: u32) -> (rusqlite::Connection, Store) {
     let till = rusqlite::Connection::open(sources.path("pos.db")).unwrap();
-    let insert = |id| format!("INSERT INTO lines VALUES ({id}, CURRENT_TIMESTAMP, '{EAN}', 1);");
     till.execute_batch(&format!(
-        "CREATE TABLE lines (id INTEGER PRIMARY KEY, sold_at, ean, quantity); {}",
-        insert(90)
+        "CREATE TABLE lines (id INTEGER PRIMARY KEY, sold_at, ean, quantity);
+         INSERT INTO lines VALUES (90, datetime('now', '-1 minute'), '{EAN}', 1)"
     ))
     .unwrap();
-    let file = sources.write(&format!(
-        "sqlite = 'pos.db'\nstart_after = 0\ntime_zone = 'UTC'\noverlap_seconds = 0\n{QUERY}"
-    ));
-    let store = Store::open(&["--sources", &file]).await;
-    store.until_gone("A", 1).await;
-    till.execute_batch(&format!("DELETE FROM lines; {}", insert(1))).unwrap();
+    let store = Store::open(&["--sources", &write_settings(sources, start_after)]).await;
+    until(&store.agent.http(), "/status", |status| status["sources"]["till"]["current"] == true).await;
+    (till, store)
+}
+
+fn write_settings(sources: &Sources, start_after: u32) -> String {
+    sources.write(&format!(
+        "sqlite = 'pos.db'\nstart_after = {start_after}\ntime_zone = 'UTC'\noverlap_seconds = 0\n{QUERY}"
+    ))
+}
+
+fn insert_now(id: u32) -> String {
+    format!("INSERT INTO lines VALUES ({id}, CURRENT_TIMESTAMP, '{EAN}', 1);")
+}
+
+#[tokio::test]
+async fn ids_that_are_reused_while_the_agent_is_stopped_stop_the_source_for_good() {
+    let sources = Sources::new();
+    let (till, mut store) = till_with_one_row(&sources, 90).await;
+    store.agent.kill().await;
+    // The new ids have passed the old ones by the time that the agent looks.
+    let rows: String = (1..=95).map(insert_now).collect();
+    till.execute_batch(&format!("BEGIN; DELETE FROM lines; {rows} COMMIT")).unwrap();
+    store.start().await;
     store.until_problem("give the source a new name").await;
+    till.execute_batch("DELETE FROM lines").unwrap();
+    store.crash_and_restart().await;
+    store.until_problem("row 90 is new").await;
+}
+
+#[tokio::test]
+async fn a_start_above_the_tills_ids_is_reported_at_the_next_sale_and_can_be_corrected() {
+    let sources = Sources::new();
+    let (till, mut store) = till_with_one_row(&sources, 900).await;
+    till.execute_batch(&insert_now(91)).unwrap();
+    store.until_problem("correct start_after").await;
+    write_settings(&sources, 90);
+    store.crash_and_restart().await;
+    store.until_gone("A", 1).await;
 }

@@ -82,6 +82,39 @@ async fn a_restored_cluster_gets_the_events_that_it_lost_and_no_others() {
 }
 
 #[tokio::test]
+async fn counts_from_before_a_restore_keep_their_voids_and_do_not_undo_later_orders() {
+    let mut shop = Shop::with_one_node().await;
+    stock(&shop.cluster.leader_http().await).await;
+    let mut agent = Agent::start(&shop.cluster, "S1", &FAST).await;
+    let till = agent.http();
+    shop.back_up("full", &[]).await;
+    until(&till, "/state/S1/B", |row| row["onHand"] == OPENING).await;
+    till.post("/stores/S1/events", sales("lost", 40)).await.expect(200);
+    until(&till, "/state/S1/A", |row| row["onHand"] == OPENING - 40 && row["pendingEvents"] == 0).await;
+    shop.cluster.nodes[0].kill().await;
+
+    // The store does not hear of this order, so its units are on the shelf when it counts.
+    let (mut restored, _) = shop.restore("again", &["full"], &[]).await;
+    let centre = restored.leader_http().await;
+    let hold = centre.post("/inventory/S1/items/B/reserve", json!({"qty": 5})).await.expect(201).body;
+    centre.post(&format!("/holds/{}/confirm", hold["holdId"].as_str().unwrap()), json!({})).await.expect(200);
+    let count = |id, item| event(id, "COUNT", json!({"itemId": item, "counted": 100}));
+    let void = event("void", "VOID", json!({"voidsEventId": "mistake"}));
+    till.post("/stores/S1/events", json!([count("count", "B"), count("mistake", "A"), void]))
+        .await
+        .expect(200);
+
+    agent.kill().await;
+    agent.connect_to(&restored.endpoints());
+    agent.run();
+    until(&centre, "/inventory/S1/items/A", |row| row["sold"] == 40).await;
+    delivered(&till).await;
+    assert_eq!(centre.get("/inventory/S1/items/A").await.body["onHand"], OPENING - 40);
+    assert_eq!(centre.get("/inventory/S1/items/B").await.body["onHand"], 95);
+    assert_eq!(centre.get("/dead-letters").await.body["deadLetters"], json!([]));
+}
+
+#[tokio::test]
 async fn what_cannot_be_applied_becomes_a_dead_letter_and_holds_up_nothing() {
     let store = Store::open(&[]).await;
     let unknown = event("unknown", "SALE", json!({"itemId": "Z", "qty": 1}));
@@ -91,6 +124,7 @@ async fn what_cannot_be_applied_becomes_a_dead_letter_and_holds_up_nothing() {
         results.as_array().unwrap().iter().map(|it| it["status"].as_str().unwrap()).collect();
     assert_eq!(statuses, ["APPLIED", "DEAD_LETTERED", "APPLIED", "APPLIED", "DEAD_LETTERED"]);
     assert_eq!(results[0]["warnings"][0]["code"], "unknown_item");
+    assert_eq!(results[3]["warnings"][0]["code"], "event_id_reused");
     let refused = store.report(json!(7)).await.expect_problem(400, "malformed").body;
     store.delivered().await;
 

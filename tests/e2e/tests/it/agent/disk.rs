@@ -1,16 +1,19 @@
 //! A full disk and corrupt files give the till a clear error, and lose nothing that was acknowledged.
 
 use std::path::Path;
+use std::time::Duration;
 
 use holdfast_e2e::{SmallDisk, binary};
 use tokio::process::Command;
+use tokio::time::timeout;
 
 use super::store::{OPENING, Store, sale, sales, until};
 
 /// Runs the agent on `dir` until it exits, and returns its exit code and output.
 async fn run_once(dir: &Path, args: &[&str]) -> (Option<i32>, String) {
-    let output =
-        Command::new(binary("holdfast-agent")).arg("--dir").arg(dir).args(args).output().await.unwrap();
+    let run =
+        Command::new(binary("holdfast-agent")).arg("--dir").arg(dir).args(args).kill_on_drop(true).output();
+    let output = timeout(Duration::from_secs(60), run).await.expect("the agent kept running").unwrap();
     (output.status.code(), String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned())
 }
 
@@ -145,6 +148,7 @@ async fn a_full_disk_refuses_events_and_still_delivers_the_acknowledged_ones() {
 #[tokio::test]
 async fn a_directory_belongs_to_one_process_and_one_store() {
     let mut store = Store::open(&[]).await;
+    store.report(sales("sold", 1)).await.expect(200);
     let (dir, address) = (store.agent.dir.clone(), store.agent.address.clone());
     let run =
         async |store| run_once(&dir, &["--store", store, "--http", &address, "--endpoints", &address]).await;

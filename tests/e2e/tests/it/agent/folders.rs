@@ -103,3 +103,18 @@ async fn a_mistake_in_the_settings_makes_the_store_silent_and_loses_nothing() {
     until(&store.centre, "/stores/S1", |status| status["silent"] == false).await;
     assert_eq!(store.letters().await.len(), 0);
 }
+
+#[tokio::test]
+async fn a_row_that_was_read_before_it_was_complete_is_voided() {
+    let (sources, now) = (Sources::new(), time(now_ms() - 60_000));
+    let (csv, header) = (sources.path("a.csv"), "occurred_at,item_id,qty\n");
+    append(&csv, &format!("{header}{now},A,1"));
+    let mut store = Store::open(&["--sources", &sources.write("folder = '.'\nsettle_ms = 100")]).await;
+    store.until_gone("A", 1).await;
+    store.crash_and_restart().await;
+    append(&csv, &format!("2\n{header}{now},B,3"));
+    store.until_gone("B", 3).await;
+    append(&csv, &format!("\n{now},B,4\n"));
+    store.until_gone("B", 7).await;
+    assert_eq!((store.gone("A").await, store.letters().await.len()), (12, 0));
+}

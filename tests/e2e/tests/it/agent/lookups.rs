@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use super::store::{CASE, EAN, OPENING, Store, event, sale, sales, until};
+use super::store::{CASE, EAN, OPENING, Store, event, now_ms, sale, sales, time, until};
 
 #[tokio::test]
 async fn a_till_sees_its_own_pending_events_offline_and_after_a_restart() {
@@ -110,4 +110,30 @@ async fn an_agent_that_has_never_reached_the_cluster_takes_events() {
         row["onHand"] == OPENING - 2 && row["pendingEvents"] == 0
     })
     .await;
+}
+
+#[tokio::test]
+async fn a_delivered_count_absorbs_a_pending_sale_from_before_it() {
+    let store = Store::open(&[]).await;
+    store.report(event("count", "COUNT", json!({"itemId": "A", "counted": 20}))).await.expect(200);
+    until(&store.agent.http(), "/state/S1/A", |row| row["onHand"] == 20 && row["pendingEvents"] == 0).await;
+    store.link.cut(true);
+    let late = |id, at_ms| event(id, "SALE", json!({"itemId": "A", "qty": 3, "occurredAt": time(at_ms)}));
+    let reply =
+        store.report(json!([late("late", now_ms() - 60_000), late("reset", 978_307_200_000)])).await.body;
+    assert_eq!(reply["results"][1]["warnings"][0]["code"], "event_too_old");
+    assert_eq!(store.local("A").await["onHand"], 20);
+}
+
+#[tokio::test]
+async fn a_mistyped_store_is_reported_and_can_be_corrected_while_the_outbox_is_empty() {
+    let mut store = Store::prepare(&[]).await;
+    let mut mistyped = holdfast_e2e::Agent::prepare(std::slice::from_ref(&store.link.address), "S11", &[]);
+    mistyped.dir.clone_from(&store.agent.dir);
+    mistyped.run();
+    until(&mistyped.http(), "/status", |status| status["problems"].to_string().contains("check --store"))
+        .await;
+    mistyped.kill().await;
+    store.start().await;
+    assert_eq!(store.local("A").await["onHand"], OPENING);
 }

@@ -106,7 +106,6 @@ async fn an_invalid_heartbeat_is_refused_with_its_cause_and_changes_nothing() {
         ("silentAfterSeconds", json!(0), "silentAfterSeconds must be 1 to"),
         ("silentAfterSeconds", json!(366 * 86_400 + 1), "silentAfterSeconds must be 1 to"),
         ("silentAfterSeconds", json!(u64::MAX), "silentAfterSeconds must be 1 to"),
-        ("backlog", json!(-1), "-1"),
         ("backlog", json!(1_u64 << 53), "backlog must be at most"),
         ("agentId", json!("a".repeat(1000)), "bytes"),
         ("silentAfter", json!(60), "silentAfter"),
@@ -118,6 +117,9 @@ async fn an_invalid_heartbeat_is_refused_with_its_cause_and_changes_nothing() {
             let refused = http.post("/stores/S1/heartbeat", body).await.expect_problem(400, "malformed");
             assert!(refused.text.contains(cause), "{member}: {}", refused.text);
         }
+        let mut negative = current(60);
+        negative["backlog"] = json!(-1);
+        http.post("/stores/S1/heartbeat", negative).await.expect_problem(422, "quantity_out_of_range");
         for body in [json!({}), json!([])] {
             http.post("/stores/S1/heartbeat", body).await.expect_problem(400, "malformed");
         }

@@ -1,0 +1,56 @@
+//! Sends a count whose `asOfSeq` belongs to an earlier history of the cluster. After a restore that number means other movements.
+
+use holdfast_api::{BatchCommand, Problem, Record, time};
+use holdfast_sdk::MovementQuery;
+use holdfast_sdk::model::Refusal;
+use holdfast_service::{events, of_cluster};
+use serde_json::value::RawValue;
+
+use crate::app::App;
+use crate::intake::Members;
+use crate::storage::CountBasis;
+
+const PAGE_MOVEMENTS: usize = 1000;
+
+/// Applies the count with an `asOfSeq` of the present history, and returns that form of it. If the cluster has the count in its
+/// original form already, that is returned.
+pub async fn rebase(app: &App, count: Box<RawValue>, basis: &CountBasis) -> Result<Box<RawValue>, Problem> {
+    let mut members = Members::of(&count);
+    match last_seen_movement(app, basis).await? {
+        Some(seq) => members.set("asOfSeq", &seq),
+        None => drop(members.remove("asOfSeq")),
+    }
+    let rebased = members.to_event();
+    let Ok(command) = events::command(&app.config.store, &rebased) else { return Ok(count) };
+    let replies =
+        app.client.batch(vec![BatchCommand { command, idempotency_key: None }]).await.map_err(of_cluster)?;
+    Ok(if replies.iter().any(|reply| reply.result == Err(Refusal::EventExists)) { count } else { rebased })
+}
+
+/// The row's last movement that the store had received. Whatever was committed after the restore is later than its last contact.
+async fn last_seen_movement(app: &App, basis: &CountBasis) -> Result<Option<u64>, Problem> {
+    let mut query = MovementQuery::default();
+    (query.store_id, query.item_id) = (Some(app.config.store.clone()), Some(basis.item.clone()));
+    query.limit = Some(PAGE_MOVEMENTS);
+    let mut seen = None;
+    loop {
+        let page = match app.client.find_movements(&query).await {
+            Ok(page) => page,
+            // The row does not exist in this history.
+            Err(holdfast_sdk::Error::Refused(problem)) if problem.status == 404 => return Ok(None),
+            Err(error) => return Err(of_cluster(error)),
+        };
+        for record in &page.movements {
+            let Record::Movement(movement) = record else { continue };
+            let is_earlier = time::parse(&movement.at).is_some_and(|at| at.0 <= basis.current_at_ms);
+            if movement.seq > basis.seq || !is_earlier {
+                return Ok(seen);
+            }
+            seen = Some(movement.seq);
+        }
+        query.after = page.next;
+        if query.after.is_none() {
+            return Ok(seen);
+        }
+    }
+}

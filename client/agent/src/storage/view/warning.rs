@@ -1,0 +1,42 @@
+//! The warnings that a till gets with the result of an event.
+
+use serde::Serialize;
+
+/// Something that the person at the till should know. The event is accepted all the same.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Warning {
+    code: &'static str,
+    item_id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    qty: Option<u64>,
+    detail: String,
+}
+
+impl Warning {
+    pub const fn is_about_promise(&self) -> bool {
+        self.qty.is_some()
+    }
+
+    pub(super) fn promised(item_id: String, qty: u64) -> Self {
+        let detail = format!("{qty} of these units of {item_id} are promised to an order");
+        Self { code: "promised_to_order", item_id, qty: Some(qty), detail }
+    }
+
+    pub(super) fn unknown(item_id: String) -> Self {
+        let detail = format!("the store has no row for {item_id}, so the event may become a dead letter");
+        Self { code: "unknown_item", item_id, qty: None, detail }
+    }
+
+    pub(super) fn reused_id(item_id: String, event_id: &str) -> Self {
+        let detail = format!(
+            "another event has the id {event_id}, so this one will become a dead letter; give each event its own id"
+        );
+        Self { code: "event_id_reused", item_id, qty: None, detail }
+    }
+
+    pub(super) fn too_old(item_id: String) -> Self {
+        let detail = "the event is dated more than 30 days ago, so it may become a dead letter; set the till's clock, or send sentAt";
+        Self { code: "event_too_old", item_id, qty: None, detail: detail.to_owned() }
+    }
+}
