@@ -6,7 +6,7 @@ use futures_util::future::try_join_all;
 use holdfast_sdk::api::{BatchCommand, Problem};
 use holdfast_sdk::model::{CatalogItem, Command, ItemId, Quantity};
 
-use super::growth::single_value;
+use super::growth::{await_snapshots, single_value};
 use super::peers::ROWS;
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
@@ -30,11 +30,13 @@ const PERIOD: Duration = Duration::from_secs(3);
 /// Fills the catalog with `--growth-rows` items, and searches it under load in each round.
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let (mut cluster, items) = (Holdfast::start(config, 0, ROWS).await?, config.growth_rows);
-    // The first half fills the caches of the log, so further growth is due to items alone.
+    // The first half fills the caches of the log, and a snapshot its buffers, so further growth is due to items alone.
     put(&cluster, 0..items / 2).await?;
+    await_snapshots(&cluster).await?;
     let resident = |cluster: &Holdfast| cluster.pid(cluster.leader).map(resident_bytes).during("a leader");
     let before = resident(&cluster)?;
     let text_bytes = put(&cluster, items / 2..items).await?;
+    await_snapshots(&cluster).await?;
     let beyond_text = resident(&cluster)?.saturating_sub(before + text_bytes);
     let memory = single_value(MEMORY, "bytes", beyond_text as f64 / (items - items / 2) as f64);
     let mut all = Vec::new();

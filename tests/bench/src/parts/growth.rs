@@ -90,7 +90,7 @@ pub fn single_value(name: &str, unit: &'static str, value: f64) -> Series {
 
 /// Waits until every node of an idle cluster has a snapshot of its whole state. Creating many rows triggers snapshots, which would
 /// otherwise overlap the first throughput measurements.
-async fn await_snapshots(cluster: &Holdfast) -> Result<()> {
+pub async fn await_snapshots(cluster: &Holdfast) -> Result<()> {
     let began = Instant::now();
     let all = cluster.members().map(async |node| {
         // A snapshot can outlast the request timeout.
