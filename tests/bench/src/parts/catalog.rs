@@ -20,6 +20,7 @@ const MEMORY: &str = "memory for an item, beyond its text";
 const IDLE: &str = "p99 without searches";
 const SEARCHING: &str = "p99 during searches";
 
+const COLOUR: &str = "blue";
 const BATCH_SIZE: u64 = 2000;
 const SEARCHERS: usize = 4;
 /// Reservations per second. The load leaves a core for the searches, as a node in production has.
@@ -30,9 +31,11 @@ const PERIOD: Duration = Duration::from_secs(3);
 /// Fills the catalog with `--growth-rows` items, and searches it under load in each round.
 pub async fn measure(config: &RunConfig) -> Result<Figures> {
     let (mut cluster, items) = (Holdfast::start(config, 0, ROWS).await?, config.growth_rows);
-    // The first half fills the caches of the log, and a snapshot its buffers, so further growth is due to items alone.
-    put(&cluster, 0..items / 2).await?;
-    await_snapshots(&cluster).await?;
+    // Renaming the first half fills the node's bounded caches and buffers, so further growth is due to items alone.
+    for colour in ["grey", "pink", "teal", COLOUR] {
+        put_in(&cluster, 0..items / 2, colour).await?;
+        await_snapshots(&cluster).await?;
+    }
     let resident = |cluster: &Holdfast| cluster.pid(cluster.leader).map(resident_bytes).during("a leader");
     let before = resident(&cluster)?;
     let text_bytes = put(&cluster, items / 2..items).await?;
@@ -57,20 +60,24 @@ pub fn item_id(number: u64) -> String {
     format!("ARTICLE-{number}")
 }
 
-fn entry(number: u64) -> Result<CatalogItem> {
+fn entry(number: u64, colour: &str) -> Result<CatalogItem> {
     let mut entry = CatalogItem::new(ItemId::new(item_id(number)).during("an id")?);
-    entry.name = Some(format!("Stoneware mug, blue, model {number}").parse().during("a name")?);
+    entry.name = Some(format!("Stoneware mug, {colour}, model {number}").parse().during("a name")?);
     entry.codes = vec![(format!("{number:013}").parse().during("a code")?, Quantity::ONE)];
     Ok(entry)
 }
 
 /// Puts the items with these numbers, and returns the bytes of their ids, names and codes.
 pub async fn put(cluster: &Holdfast, numbers: std::ops::Range<u64>) -> Result<u64> {
+    put_in(cluster, numbers, COLOUR).await
+}
+
+async fn put_in(cluster: &Holdfast, numbers: std::ops::Range<u64>, colour: &str) -> Result<u64> {
     let (client, mut text_bytes) = (cluster.client()?, 0);
     for first in numbers.clone().step_by(BATCH_SIZE as usize) {
         let mut commands = Vec::new();
         for number in first..numbers.end.min(first + BATCH_SIZE) {
-            let entry = entry(number)?;
+            let entry = entry(number, colour)?;
             let codes: usize = entry.codes.iter().map(|(code, _)| code.as_str().len()).sum();
             text_bytes +=
                 entry.item.as_str().len() + entry.name.as_ref().map_or(0, |name| name.as_str().len()) + codes;
@@ -115,7 +122,7 @@ async fn search_until(cluster: &Holdfast, item: u64, end: Instant) -> Result<u64
     let (url, mut searches) = (cluster.url(cluster.leader, &format!("/catalog?q=mug+{item}")), 0);
     while Instant::now() < end {
         let page = cluster.http().get(&url).await?;
-        if page["items"][0]["itemId"] != entry(item)?.item.as_str() {
+        if page["items"][0]["itemId"] != item_id(item) {
             return fail(format!("a search for item {item} found {page}"));
         }
         searches += 1;
