@@ -51,7 +51,7 @@ async fn load_snapshot(app: &App) -> Result<(), String> {
     }
     let finish = move |view: &mut crate::storage::View| {
         view.finish_copy(Copy::Rows, |state| {
-            (state.cursor, state.current_at_ms) = (Some(cursor), requested_ms)
+            (state.cursor, state.current_at_ms) = (Some(cursor), requested_ms);
         })
     };
     app.with_view(finish).await.map_err(text)?;

@@ -62,7 +62,7 @@ async fn report(app: &App, source: &Source, started_ms: i64, result: Result<(), 
     if let Some(status) = app.sources.lock().get_mut(&source.name) {
         match &result {
             Ok(()) if status.error.is_some() => {
-                tracing::info!(source = source.name, "the source can be read again")
+                tracing::info!(source = source.name, "the source can be read again");
             }
             Err(error) if status.error.as_ref() != Some(error) => {
                 tracing::error!(source = source.name, error, "cannot read a source; the agent keeps trying");

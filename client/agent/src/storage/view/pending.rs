@@ -110,7 +110,8 @@ impl Shelf {
             Effect::Count => (on_hand, self.counted_ms) = (qty, Some(occurred_ms)),
             _ if is_counted => {}
             _ => {
-                on_hand = on_hand.saturating_add(qty).clamp(-MAX_TOTAL.cast_signed(), MAX_TOTAL.cast_signed())
+                on_hand =
+                    on_hand.saturating_add(qty).clamp(-MAX_TOTAL.cast_signed(), MAX_TOTAL.cast_signed());
             }
         }
         let held = match effect {
