@@ -125,7 +125,8 @@ fn check_exactly_once(events: &[&TillEvent], movements: &[&Value], letters: &[&s
             0 => report.violation("lost", format_args!("{event:?} was acknowledged")),
             1 => {}
             times => {
-                report.violation("duplicate", format_args!("{event:?} has {times} movements or dead letters"))
+                report
+                    .violation("duplicate", format_args!("{event:?} has {times} movements or dead letters"));
             }
         }
     }
