@@ -34,7 +34,7 @@ pub struct Entry {
     pub basis: Option<String>,
 }
 
-/// What the store had received of an item's row when it counted the item.
+/// The agent's feed position when the store counted an item.
 #[derive(Serialize, Deserialize)]
 pub struct CountBasis {
     pub item: ItemId,

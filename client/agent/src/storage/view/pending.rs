@@ -307,7 +307,7 @@ impl View {
         Ok(shelf)
     }
 
-    /// What the store had received when it counted. It is unknown if the row has moved since.
+    /// The feed position at the time of a count, or `None` if there is no cursor or the row has moved since.
     pub fn count_basis(&self, count: &Report, occurred_ms: i64) -> rusqlite::Result<Option<CountBasis>> {
         let Some((item, _)) = self.changes(count)?.pop() else { return Ok(None) };
         let has_not_moved = self.feed_row(&item)?.is_some_and(|(_, changed_ms)| changed_ms <= occurred_ms);
