@@ -289,13 +289,8 @@ impl Shelf {
 
     /// Creates a hold on all lines, or returns the refusal.
     fn take(&mut self, hold: u64, lines: Lines, ttl_seconds: Option<u64>, order: bool) -> Result<(), Reply> {
-        let requested =
-            || (0..2).filter(|&item| lines[item] > 0).map(|item| (item, self.rows[item].as_ref()));
-        if requested().any(|(_, row)| row.is_none()) {
+        if (0..2).any(|item| lines[item] > 0 && self.rows[item].is_none()) {
             return Err(Reply::Refused("unknown_item".to_owned()));
-        }
-        if requested().any(|(_, row)| row.is_some_and(|row| row.retired)) {
-            return Err(Reply::Refused("item_retired".to_owned()));
         }
         self.claim(lines)?;
         let (confirmed, released, expired) = ([0; 2], [0; 2], [0; 2]);
@@ -304,8 +299,11 @@ impl Shelf {
         Ok(())
     }
 
-    /// Moves units from available to reserved, or returns the rows that have too little stock.
+    /// Moves units from available to reserved, or refuses because a row is retired or has too little stock.
     fn claim(&mut self, lines: Lines) -> Result<(), Reply> {
+        if (0..2).any(|item| lines[item] > 0 && self.row(item).is_some_and(|row| row.retired)) {
+            return Err(Reply::Refused("item_retired".to_owned()));
+        }
         let mut short = [None; 3];
         for item in (0..2).filter(|&item| lines[item] > 0) {
             let sellable = self.row(item).map_or(0, Row::sellable);
