@@ -226,12 +226,18 @@ mod tests {
 
     #[test]
     fn a_batch_lists_its_callers_stores_once() {
-        let stores: Arc<[StoreId]> = (0..100).map(|n| StoreId::new(format!("S{n}")).unwrap()).collect();
-        let mut command = confirm();
-        command.restrict_to_stores(&stores);
-        let mut requests = vec![Request { command, key: None, actor: None }; 3];
-        share_scopes(&mut requests);
-        let sizes: Vec<usize> = requests.iter().map(|request| codec::encode(request).len()).collect();
-        assert!(sizes[0] > 300 && sizes[1] <= 40 && sizes[2] <= 40, "{sizes:?}");
+        let sizes = |stores: usize| -> Vec<usize> {
+            let stores: Arc<[StoreId]> =
+                (0..stores).map(|n| StoreId::new(format!("S{n}")).unwrap()).collect();
+            let mut command = confirm();
+            command.restrict_to_stores(&stores);
+            let mut requests = vec![Request { command, key: None, actor: None }; 3];
+            share_scopes(&mut requests);
+            requests.iter().map(|request| codec::encode(request).len()).collect()
+        };
+        let (few, many) = (sizes(1), sizes(100));
+        assert!(many[0] > few[0] + 300, "{few:?} {many:?}");
+        assert_eq!(many[1..], few[1..]);
+        assert!(many[1] < few[0], "{few:?} {many:?}");
     }
 }
