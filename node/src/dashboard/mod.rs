@@ -24,17 +24,28 @@ const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; i
 
 const PAGE: &str = include_str!("index.html");
 
+/// An asset, as name, content type and content.
+type File = (&'static str, &'static str, &'static [u8]);
+
+/// Defines `FILES`, the assets of a module. Paths are relative to the module's source file.
 macro_rules! files {
-    ($($($folder:ident /)? $name:literal: $kind:expr,)*) => {
-        /// The page's assets, as name, content type and content. They are served side by side, whatever folder they are in.
-        const FILES: &[(&str, &str, &str)] = &[$(($name, $kind, include_str!(concat!($(stringify!($folder), "/",)? $name)))),*];
+    ($($($folder:literal /)? $name:literal: $kind:expr,)*) => {
+        pub(in crate::dashboard) const FILES: &[$crate::dashboard::File] =
+            &[$(($name, $kind, include_bytes!(concat!($($folder, "/",)? $name)))),*];
     };
+}
+
+mod operator;
+
+/// All assets. They are served side by side, whatever folder they are in.
+fn all_files() -> impl Iterator<Item = &'static File> {
+    FILES.iter().chain(operator::FILES)
 }
 
 files! {
     "style.css": CSS,
     "panels.css": CSS,
-    store / "store.css": CSS,
+    "store" / "store.css": CSS,
     "icon.svg": SVG,
     "main.js": JS,
     "api.js": JS,
@@ -50,27 +61,20 @@ files! {
     "stream.js": JS,
     "dialog.js": JS,
     "actions.js": JS,
-    store / "store-api.js": JS,
-    store / "store-dom.js": JS,
-    store / "store-feed.js": JS,
-    store / "store-item.js": JS,
-    store / "store-lists.js": JS,
-    store / "store-movements.js": JS,
-    store / "store-pick.js": JS,
-    store / "store-route.js": JS,
-    store / "store-scanner.js": JS,
-    store / "store-search.js": JS,
-    store / "store-sheet.js": JS,
-    store / "store-tasks.js": JS,
-    store / "store-view.js": JS,
-    store / "store-write.js": JS,
-    operator / "operator-heartbeats.js": JS,
-    operator / "operator-lookup.js": JS,
-    operator / "operator-movements.js": JS,
-    operator / "operator-paging.js": JS,
-    operator / "operator-records.js": JS,
-    operator / "operator-search.js": JS,
-    operator / "operator-stores.js": JS,
+    "store" / "store-api.js": JS,
+    "store" / "store-dom.js": JS,
+    "store" / "store-feed.js": JS,
+    "store" / "store-item.js": JS,
+    "store" / "store-lists.js": JS,
+    "store" / "store-movements.js": JS,
+    "store" / "store-pick.js": JS,
+    "store" / "store-route.js": JS,
+    "store" / "store-scanner.js": JS,
+    "store" / "store-search.js": JS,
+    "store" / "store-sheet.js": JS,
+    "store" / "store-tasks.js": JS,
+    "store" / "store-view.js": JS,
+    "store" / "store-write.js": JS,
 }
 
 /// The routes of the page and its files. They need no state.
@@ -82,11 +86,11 @@ pub fn routes<S: Clone + Send + Sync + 'static>() -> Routes<S> {
 }
 
 async fn page() -> Response {
-    asset_response(HTML, PAGE)
+    asset_response(HTML, PAGE.as_bytes())
 }
 
 async fn file(Path(name): Path<String>, uri: Uri) -> Response {
-    match FILES.iter().find(|(known, _, _)| *known == name) {
+    match all_files().find(|(known, _, _)| *known == name) {
         Some((_, kind, content)) => asset_response(kind, content),
         None => {
             problem(&Problem::new(ErrorCode::UnknownRoute, format!("there is nothing at {}", uri.path())))
@@ -94,7 +98,7 @@ async fn file(Path(name): Path<String>, uri: Uri) -> Response {
     }
 }
 
-fn asset_response(kind: &'static str, content: &'static str) -> Response {
+fn asset_response(kind: &'static str, content: &'static [u8]) -> Response {
     let mut response = with_body(200, kind, content.into());
     let headers = response.headers_mut();
     for (name, value) in [
@@ -115,9 +119,9 @@ mod tests {
 
     #[test]
     fn the_dashboard_references_exactly_its_embedded_files_and_no_external_urls() {
-        let known: Vec<String> = FILES.iter().map(|(name, _, _)| format!("/dashboard/{name}")).collect();
+        let known: Vec<String> = all_files().map(|(name, _, _)| format!("/dashboard/{name}")).collect();
         let mut referenced = Vec::new();
-        for content in FILES.iter().map(|(_, _, content)| *content).chain([PAGE]) {
+        for content in all_files().filter_map(|(_, _, content)| str::from_utf8(content).ok()).chain([PAGE]) {
             let quoted = content.split(['"', '\'']);
             referenced.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));
             let imports = content.lines().filter(|line| line.starts_with("import "));
