@@ -76,6 +76,7 @@ pub async fn run(config: Config) -> Outcome {
             .with_tracer(tracer.clone());
     tokio::spawn(service.feed().clone().watch_quorum(config.replica.timing.lease()));
     tokio::spawn(watch_for_keys(service.clone()));
+    tokio::spawn(crate::http::post_stocktakes(service.clone()));
     tokio::spawn(service.storage().clone().watch(replica.clone(), config.quota));
     let (stop, stopped) = oneshot::channel::<()>();
     let limits = Limits {

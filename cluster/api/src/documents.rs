@@ -14,7 +14,7 @@ pub use crate::stores::routes::openapi::describe_stores;
 
 use crate::openapi::Document;
 use crate::routes::DocumentRoute;
-use crate::{batch, cluster, holds, ledger, stock, stores, transfers};
+use crate::{batch, cluster, holds, ledger, stock, stocktakes, stores, transfers};
 
 /// The path at which every service serves its OpenAPI document.
 pub const PATH: &str = DocumentRoute::Get.access().path;
@@ -29,6 +29,7 @@ pub fn node() -> Document {
     describe_holds(&mut document);
     holds::routes::openapi::describe_blocks(&mut document);
     transfers::routes::openapi::describe_transfers(&mut document);
+    stocktakes::routes::openapi::describe_stocktakes(&mut document);
     describe_availability(&mut document);
     stock::routes::openapi::describe_groups(&mut document);
     describe_catalog(&mut document);
@@ -42,6 +43,7 @@ pub fn node() -> Document {
     describe_cluster(&mut document);
     cluster::routes::openapi::describe_archive(&mut document);
     describe_keys(&mut document);
+    cluster::routes::openapi::describe_enrolments(&mut document);
     describe_tickets(&mut document);
     ledger::routes::openapi::describe_ticket_check(&mut document);
     describe_itself(&mut document);

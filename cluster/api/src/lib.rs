@@ -20,6 +20,7 @@ mod problem;
 mod registry;
 pub mod routes;
 mod stock;
+mod stocktakes;
 mod stores;
 mod sync;
 #[cfg(test)]
@@ -43,6 +44,7 @@ pub use orders::*;
 pub use problem::*;
 pub use registry::*;
 pub use stock::*;
+pub use stocktakes::*;
 pub use stores::*;
 pub use transfers::*;
 pub use wire::idempotency::{quote_idempotency_key, unquote_idempotency_key};

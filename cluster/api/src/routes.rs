@@ -7,14 +7,15 @@
 pub use crate::batch::routes::BatchRoute;
 pub use crate::catalog::routes::CatalogRoute;
 pub use crate::cluster::routes::{
-    ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, HealthRoute, KeyRoute, OverviewRoute,
-    SettingsRoute,
+    ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, EnrolmentRoute, HealthRoute, KeyRoute,
+    OverviewRoute, SettingsRoute,
 };
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
 pub use crate::ledger::routes::{FeedRoute, MovementRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
 pub use crate::orders::routes::OrderRoute;
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
+pub use crate::stocktakes::routes::StocktakeRoute;
 pub use crate::stores::routes::{StoreListRoute, StoreRoute};
 pub use crate::sync::{DlqRoute, EventRoute, SinkRoute, ViewRoute, WebhookRoute};
 pub use crate::transfers::routes::TransferRoute;
@@ -33,6 +34,7 @@ pub const NODE: &[Access] = routes_of![
     RowHoldRoute,
     HoldRoute,
     TransferRoute,
+    StocktakeRoute,
     OrderRoute,
     BlockRoute,
     GroupRoute,
@@ -49,6 +51,7 @@ pub const NODE: &[Access] = routes_of![
     ArchiveRoute,
     OverviewRoute,
     KeyRoute,
+    EnrolmentRoute,
     TicketCheckRoute,
     DashboardRoute,
     AvailabilityRoute,

@@ -20,9 +20,9 @@ mod version;
 
 pub use inventory::{
     Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Frozen, FrozenCatalog, History, HoldCursor,
-    HoldFilter, Inventory, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page,
-    PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter, RowHead, RowSlot,
-    Scan, ScopeCheck, Stats, TransferFilter, Violation,
+    HoldFilter, Inventory, LineQuery, LineScan, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope,
+    Page, PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter, RowHead,
+    RowSlot, Scan, ScopeCheck, Stats, TransferFilter, Violation,
 };
 pub use types::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use types::catalog::{
@@ -54,17 +54,23 @@ pub use types::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reve
 pub use types::sourcing::{
     GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine,
 };
+pub use types::stocktake::{
+    CountResult, LineCursor, MAX_ITEM_TALLIES, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
+    MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY,
+    Moment, STOCKTAKE_RETENTION_MS, StocktakeAction, StocktakeLimit, StocktakeLine, StocktakeRefusal,
+    StocktakeScope, StocktakeStatus, StocktakeView, Tally, TallyFault, TallyRequest, Uncounted,
+};
 pub use types::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
 pub use types::values::api_key::{
-    ApiKeyAction, ApiKeyView, MAX_API_KEYS, MAX_KEY_STORES, Role, RoleError, Roles, SecretHash,
-    SecretHashError,
+    ApiKeyAction, ApiKeyView, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, Role,
+    RoleError, Roles, SecretHash, SecretHashError,
 };
 pub use types::values::config::{Config, ConfigChange, Retention, Setting};
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
     Actor, Code, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId,
-    ItemName, OrderId, Owner, PaymentId, Reason, Reference, RefundId, ReturnId, StoreId, SubscriptionId,
-    TransferId,
+    ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId, StocktakeId, StoreId,
+    SubscriptionId, TallyId, TransferId,
 };
 pub use types::values::metadata::{
     MAX_METADATA_ENTRIES, MAX_METADATA_KEY_BYTES, MAX_METADATA_VALUE_BYTES, Metadata, MetadataError,

@@ -71,6 +71,14 @@ pub fn json_object<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Res
     json_object_with(headers, body, json_error_code::<T>)
 }
 
+/// Decodes a body that must be a JSON array, like [`json_object`].
+///
+/// # Errors
+/// If the content type is not JSON, or the body is not an array of valid `T`s.
+pub fn json_array<T: DeserializeOwned>(headers: &HeaderMap, body: &[u8]) -> Result<Vec<T>, Problem> {
+    json_starting_with(headers, body, (b'[', "the body must be a JSON array"), json_error_code::<Vec<T>>)
+}
+
 /// Chooses the error code for a body that failed to decode.
 pub type Classifier = fn(&[u8], &serde_json::Error) -> ErrorCode;
 
@@ -83,13 +91,22 @@ pub fn json_object_with<T: DeserializeOwned>(
     body: &[u8],
     classify: Classifier,
 ) -> Result<T, Problem> {
+    json_starting_with(headers, body, (b'{', "the body must be a JSON object"), classify)
+}
+
+fn json_starting_with<T: DeserializeOwned>(
+    headers: &HeaderMap,
+    body: &[u8],
+    (bracket, otherwise): (u8, &'static str),
+    classify: Classifier,
+) -> Result<T, Problem> {
     must_be_json(headers)?;
     let body = without_bom(body);
     // Without this check, serde would accept an array as the struct's fields in order.
-    if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&b'{') {
+    if body.iter().find(|byte| !byte.is_ascii_whitespace()) != Some(&bracket) {
         return Err(malformed(match body {
             [0xFF, 0xFE, ..] | [0xFE, 0xFF, ..] => "the body is UTF-16: send it as UTF-8",
-            _ => "the body must be a JSON object",
+            _ => otherwise,
         }));
     }
     decode(body).map_err(|failure| {

@@ -47,7 +47,7 @@ pub async fn check_commands(
 /// Refuses to create an API key that could share its actor, and so its idempotency keys, with a token's escaped subject.
 fn check_key_name(command: &Command) -> Result<(), Problem> {
     match command {
-        Command::ApiKey { name, action: ApiKeyAction::Create { .. } }
+        Command::ApiKey { name, action: ApiKeyAction::Create { .. } } | Command::Enrolment { name, .. }
             if name.as_str().starts_with(ESCAPED_PREFIX) =>
         {
             Err(malformed(format!(

@@ -25,7 +25,7 @@ use holdfast_api::access::{self, Need, Scope};
 use holdfast_api::ticket::{FeedTicket, NewFeedTicket, find as find_ticket};
 use holdfast_api::{ErrorCode, Problem, header};
 use holdfast_http::{RateLimitStatus, RateLimiter};
-use holdfast_model::{Actor, SecretHash};
+use holdfast_model::{Actor, ApiKeyView, Inventory, SecretHash};
 use holdfast_replica::Replica;
 use sha2::{Digest, Sha256};
 
@@ -193,11 +193,21 @@ impl Auth {
     /// # Errors
     /// Fails if an unknown key cannot be checked with the cluster.
     async fn api_key(&self, replica: &Replica, secret: SecretHash) -> Result<Option<Caller>, Problem> {
-        let look = || {
-            replica.read(|inventory| inventory.api_key(&secret)).map(|key| Caller::of_api_key(key, secret))
-        };
-        if let Some(caller) = look() {
-            return Ok(Some(caller));
+        let key = self.find_key(replica, |inventory| inventory.api_key(&secret)).await?;
+        Ok(key.map(|key| Caller::of_api_key(key, secret)))
+    }
+
+    /// Looks up an API key or an enrolment with `look`, for a client that is not authenticated yet.
+    ///
+    /// # Errors
+    /// Fails if an unknown key cannot be checked with the cluster.
+    pub async fn find_key(
+        &self,
+        replica: &Replica,
+        look: impl Fn(&Inventory) -> Option<ApiKeyView>,
+    ) -> Result<Option<ApiKeyView>, Problem> {
+        if let Some(key) = replica.read(&look) {
+            return Ok(Some(key));
         }
         // This node may lag behind the one that created the key, so look again after a read barrier. The rate limit keeps a
         // client that guesses keys from loading the cluster with barriers.
@@ -206,7 +216,7 @@ impl Auth {
             return Err(Problem::new(ErrorCode::RateLimited, detail));
         }
         replica.read_barrier(KEY_LOOKUP_TIMEOUT).await.map_err(|error| of_read_error(&error))?;
-        Ok(look())
+        Ok(replica.read(&look))
     }
 
     /// Issues a feed ticket to `caller`, which is `None` if authentication is off.

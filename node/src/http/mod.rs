@@ -14,3 +14,4 @@ mod write;
 
 pub use app::App;
 pub(crate) use app::limits::LoadLimits;
+pub(crate) use write::post_stocktakes;

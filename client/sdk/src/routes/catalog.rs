@@ -2,7 +2,7 @@
 
 use holdfast_api::routes::CatalogRoute;
 use holdfast_api::{CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, Retire};
-use holdfast_model::{Code, Command, ItemId, ItemName, Quantity};
+use holdfast_model::{Code, Command, ItemId, ItemName, Quantity, StoreId};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -16,6 +16,8 @@ pub struct CatalogQuery {
     pub words: Option<ItemName>,
     /// Selects only kits.
     pub kits: bool,
+    /// Selects only the items that this store has a row for. It excludes the other conditions.
+    pub store_id: Option<StoreId>,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -28,6 +30,7 @@ impl CatalogQuery {
         Url(path(CatalogRoute::List, &[]))
             .with("q", self.words.as_ref())
             .with("kits", self.kits.then_some(true))
+            .with("storeId", self.store_id.as_ref())
             .with("limit", limit)
     }
 }

@@ -70,6 +70,10 @@ pub struct TransferQuery {
     pub status: Option<String>,
     /// The external reference with which the transfer was created. With it, a page can be short or empty and still have a `next`.
     pub reference: Option<Reference>,
+    /// The goods are expected before this time, in RFC 3339.
+    pub expected_before: Option<String>,
+    /// Whether each transfer shows its reference.
+    pub with_reference: bool,
     /// The `next` of the previous page.
     pub after: Option<u64>,
     /// The page size. Without it, the node's default applies.
@@ -147,6 +151,8 @@ impl Client {
             .with("storeId", query.store_id.as_ref())
             .with("fromStoreId", query.from_store_id.as_ref())
             .with("toStoreId", query.to_store_id.as_ref())
+            .with("expectedBefore", query.expected_before.as_ref())
+            .with("withReference", query.with_reference.then_some(true))
             .with("itemId", query.item_id.as_ref())
             .with("status", query.status.as_ref())
             .with("reference", query.reference.as_ref())

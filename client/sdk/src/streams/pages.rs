@@ -81,6 +81,12 @@ impl Client {
         self.pages::<RowPage>(path, "after", None)
     }
 
+    /// Streams the oversold rows of all of the caller's stores.
+    pub fn oversold_rows(&self) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
+        let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListOversold, &[]));
+        self.pages::<RowPage>(path, "after", None)
+    }
+
     /// Streams an item's rows in all stores.
     pub fn rows_of_item(&self, item: &ItemId) -> impl Stream<Item = Result<Row, Error>> + Unpin + use<> {
         let path = format!("{}?limit={PAGE_SIZE}", path(StockRoute::ListByItem, &[item]));

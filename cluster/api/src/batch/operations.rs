@@ -36,6 +36,8 @@ const _: fn(&Command) = |command| match command {
     | Command::TrimLedger { .. }
     | Command::RaiseModelVersion { .. }
     | Command::ApiKey { .. }
+    | Command::Enrolment { .. }
+    | Command::Stocktake { .. }
     | Command::Atomic { .. }
     | Command::ArchiveLookup(_)
     | Command::TrimArchive { .. } => {}

@@ -100,6 +100,7 @@ impl From<&Outcome> for AnswerBody {
             Outcome::CatalogItem(entry) => Self::Other(json!(CatalogItem::from(&**entry))),
             Outcome::CatalogItemDeleted(item) => Self::Other(json!({"itemId": item})),
             Outcome::Store(store) => Self::Other(json!(crate::StoreStatus::from(&**store))),
+            Outcome::Stocktake(stocktake) => Self::Other(json!(crate::Stocktake::from(&**stocktake))),
             Outcome::GroupDeleted(group) => Self::Other(json!({"groupId": group})),
             Outcome::Subscribed(id) | Outcome::Unsubscribed(id) => Self::Other(json!({"subscriptionId": id})),
             Outcome::DeadLetter(id) | Outcome::DeadLetterRemoved(id) => {

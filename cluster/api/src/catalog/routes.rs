@@ -49,6 +49,7 @@ pub(crate) mod openapi {
                         "Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link.",
                     )
                     .query::<ItemName>("q", "Only items with a word in their name that starts with each of these words.")
+                    .query::<holdfast_model::StoreId>("storeId", "Only items that this store has a row for. It excludes the other filters.")
                     .query::<bool>("kits", "Only kits.")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()

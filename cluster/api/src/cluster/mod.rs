@@ -2,6 +2,7 @@
 
 mod archive;
 mod audit;
+mod enrolments;
 mod keys;
 mod overview;
 mod requests;
@@ -12,6 +13,7 @@ mod topology;
 
 pub use archive::*;
 pub use audit::*;
+pub use enrolments::*;
 pub use keys::*;
 pub use overview::*;
 pub use requests::*;

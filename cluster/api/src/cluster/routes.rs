@@ -41,6 +41,12 @@ families! {
         Create: ("POST", "/keys", ADMIN, AllStores),
         Revoke: ("DELETE", "/keys/{name}", ADMIN, AllStores),
     }
+    /// Routes that enrol a store's devices. A device has no credentials until it has redeemed its code.
+    EnrolmentRoute {
+        Create: ("POST", "/enrolments", ADMIN, AllStores),
+        List: ("GET", "/enrolments", ADMIN, AllStores),
+        Redeem: ("POST", "/enrolments/redeem", PUBLIC, NoStore),
+    }
     /// The dashboard's static files. They are public: the page fetches its data with its user's credentials.
     DashboardRoute {
         Page: ("GET", "/", PUBLIC, NoStore),
@@ -64,12 +70,13 @@ pub(crate) mod openapi {
     use serde_json::{Map, Value, json};
 
     use super::{
-        ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, HealthRoute, KeyRoute, OverviewRoute,
-        SettingsRoute,
+        ArchiveRoute, ClusterRoute, DashboardRoute, DocumentRoute, EnrolmentRoute, HealthRoute, KeyRoute,
+        OverviewRoute, SettingsRoute,
     };
     use crate::cluster::{
-        AddMember, ApiKeyList, ArchiveRange, ArchiveStatus, Audit, AuditLine, MadeApiKey, NewApiKey, Nodes,
-        RaiseModelVersion, Refusals, Status, TransferLeadership, TrimLedger,
+        AddMember, ApiKeyList, ArchiveRange, ArchiveStatus, Audit, AuditLine, EnrolledDevice, EnrolmentCode,
+        EnrolmentList, MadeApiKey, NewApiKey, NewEnrolment, Nodes, RaiseModelVersion, Redemption, Refusals,
+        Status, TransferLeadership, TrimLedger,
     };
     use crate::openapi::codes::LEDGER;
     use crate::openapi::{Document, LedgerStart, Live, Ready, SnapshotTaken};
@@ -279,6 +286,32 @@ pub(crate) mod openapi {
                     .changes()
                     .answers::<MadeApiKey>(200, "The key.")
                     .refuses(&[Code::UnknownApiKey, Code::UnsupportedMediaType]),
+            };
+        }
+    }
+
+    pub fn describe_enrolments(document: &mut Document) {
+        for &route in EnrolmentRoute::ALL {
+            match route {
+                EnrolmentRoute::Create => document
+                    .operation(route, "createEnrolment", "Create a code that enrols one device of a store")
+                    .takes::<NewEnrolment>()
+                    .is_done_by_the_leader()
+                    .answers::<EnrolmentCode>(
+                        201,
+                        "The code. It replaces an unredeemed one of the same name.",
+                    )
+                    .refuses(&[Code::ApiKeyExists, Code::ApiKeysFull, Code::SecurityOff, Code::ModelVersion]),
+                EnrolmentRoute::List => document
+                    .operation(route, "enrolments", "List the enrolments that are not yet redeemed")
+                    .looks()
+                    .answers::<EnrolmentList>(200, "The enrolments."),
+                EnrolmentRoute::Redeem => document
+                    .operation(route, "redeemEnrolment", "Exchange an enrolment code for an API key")
+                    .takes::<Redemption>()
+                    .is_done_by_the_leader()
+                    .answers::<EnrolledDevice>(200, "The secret is now the device's API key.")
+                    .refuses(&[Code::InvalidEnrolment, Code::RateLimited]),
             };
         }
     }

@@ -262,6 +262,18 @@ codes! {
     MonitoringFull = "monitoring_full", 409, "Too many stores send heartbeats";
     /// A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
     OutboxUnavailable = "outbox_unavailable", 503, "The agent's outbox is unavailable";
+    /// No stocktake has this id. One that has ended is kept for seven days.
+    UnknownStocktake = "unknown_stocktake", 404, "Unknown stocktake";
+    /// A stocktake with this id was opened with another store, scope or reference.
+    StocktakeExists = "stocktake_exists", 409, "The stocktake id is in use";
+    /// The stocktake is posted or cancelled, so it cannot change. `state` has its status.
+    StocktakeClosed = "stocktake_closed", 409, "The stocktake is closed";
+    /// The request would exceed a limit on open stocktakes or on tallies. `limit` has its value.
+    StocktakeLimit = "stocktake_limit", 409, "A limit of stocktakes is reached";
+    /// The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
+    InvalidTally = "invalid_tally", 422, "Invalid tally";
+    /// The enrolment code is unknown, used or expired.
+    InvalidEnrolment = "invalid_enrolment", 403, "Invalid enrolment code";
 }
 
 impl ErrorCode {
@@ -376,6 +388,12 @@ impl ErrorCode {
             | Self::CatalogFull
             | Self::StoreSilent
             | Self::MonitoringFull
+            | Self::UnknownStocktake
+            | Self::StocktakeExists
+            | Self::StocktakeClosed
+            | Self::StocktakeLimit
+            | Self::InvalidTally
+            | Self::InvalidEnrolment
             | Self::GroupSize
             | Self::TooManyPairs
             | Self::NoArchiveLoss

@@ -5,6 +5,7 @@ mod code;
 mod explanations;
 mod json_error;
 mod names;
+mod stocktakes;
 
 use holdfast_model::{
     MAX_GROUP_STORES, MAX_GROUPS, MAX_LOOKUP_MOVEMENTS, MAX_PAIRS, MAX_RECORDED_LINES, OrderPart, Refusal,
@@ -452,6 +453,10 @@ impl From<&Refusal> for Problem {
                 let limit = holdfast_model::MAX_MONITORED_STORES;
                 let detail = format!("the limit is {limit} stores; stop monitoring those that have closed");
                 Self::new(Code::MonitoringFull, detail).with("limit", limit)
+            }
+            Refusal::Stocktake(cause) => stocktakes::problem(cause),
+            Refusal::InvalidEnrolment => {
+                Self::new(Code::InvalidEnrolment, "the enrolment code is unknown, used or expired; ask for a new one")
             }
             Refusal::Catalog(cause) => catalog::problem(cause),
             Refusal::NotReversible { cause } => explanations::not_reversible(*cause),

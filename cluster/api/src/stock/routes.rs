@@ -15,6 +15,7 @@ families! {
         Get: ("GET", "/inventory/{storeId}/items/{itemId}", READ, Named),
         ListByStore: ("GET", "/inventory/{storeId}/items", READ, Named),
         ListByItem: ("GET", "/items/{itemId}", READ, AllStores),
+        ListOversold: ("GET", "/oversold", READ, LookedUp),
         Create: ("POST", "/admin/newSKU", STOCK, Named),
         Remove: ("DELETE", "/inventory/{storeId}/items/{itemId}", STOCK, Named),
         Adjust: ("POST", "/inventory/{storeId}/items/{itemId}/adjust", STOCK, Named),
@@ -118,6 +119,12 @@ pub(crate) mod openapi {
                     .refuses(&[Code::Overloaded]),
                 StockRoute::ListByItem => document
                     .operation(route, "rowsOfItem", "List an item's rows across stores")
+                    .query::<u64>("after", "The `next` value of the previous page.")
+                    .pages()
+                    .looks()
+                    .answers::<RowPage>(200, "A page of rows."),
+                StockRoute::ListOversold => document
+                    .operation(route, "oversoldRows", "List the oversold rows of all of the caller's stores")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()

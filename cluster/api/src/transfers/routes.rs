@@ -83,6 +83,8 @@ pub(crate) mod openapi {
                         "reference",
                         "Only transfers created with exactly this reference. A page can then be short and still have a `next`.",
                     )
+                    .query::<crate::wire::time::Timestamp>("expectedBefore", "Only transfers that are expected before this time.")
+                    .query::<bool>("withReference", "Whether each transfer shows its `reference`, which costs a read of the ledger.")
                     .refuses(&[Code::LedgerRebuilding, Code::LedgerDamaged])
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()

@@ -26,9 +26,9 @@ mod transaction;
 pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
 pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
-    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory,
-    MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, ReversalQuery,
-    RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter,
+    CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory, LineQuery,
+    LineScan, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability,
+    ReversalQuery, RowFilter, RowHead, Scan, ScopeCheck, Stats, TransferFilter,
 };
 
 use self::commands::{Step, Success};

@@ -36,6 +36,7 @@ impl Command {
             | Target::Movement(_) => true,
             Target::Store(_)
             | Target::Subscription(_)
+            | Target::Stocktake(_)
             | Target::ApiKey(_)
             | Target::Cluster
             | Target::Batch => false,

@@ -393,6 +393,20 @@ pub enum Command {
         /// The store that is no longer monitored.
         store: StoreId,
     },
+    /// Opens, tallies, posts or cancels a stocktake.
+    Stocktake {
+        /// The stocktake.
+        stocktake: crate::StocktakeId,
+        /// What to do with it.
+        action: crate::StocktakeAction,
+    },
+    /// Creates or redeems the enrolment of a device.
+    Enrolment {
+        /// The name of the device's API key.
+        name: Actor,
+        /// What to do with it.
+        action: Box<crate::EnrolmentAction>,
+    },
 }
 
 /// An operation on an order.

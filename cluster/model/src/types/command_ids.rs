@@ -3,8 +3,8 @@
 
 use crate::types::values::id_rules::{Rule, is_ascii_id};
 use crate::{
-    ApiKeyAction, Command, Event, ItemRef, LetterAction, Line, Occurred, OrderAction, Origin, Source,
-    StoreEventKind, SubscriptionAction,
+    ApiKeyAction, Command, EnrolmentAction, Event, ItemRef, LetterAction, Line, Occurred, OrderAction,
+    Origin, Source, StocktakeAction, StocktakeScope, StoreEventKind, SubscriptionAction,
 };
 
 impl Command {
@@ -132,6 +132,11 @@ impl Command {
             }
             Self::Heartbeat(heartbeat) => visit(heartbeat.store.as_str()),
             Self::StopMonitoring { store } => visit(store.as_str()),
+            Self::Stocktake { action, .. } => visit_stocktake(action, &mut visit),
+            Self::Enrolment { action, .. } => match &**action {
+                EnrolmentAction::Create { store, .. } => visit(store.as_str()),
+                EnrolmentAction::Redeem { .. } => {}
+            },
             Self::DeleteGroup { group } => visit(group.as_str()),
             Self::PutCatalogItem(entry) => {
                 visit(entry.item.as_str());
@@ -201,6 +206,26 @@ fn visit_lines<'a>(lines: &'a [Line], visit: &mut impl FnMut(&'a str)) {
     for Line { store, item, .. } in lines {
         visit(store.as_str());
         visit(item.as_str());
+    }
+}
+
+fn visit_stocktake<'a>(action: &'a StocktakeAction, visit: &mut impl FnMut(&'a str)) {
+    match action {
+        StocktakeAction::Open { store, scope, .. } => {
+            visit(store.as_str());
+            if let StocktakeScope::Items(items) = &**scope {
+                items.iter().for_each(|item| visit(item.as_str()));
+            }
+        }
+        StocktakeAction::Tally(tallies) => {
+            for tally in tallies {
+                if let ItemRef::Id(item) = &tally.item {
+                    visit(item.as_str());
+                }
+            }
+        }
+        StocktakeAction::Book(counts) => counts.iter().for_each(|(item, _)| visit(item.as_str())),
+        StocktakeAction::Post(_) | StocktakeAction::Cancel | StocktakeAction::Finish => {}
     }
 }
 

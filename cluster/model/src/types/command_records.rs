@@ -4,7 +4,7 @@ use uuid::Uuid;
 
 use crate::{
     Actor, ArchiveId, Command, DeadLetterId, Goods, HoldId, LetterAction, OrderAction, OrderId, SourcedLine,
-    SubscriptionAction, SubscriptionId, Target, TransferId,
+    StocktakeAction, StocktakeId, SubscriptionAction, SubscriptionId, Target, TransferId,
 };
 
 impl Command {
@@ -72,6 +72,9 @@ impl Command {
             } => {
                 *subscription = SubscriptionId::from_uuid(or_new(subscription.uuid()));
             }
+            Self::Stocktake { stocktake, action: StocktakeAction::Open { .. } } => {
+                *stocktake = StocktakeId::from_uuid(or_new(stocktake.uuid()));
+            }
             Self::DeadLetter { letter, action: LetterAction::Keep { .. } } => {
                 *letter = DeadLetterId::from_uuid(or_new(letter.uuid()));
             }
@@ -126,6 +129,8 @@ impl Command {
             | Self::Reschedule { .. }
             | Self::Heartbeat(_)
             | Self::StopMonitoring { .. }
+            | Self::Stocktake { .. }
+            | Self::Enrolment { .. }
             | Self::StoreEvent(_) => {}
         }
     }
@@ -142,6 +147,7 @@ impl Command {
             Target::Row(..)
             | Target::Store(_)
             | Target::Subscription(_)
+            | Target::Stocktake(_)
             | Target::ApiKey(_)
             | Target::Cluster
             | Target::Movement(_)

@@ -93,9 +93,12 @@ impl Request {
             _ => lines * LINE_BYTES,
         };
         // The bounds above allow for 64 bytes per id.
-        let mut long_ids = 0;
-        self.command.for_each_id(|id| long_ids += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
-        REQUEST_BYTES + more + long_ids + self.command.originals().len() * 2 * LINE_BYTES
+        let mut extra = 0;
+        self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
+        if let Command::Stocktake { action, .. } = self.command.plain() {
+            extra += action.records() * 2 * LINE_BYTES;
+        }
+        REQUEST_BYTES + more + extra + self.command.originals().len() * 2 * LINE_BYTES
     }
 }
 

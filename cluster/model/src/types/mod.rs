@@ -22,6 +22,7 @@ pub mod record;
 pub mod refusal;
 pub mod reversal;
 pub mod sourcing;
+pub mod stocktake;
 pub mod store_event;
 pub mod values;
 pub mod view;

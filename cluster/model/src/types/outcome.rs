@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{BorrowDecode, Encode};
 use crate::{
     Actor, Booked, CatalogItem, Config, DeadLetterId, GroupId, GroupView, HoldView, ItemId, OrderView,
-    Refusal, RowView, Seq, StoreView, SubscriptionId, TransferView,
+    Refusal, RowView, Seq, StocktakeView, StoreView, SubscriptionId, TransferView,
 };
 
 /// The result of a successful command. Views show the state immediately after the command.
@@ -53,6 +53,8 @@ pub enum Outcome {
     CatalogItemDeleted(ItemId),
     /// A store's heartbeat was recorded, or its heartbeats were forgotten.
     Store(Box<StoreView>),
+    /// A stocktake was opened or changed.
+    Stocktake(Box<StocktakeView>),
 }
 
 /// The reply to one command.

@@ -6,8 +6,8 @@ use crate::types::values::config::model_version_of;
 use crate::types::values::id_rules::is_ascii_id;
 use crate::{
     Actor, Command, Direction, FactKind, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction, OrderId,
-    Origin, Role, Roles, SHOP_FLOOR_VERSION, Seq, StoreEventKind, StoreId, SubscriptionAction,
-    SubscriptionId, TransferId,
+    Origin, Role, Roles, SHOP_FLOOR_VERSION, Seq, StocktakeAction, StocktakeId, StoreEventKind, StoreId,
+    SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -71,6 +71,8 @@ pub enum Target<'a> {
     Batch,
     /// A record of the ledger.
     Movement(Seq),
+    /// An existing stocktake.
+    Stocktake(StocktakeId),
 }
 
 /// Whether a command adds to the state.
@@ -286,6 +288,26 @@ impl Command {
                 Properties::new(Stock, Target::Store(&heartbeat.store), Updates, true, 7)
             }
             Self::StopMonitoring { store } => Properties::new(Stock, Target::Store(store), Updates, true, 7),
+            Self::Stocktake { stocktake, action } => {
+                let target = Target::Stocktake(*stocktake);
+                let properties = match action {
+                    StocktakeAction::Open { store, .. } => {
+                        Properties::new(Stock, Target::Store(store), Creates, !stocktake.uuid().is_nil(), 7)
+                    }
+                    // A delayed retry could undo a correction of the same revision.
+                    StocktakeAction::Tally(_) => Properties::new(Stock, target, Grows, false, 7),
+                    StocktakeAction::Post(_) | StocktakeAction::Cancel => {
+                        Properties::new(Stock, target, Updates, true, 7)
+                    }
+                    StocktakeAction::Book(_) | StocktakeAction::Finish => {
+                        Properties::administrative(target, 7)
+                    }
+                };
+                Properties { batchable: false, ..properties }
+            }
+            Self::Enrolment { name, .. } => {
+                Properties { idempotent: true, ..Properties::administrative(Target::ApiKey(name), 7) }
+            }
             Self::Atomic { .. } => Properties {
                 batchable: false,
                 ..Properties::new(Role::Read, Target::Batch, Updates, true, 5)

@@ -163,6 +163,7 @@ impl Command {
             | Target::Transfer(_)
             | Target::Order(_)
             | Target::Movement(_)
+            | Target::Stocktake(_)
             | Target::Subscription(_) => true,
             Target::Row(..) => {
                 matches!(self, Self::Adjust { .. } | Self::SetPolicy { .. } | Self::SetLowStock { .. })

@@ -455,10 +455,20 @@ pub enum Refusal {
     },
     /// [`crate::MAX_MONITORED_STORES`] stores send heartbeats already. It is never stored under an idempotency key.
     MonitoringFull,
+    /// A command on a stocktake is not possible. It is never stored under an idempotency key.
+    Stocktake(crate::StocktakeRefusal),
+    /// The enrolment code is unknown, used or expired. It is never stored under an idempotency key.
+    InvalidEnrolment,
 }
 
 impl From<CatalogRefusal> for Refusal {
     fn from(cause: CatalogRefusal) -> Self {
         Self::Catalog(cause)
+    }
+}
+
+impl From<crate::StocktakeRefusal> for Refusal {
+    fn from(cause: crate::StocktakeRefusal) -> Self {
+        Self::Stocktake(cause)
     }
 }

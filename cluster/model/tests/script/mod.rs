@@ -10,6 +10,7 @@ mod queries;
 mod requests;
 mod shop_floor;
 mod show;
+mod stocktakes;
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -135,6 +136,9 @@ impl Shop {
                 }
                 return self.take(requests);
             }
+            "book" => {
+                return self.take(vec![Request { command: self.booking(args)?, key: None, actor: None }]);
+            }
             "restart" => self.live = through_snapshot(&self.live.freeze())?,
             _ => return self.read(name, args),
         }
@@ -156,6 +160,7 @@ impl Shop {
             }
             "dead_letter" => self.live.dead_letter(args.letter()?).map_or_else(nothing, |it| it.show()),
             "subscriptions" | "dead_letters" => self.registry(name, args)?,
+            "stocktake_lines" => self.stocktake_lines(args)?,
             "rows" => self.rows(args)?,
             "history" => self.history(&args.row()?),
             "settings" => self.live.config().show(),

@@ -45,7 +45,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             (edit.refund, edit.reason) = (args.amount()?, args.parse("reason")?);
             Command::Order { order, action: OrderAction::Edit(Box::new(edit)) }
         }
-        _ => return Ok(None),
+        _ => return super::stocktakes::command(name, args),
     }))
 }
 

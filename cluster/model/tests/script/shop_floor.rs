@@ -60,7 +60,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
 }
 
 /// An item that is written `code.CODE` stands for that code.
-fn goods(item: ItemId) -> ItemRef {
+pub fn goods(item: ItemId) -> ItemRef {
     let code = item.as_str().strip_prefix("code.").and_then(|code| code.parse().ok());
     code.map_or(ItemRef::Id(item), ItemRef::Code)
 }

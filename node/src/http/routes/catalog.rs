@@ -7,11 +7,15 @@ use holdfast_api::{CatalogEntry, CatalogItem, CatalogPage, ErrorCode, Problem, R
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{CatalogFilter, CatalogRefusal, Code, Command, Inventory, ItemId, ItemName, Refusal};
+use holdfast_model::{
+    CatalogFilter, CatalogRefusal, Code, Command, Inventory, ItemId, ItemName, Refusal, StoreId,
+};
 use tokio::time::timeout;
 
+use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
+use crate::http::paging::read_page;
 use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -25,8 +29,8 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["code", "q", "kits", "after", "limit"])?;
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["code", "q", "kits", "storeId", "after", "limit"])?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     let code = params.id::<Code>("code")?;
     let words = params
@@ -36,7 +40,22 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     if code.is_some() && (words.is_some() || only_kits || after.is_some()) {
         return Err(malformed("code finds one item, so it cannot be combined with q, kits or after").into());
     }
+    let store = params.id::<StoreId>("storeId")?;
+    if store.is_some() && (code.is_some() || words.is_some() || only_kits) {
+        return Err(malformed("storeId cannot be combined with code, q or kits").into());
+    }
+    principal.may_see_stores(store.as_slice())?;
     await_consistency(&app, &params).await?;
+    if let Some(store) = store {
+        let page = read_page(&app, after, limit, |inventory, after, limit| {
+            inventory.scan_store_catalog(&store, after, limit)
+        })
+        .await;
+        return Ok(json(
+            200,
+            &CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next),
+        ));
+    }
     if let Some(code) = code {
         return Ok(json(200, &by_code(&app, &code)));
     }

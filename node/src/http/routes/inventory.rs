@@ -31,6 +31,7 @@ pub fn routes() -> Routes<App> {
         StockRoute::Get => endpoint(row),
         StockRoute::ListByStore => endpoint(store_rows),
         StockRoute::ListByItem => endpoint(item_rows),
+        StockRoute::ListOversold => endpoint(oversold_rows),
         StockRoute::Create => endpoint(new_sku),
         StockRoute::Remove => endpoint(remove),
         StockRoute::Adjust => endpoint(adjust),
@@ -96,6 +97,17 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
     await_consistency(&app, &params).await?;
     let page = read_page(&app, after, limit, |inventory, after, limit| {
         inventory.scan_rows(&store, &filter, after, limit)
+    })
+    .await;
+    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
+}
+
+async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["after", "limit"])?;
+    let (after, limit) = (params.number("after")?, params.limit()?);
+    await_consistency(&app, &params).await?;
+    let page = read_page(&app, after, limit, |inventory, after, limit| {
+        inventory.scan_oversold(principal.stores(), after, limit)
     })
     .await;
     Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))

@@ -17,7 +17,7 @@ use crate::http::reply::of_reply;
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
 
 /// The prefix of generated secrets, which makes a leaked one recognizable.
-const SECRET_PREFIX: &str = "hfk_";
+pub const SECRET_PREFIX: &str = "hfk_";
 
 /// The routes that list, create and revoke API keys, and `/whoami`.
 pub fn routes() -> Routes<App> {
@@ -43,11 +43,7 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
 
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    // With authentication off, anyone could create a key that would be valid once it is turned on.
-    if !app.auth().is_on() {
-        let detail = "this node was started without --admin-key-file, so authentication is off";
-        return Err(Problem::new(ErrorCode::SecurityOff, detail).into());
-    }
+    check_authentication_is_on(&app)?;
     let body: NewApiKey = buffered.json()?;
     if body.secret_hash.is_none() && buffered.parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
         let detail = "a retry would generate a different secret: with an Idempotency-Key, send secretHash";
@@ -75,6 +71,12 @@ async fn revoke(State(app): State<App>, Path(name): Path<String>, request: Reque
     let request =
         keyed(Command::ApiKey { name, action: ApiKeyAction::Revoke }, "keys/delete", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
+}
+
+/// Refuses to create a key while authentication is off, because anyone could then create one that is valid once it is turned on.
+pub fn check_authentication_is_on(app: &App) -> Result<(), Problem> {
+    let detail = "this node was started without --admin-key-file, so authentication is off";
+    if app.auth().is_on() { Ok(()) } else { Err(Problem::new(ErrorCode::SecurityOff, detail)) }
 }
 
 /// Generates an API key secret that contains 244 random bits.

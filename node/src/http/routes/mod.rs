@@ -10,6 +10,7 @@ mod calls;
 mod catalog;
 mod cluster;
 mod dispatch;
+mod enrolments;
 mod feed;
 mod groups;
 mod health;
@@ -24,6 +25,7 @@ mod openapi;
 mod orders;
 mod registry;
 mod settings;
+mod stocktakes;
 mod stores;
 mod tickets;
 mod transfers;
@@ -59,6 +61,7 @@ fn all() -> Routes<App> {
         .merge(catalog::routes())
         .merge(stores::routes())
         .merge(transfers::routes())
+        .merge(stocktakes::routes())
         .merge(orders::routes())
         .merge(registry::routes())
         .merge(batch::routes())
@@ -70,6 +73,7 @@ fn all() -> Routes<App> {
         .merge(nodes::routes())
         .merge(dashboard::routes())
         .merge(keys::routes())
+        .merge(enrolments::routes())
         .merge(tickets::routes())
         .merge(health::routes())
         .merge(openapi::routes())

@@ -5,7 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::TransferRoute;
 use holdfast_api::{
     ErrorCode, NewShipment, Problem, Transfer, TransferCancellation, TransferChange, TransferClosure,
-    TransferPage, TransferReceipt, transfer_status_name,
+    TransferPage, TransferReceipt, time, transfer_status_name,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -52,7 +52,18 @@ async fn new_transfer(State(app): State<App>, request: Request) -> HandlerResult
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
     let params = parse_query(
         &uri,
-        &["storeId", "fromStoreId", "toStoreId", "itemId", "status", "reference", "after", "limit"],
+        &[
+            "storeId",
+            "fromStoreId",
+            "toStoreId",
+            "itemId",
+            "status",
+            "reference",
+            "expectedBefore",
+            "withReference",
+            "after",
+            "limit",
+        ],
     )?;
     let reference = params.id::<Reference>("reference")?;
     let (after, limit) = (params.number("after")?, params.limit()?);
@@ -63,29 +74,36 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     filter.status = choice(&params, "status", STATUSES.map(|status| (transfer_status_name(status), status)))?;
     (filter.from, filter.to) = (from.as_ref(), to.as_ref());
     (filter.stores, filter.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
+    filter.expected_before =
+        time::parse_member("expectedBefore", params.text("expectedBefore")).map_err(malformed)?;
+    let with_reference = params.boolean("withReference")?;
     await_consistency(&app, &params).await?;
-    let page = match reference {
-        Some(reference) => page_by_reference(&app, &filter, reference, after, limit).await?,
-        None => {
-            read_page(&app, after, limit, |inventory, after, limit| {
-                inventory.scan_transfers(&filter, after, limit)
-            })
-            .await
-        }
-    };
+    if reference.is_some() || with_reference {
+        let page = page_with_references(&app, &filter, reference, after, limit).await?;
+        let transfers = page.items.into_iter().map(|(transfer, reference)| Transfer {
+            reference: reference.filter(|_| with_reference).map(|reference| reference.to_string()),
+            ..Transfer::from(&transfer)
+        });
+        return Ok(json(200, &TransferPage::new(transfers.collect(), page.next)));
+    }
+    let page = read_page(&app, after, limit, |inventory, after, limit| {
+        inventory.scan_transfers(&filter, after, limit)
+    })
+    .await;
     Ok(json(200, &TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)))
 }
 
-/// Reads a page of the transfers that match `filter` and were created with `reference`. The state does not keep that reference, so it
-/// is read from the movement that created each transfer. The page can be short, or empty, and still have a cursor.
-async fn page_by_reference(
+/// Reads a page of the transfers that match `filter` and were created with the reference `wanted`, if that is set. The state does not
+/// keep references, so each is read from the movement that created its transfer. The page can be short, or empty, and still have a cursor.
+async fn page_with_references(
     app: &App,
     filter: &TransferFilter<'_>,
-    reference: Reference,
+    wanted: Option<Reference>,
     after: Option<u64>,
     limit: usize,
-) -> Result<Page<TransferView, u64>, Problem> {
-    let candidates = read_page(app, after, MAX_SEARCHED_TRANSFERS, |inventory, after, limit| {
+) -> Result<Page<(TransferView, Option<Reference>), u64>, Problem> {
+    let examined = if wanted.is_some() { MAX_SEARCHED_TRANSFERS } else { limit.min(MAX_SEARCHED_TRANSFERS) };
+    let candidates = read_page(app, after, examined, |inventory, after, limit| {
         let Scan { items, resume, .. } = inventory.scan_transfers(filter, after, limit);
         Scan::new(items.into_iter().map(|(seq, transfer)| (seq, (seq, transfer))).collect(), resume)
     })
@@ -97,13 +115,14 @@ async fn page_by_reference(
                 Err(LedgerError::Compacted { .. }) => None,
                 record => record?,
             };
-            if record.as_ref().and_then(reference_of) != Some(&reference) {
+            let reference = record.as_ref().and_then(reference_of);
+            if wanted.is_some() && reference != wanted.as_ref() {
                 continue;
             }
             if items.len() == limit {
                 return Ok(Page { items, next: last_match });
             }
-            items.push(transfer);
+            items.push((transfer, reference.cloned()));
             last_match = Some(seq);
         }
         Ok(Page { items, next: candidates.next })

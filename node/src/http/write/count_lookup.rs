@@ -112,6 +112,39 @@ async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Re
     blocking(work).await?
 }
 
+/// Reads the ledger for each of `queries`, taking turns with other look-ups. `trimmed` gives the result of a query whose records are
+/// gone, from the oldest sequence number that remains.
+///
+/// # Errors
+/// If the ledger cannot be read before the deadline.
+pub async fn read_in_turns<Q: Send + 'static, T: Send + 'static>(
+    app: &App,
+    queries: Vec<Q>,
+    deadline: Instant,
+    run: fn(&Q, &mut ReadRecord<'_>) -> Result<T, Interrupted>,
+    trimmed: fn(&Q, Seq) -> T,
+) -> Result<Vec<T>, Problem> {
+    if queries.is_empty() {
+        return Ok(Vec::new());
+    }
+    let (replica, LookupLimiter { threads, turn }) = (app.replica().clone(), app.lookups().clone());
+    let thread = timeout_at(deadline, threads.acquire_owned()).await.map_err(|_| timed_out())?;
+    let work = move || {
+        let (_thread, mut turn) = (thread, Turn { guard: turn.lock(), steps: 0, deadline });
+        let mut read = reader(&replica, &mut turn);
+        let results = queries.iter().map(|query| match run(query, &mut read) {
+            Ok(result) => Ok(result),
+            Err(Interrupted::Trimmed(oldest)) => Ok(trimmed(query, oldest)),
+            Err(Interrupted::Failed(problem)) => Err(problem),
+        });
+        results.collect()
+    };
+    blocking(work).await?
+}
+
+/// Returns the ledger record with a sequence number.
+type ReadRecord<'a> = dyn FnMut(Seq) -> Result<Record, Interrupted> + 'a;
+
 /// A guard on the lock that lets only one ledger look-up run at a time, with the request's deadline and the work done so far.
 struct Turn<'a> {
     guard: MutexGuard<'a, ()>,
@@ -135,7 +168,7 @@ impl Turn<'_> {
 }
 
 /// Why a look-up ended early.
-enum Interrupted {
+pub enum Interrupted {
     /// The ledger was trimmed during the look-up, or this member has lost its oldest records. The value is the oldest sequence
     /// number still available. Other counts in the request are not affected.
     Trimmed(Seq),

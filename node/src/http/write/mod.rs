@@ -16,10 +16,13 @@ mod leader;
 mod proposal;
 mod request;
 mod retention_floor;
+mod stocktake_posting;
 mod unicode_ids;
 mod withheld;
 
 pub use background::BackgroundTurn;
+pub use count_lookup::read_in_turns;
 pub use execute::{administer, execute, execute_all};
 pub use idempotency::keyed;
 pub use request::{BufferedRequest, MAX_BODY_BYTES, is_octets};
+pub use stocktake_posting::post_stocktakes;

@@ -70,7 +70,7 @@ impl BufferedRequest {
     ///
     /// # Errors
     /// When `Holdfast-Timeout-Ms` is malformed, or the deadline may have passed before the request was read.
-    pub(super) fn deadline(&self, app: &App) -> Result<Instant, Problem> {
+    pub fn deadline(&self, app: &App) -> Result<Instant, Problem> {
         let (head_read_at, body_read_at) = self.read_at;
         let mut timeout = body_read_at - head_read_at + app.request_timeout();
         if let Some(value) = self.parts.headers.get(TIMEOUT_MS) {

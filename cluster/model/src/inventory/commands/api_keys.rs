@@ -1,11 +1,12 @@
-//! Creates and revokes API keys. These commands move no stock, so they write nothing to the ledger. Called by
+//! Creates and revokes API keys, and enrols devices. These commands move no stock, so they write nothing to the ledger. Called by
 //! [`Inventory::perform`].
 
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::{
-    Actor, ApiKeyAction, MAX_API_KEYS, MAX_KEY_STORES, Outcome, Refusal, Roles, SecretHash, Seq, StoreId,
+    Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, Outcome, Refusal,
+    Role, Roles, SecretHash, Seq, StoreId,
 };
 
 impl Inventory {
@@ -16,11 +17,47 @@ impl Inventory {
             }
             ApiKeyAction::Revoke => {
                 let unknown = || Refusal::UnknownApiKey { name: name.clone() };
-                let key = self.api_keys.remove(name).ok_or_else(unknown)?;
-                self.sums.registry = self.sums.registry.wrapping_sub(key.digest());
+                let key = self.remove_api_key(name).ok_or_else(unknown)?;
                 Ok(Success::applied(Outcome::ApiKeyRevoked(key.name)))
             }
         }
+    }
+
+    pub(super) fn act_on_enrolment(&mut self, name: &Actor, action: &EnrolmentAction) -> Decision {
+        let (secret, stores, is_replaced) = match action {
+            EnrolmentAction::Create { code, store } => {
+                let is_pending = self.api_keys.get(name).is_some_and(|key| key.secret.is_enrolment());
+                (code.of_enrolment(), Some(vec![store.clone()]), is_pending)
+            }
+            EnrolmentAction::Redeem { code, secret } => {
+                let key = self.api_keys.get(name).ok_or(Refusal::InvalidEnrolment)?;
+                if key.secret == *secret {
+                    return Ok(Success::replayed(Outcome::ApiKeyCreated(name.clone()), Seq(0)));
+                }
+                let (now, _) = self.clock.utc();
+                let is_fresh =
+                    key.at_utc.is_some_and(|at| now.0 <= at.0.saturating_add_unsigned(ENROLMENT_TTL_MS));
+                if key.secret != code.of_enrolment() || !is_fresh {
+                    return Err(Refusal::InvalidEnrolment);
+                }
+                (*secret, key.stores.clone(), true)
+            }
+        };
+        if is_replaced {
+            // The new key must not be refused once the old one is gone.
+            if self.api_keys.of_secret(&secret).is_some_and(|other| other.name != *name) {
+                return Err(Refusal::InvalidEnrolment);
+            }
+            self.remove_api_key(name);
+        }
+        let roles = Roles::of(&[Role::Stock]).expect("the list has a role");
+        self.create_api_key(name, secret, roles, stores.as_deref())
+    }
+
+    fn remove_api_key(&mut self, name: &Actor) -> Option<ApiKey> {
+        let key = self.api_keys.remove(name)?;
+        self.sums.registry = self.sums.registry.wrapping_sub(key.digest());
+        Some(key)
     }
 
     /// Stores the UTC time of each key from before model version 7, so that it stops shifting.

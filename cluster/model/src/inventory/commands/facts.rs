@@ -20,7 +20,7 @@ use crate::{
 };
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
-enum Placement {
+pub(super) enum Placement {
     /// The stock count is treated as taken now, after every stock change recorded so far.
     Now,
     /// The count is the row's latest. `changed_after` is the net stock change that occurred after it.
@@ -133,7 +133,7 @@ impl Inventory {
         Ok(is_counted)
     }
 
-    fn book_count(
+    pub(super) fn book_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -189,7 +189,7 @@ impl Inventory {
 
     /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
     /// ledger before proposing the count, with the movements that were committed after that read.
-    fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
+    pub(super) fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
         let (row, clock) = (self.rows.get(ix), self.clock.utc());
         let history = match past.time {
             _ if past.row_number == Some(row.number.get()) => past.history,

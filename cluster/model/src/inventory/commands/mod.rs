@@ -36,6 +36,7 @@ mod reversal;
 mod sourcing;
 mod step;
 mod stock;
+mod stocktakes;
 mod store_events;
 mod success;
 mod transfer;
@@ -174,6 +175,8 @@ impl Inventory {
             }
             Command::Heartbeat(heartbeat) => self.heartbeat(heartbeat),
             Command::StopMonitoring { store } => self.stop_monitoring(store),
+            Command::Stocktake { stocktake, action } => self.act_on_stocktake(step, by, *stocktake, action),
+            Command::Enrolment { name, action } => self.act_on_enrolment(name, action),
             Command::DeleteGroup { group } => self.delete_group(group),
             Command::TrimArchive { before } => {
                 self.archive.trim(*before);

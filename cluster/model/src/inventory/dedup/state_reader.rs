@@ -3,8 +3,8 @@
 //! It is a trait because `Inventory` owns the dedup tables, so this folder cannot depend on that type.
 
 use crate::{
-    Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, StoreId, StoreView, TransferId,
-    TransferView,
+    Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, StocktakeId, StocktakeView, StoreId,
+    StoreView, TransferId, TransferView,
 };
 
 /// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
@@ -16,6 +16,8 @@ pub trait StateReader {
     fn transfer(&self, transfer: TransferId) -> Option<TransferView>;
 
     fn order(&self, order: OrderId) -> Option<OrderView>;
+
+    fn stocktake(&self, id: StocktakeId) -> Option<StocktakeView>;
 
     fn store(&self, store: &StoreId) -> StoreView;
 

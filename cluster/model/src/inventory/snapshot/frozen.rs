@@ -24,6 +24,7 @@ use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
+use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::types::detail::TransferExtension;
@@ -60,6 +61,7 @@ pub struct Frozen {
     pub(crate) blocks: Paged<Option<BlockReason>>,
     pub(crate) groups: Groups,
     pub(crate) monitors: MonitorMap,
+    pub(crate) stocktakes: StocktakeMap,
     pub(crate) catalog: CatalogPages,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
@@ -118,6 +120,7 @@ pub(super) enum Chunk {
     /// Catalog entries in the order of their slots. A deleted one has only its id.
     Catalog(Vec<Result<CatalogItem, ItemId>>),
     Monitors(Vec<(StoreId, Monitor)>),
+    Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -171,6 +174,7 @@ impl Inventory {
             blocks: self.blocks.slots(),
             groups: self.groups.clone(),
             monitors: self.monitors.all().clone(),
+            stocktakes: self.stocktakes.all().clone(),
             catalog: self.catalog.frozen(),
             archive: self.archive.marks(),
             archive_tail: self.archive.after(Seq(0)).cloned().collect(),
@@ -231,6 +235,11 @@ impl Frozen {
             .chain(batches(promises, size_of_val, Chunk::RowPromises))
             .chain(batches(catalog, encoded_bytes, Chunk::Catalog))
             .chain(batches(monitors, encoded_bytes, Chunk::Monitors))
+            .chain(batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes))
+    }
+
+    fn stocktake_records(&self) -> impl Iterator<Item = (crate::StocktakeId, StocktakeRecord)> {
+        self.stocktakes.iter().flat_map(|(id, stocktake)| stocktake.records().map(|record| (*id, record)))
     }
 
     /// The chunks of model version 5. A state that uses none of its features has none.
@@ -479,6 +488,9 @@ impl Frozen {
         }
         for entry in self.catalog.iter() {
             add(&mut sums.registry, entry.digest());
+        }
+        for (id, record) in self.stocktake_records() {
+            add(&mut sums.registry, record.digest(id));
         }
         for (store, monitor) in self.monitors.iter() {
             add(&mut sums.registry, monitor.digest(store));

@@ -210,6 +210,9 @@ impl Restorer {
                 self.inventory.catalog.set(id, entry.as_ref().ok());
                 Ok(())
             }),
+            Chunk::Stocktakes(records) => records
+                .into_iter()
+                .try_for_each(|(id, record)| check(self.inventory.stocktakes.put(id, record), "a stocktake")),
             Chunk::Monitors(monitors) => monitors.into_iter().try_for_each(|(store, monitor)| {
                 check(self.inventory.monitors.set(&store, Some(monitor)).is_none(), "a store's heartbeat")
             }),

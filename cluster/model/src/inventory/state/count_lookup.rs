@@ -10,8 +10,8 @@ use super::Inventory;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::version::TIMED_FACTS_VERSION;
 use crate::{
-    ClusterTime, Command, CountLookup, CountTime, FactKind, ItemRef, MovementKind, PastCount, Record,
-    RowHistory, Seq, StoreEventKind, UtcMillis,
+    ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, MovementKind, PastCount, Record,
+    RowHistory, Seq, StoreEventKind, StoreId, UtcMillis,
 };
 
 /// The maximum number of a row's movements that the leader reads from the ledger to place one past stock count in the row's
@@ -58,21 +58,32 @@ impl Inventory {
             command.fact().map(|fact| (fact.store, fact.item.clone(), fact.kind))?
         };
         let FactKind::Count { as_of_seq, .. } = kind else { return None };
-        let row = self.find_row(store, &item).map(|ix| {
+        Some(self.row_query(store, &item, command.occurred_at().filter(|time| *time <= now), as_of_seq))
+    }
+
+    /// Prepares the look-up for a count of a row that was taken at `stated`, as of `as_of_seq`.
+    pub(super) fn row_query(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        stated: Option<UtcMillis>,
+        as_of_seq: Option<Seq>,
+    ) -> CountQuery {
+        let row = self.find_row(store, item).map(|ix| {
             let row = self.rows.get(ix);
             let (number, last_seq) = (row.number.get(), Seq(row.last_seq));
             RowState { number, last_seq, net_changes: row.net_changes(), times: self.timeline.of_row(ix) }
         });
         let clock = self.clock.utc();
-        Some(CountQuery {
-            stated: command.occurred_at().filter(|time| *time <= now),
+        CountQuery {
+            stated,
             as_of_seq,
             read_at: self.clock.last_seq,
             ledger_start: self.clock.ledger_start,
             trimmed_at: self.timeline.trimmed_at().unwrap_or(clock.0),
             clock,
             row,
-        })
+        }
     }
 }
 
@@ -108,6 +119,24 @@ impl CountQuery {
         };
         let row_number = self.row.map(|row| row.number);
         Ok(CountLookup::Past(PastCount { time, read_at: self.read_at, row_number, history }))
+    }
+
+    /// Whether the row has a count that was taken after the stated time.
+    pub(super) fn is_superseded(&self) -> bool {
+        let times = self.stated.zip(self.row.and_then(|row| row.times.latest_count));
+        times.is_some_and(|(stated, latest)| CountTime::Stated(stated).is_before(latest, self.clock))
+    }
+
+    /// The row's net stock change after the stated time, or `None` if the ledger does not reach back that far.
+    pub(super) fn changed_after<E>(
+        &self,
+        read: &mut impl FnMut(Seq) -> Result<Record, E>,
+    ) -> Result<Option<i64>, E> {
+        let Some((row, time)) = self.row.zip(self.stated) else { return Ok(Some(0)) };
+        Ok(match self.walk(row, time, read)? {
+            RowHistory::SeenByCount(seen) => row.net_changes.checked_sub(seen),
+            RowHistory::Skipped | RowHistory::CreatedLater | RowHistory::OutOfReach { .. } => None,
+        })
     }
 
     /// The commit time of record `seq`. For a trimmed record, this is the latest time at which it can have been committed.

@@ -12,8 +12,8 @@ use super::allocation::Allocation;
 use crate::inventory::tables::holds::{Hold, HoldSortKey};
 use crate::inventory::tables::orders::Order;
 use crate::{
-    ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, OrderStatus, OrderView, Owner, Reference, RowView,
-    StoreId, TransferStatus, TransferView, UtcMillis,
+    CatalogItem, ClusterTime, HoldKind, HoldStatus, HoldView, ItemId, OrderStatus, OrderView, Owner,
+    Reference, RowView, StoreId, TransferStatus, TransferView, UtcMillis,
 };
 
 /// The number of records that one call examines, which takes about a millisecond.
@@ -161,6 +161,8 @@ pub struct TransferFilter<'a> {
     pub to: Option<&'a StoreId>,
     /// The item that is transferred.
     pub item: Option<&'a ItemId>,
+    /// The goods are expected before this time.
+    pub expected_before: Option<UtcMillis>,
 }
 
 impl Inventory {
@@ -173,10 +175,7 @@ impl Inventory {
         after: Option<u64>,
         limit: usize,
     ) -> Scan<RowView> {
-        let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
-        let number = |ix: u32| self.rows.get(ix).number.get();
-        let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
-        scan(rows[start..].iter().map(|&ix| (number(ix), ix)), limit, |ix| {
+        scan(self.store_rows_after(store, after), limit, |ix| {
             let row = self.rows.get(ix);
             let extra = self.extras.get(ix);
             let is_low = |level: u64| !row.retired && i128::from(extra.signalled(row)) <= i128::from(level);
@@ -185,6 +184,43 @@ impl Inventory {
                 && self.items.text(row.item).as_str().starts_with(filter.prefix);
             is_match.then(|| self.row_view(ix))
         })
+    }
+
+    /// Up to `limit` oversold rows of `stores`, or of all stores. The cursor is the row's slot, so the order is stable but arbitrary.
+    #[must_use]
+    pub fn scan_oversold(
+        &self,
+        stores: Option<&[StoreId]>,
+        after: Option<u64>,
+        limit: usize,
+    ) -> Scan<RowView> {
+        let is_wanted = self.row_test(stores, None);
+        let slots = after.map_or(0, |after| after.saturating_add(1))..self.rows.slot_count();
+        scan(slots.map_while(|slot| Some((slot, u32::try_from(slot).ok()?))), limit, |ix| {
+            let row = self.rows.get(ix);
+            let is_match = !row.removed && row.is_oversold(self.extras.get(ix).preordered) && is_wanted(ix);
+            is_match.then(|| self.row_view(ix))
+        })
+    }
+
+    /// Up to `limit` catalog entries of the items that a store has rows for, in the creation order of the rows.
+    #[must_use]
+    pub fn scan_store_catalog(&self, store: &StoreId, after: Option<u64>, limit: usize) -> Scan<CatalogItem> {
+        scan(self.store_rows_after(store, after), limit, |ix| {
+            self.catalog.get(self.items.text(self.rows.get(ix).item))
+        })
+    }
+
+    /// The creation numbers and slots of a store's rows that were created after the row with the number `after`.
+    pub(super) fn store_rows_after(
+        &self,
+        store: &StoreId,
+        after: Option<u64>,
+    ) -> impl Iterator<Item = (u64, u32)> + use<'_> {
+        let rows = self.stores.find(store.as_str()).map_or(&[][..], |store| self.rows.of_store(store));
+        let number = |ix: u32| self.rows.get(ix).number.get();
+        let start = after.map_or(0, |after| rows.partition_point(|&ix| number(ix) <= after));
+        rows[start..].iter().map(move |&ix| (number(ix), ix))
     }
 
     /// Up to `limit` matching holds, in the order that [`HoldCursor`] describes.
@@ -315,7 +351,12 @@ impl Inventory {
                 && (is_wanted(transfer.from) || is_wanted(transfer.to))
                 && filter.from.is_none_or(|from| !transfer.is_delivery() && store_of(transfer.from) == from)
                 && filter.to.is_none_or(|to| store_of(transfer.to) == to);
-            is_match.then(|| self.transfer_view(transfer))
+            let is_due = |view: &TransferView| {
+                filter
+                    .expected_before
+                    .is_none_or(|before| view.detail.expected_at.is_some_and(|at| at < before))
+            };
+            is_match.then(|| self.transfer_view(transfer)).filter(is_due)
         })
     }
 

@@ -84,6 +84,7 @@ impl Inventory {
             | Target::Transfer(_)
             | Target::Store(_)
             | Target::Subscription(_)
+            | Target::Stocktake(_)
             | Target::ApiKey(_)
             | Target::Cluster
             | Target::Movement(_)

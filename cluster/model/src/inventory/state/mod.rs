@@ -15,6 +15,7 @@ mod prefetch;
 mod read;
 mod reversal_lookup;
 mod scope;
+mod stocktakes;
 mod stores;
 mod usage;
 
@@ -28,6 +29,7 @@ pub use prefetch::PREFETCH_REQUESTS;
 pub use read::{Page, Stats};
 pub use reversal_lookup::{ReversalQuery, RowHead};
 pub use scope::{OutOfScope, ScopeCheck};
+pub use stocktakes::{LineQuery, LineScan, PlannedCount};
 
 use super::dedup::DedupTable;
 use super::tables::api_keys::ApiKeys;
@@ -41,6 +43,7 @@ use super::tables::orders::Orders;
 use super::tables::registry::{DeadLetter, RegistryTable, Subscription};
 use super::tables::row_extras::RowExtras;
 use super::tables::rows::{self, Row, RowNames, Rows, spread};
+use super::tables::stocktakes::Stocktakes;
 use super::tables::timeline::Timeline;
 use super::tables::transfers::{Transfer, Transfers};
 use super::tables::undo::UndoLog;
@@ -63,6 +66,7 @@ pub struct Inventory {
     pub(super) blocks: Slab<BlockReason>,
     pub(super) groups: Groups,
     pub(super) monitors: Monitors,
+    pub(super) stocktakes: Stocktakes,
     pub(super) transfers: Transfers,
     pub(super) orders: Orders,
     pub(super) claims: Claims,
@@ -121,6 +125,7 @@ impl Inventory {
             blocks: Slab::default(),
             groups: Groups::default(),
             monitors: Monitors::default(),
+            stocktakes: Stocktakes::default(),
             undo: UndoLog::default(),
         }
     }

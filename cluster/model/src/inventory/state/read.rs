@@ -265,6 +265,16 @@ impl Inventory {
         self.api_keys.iter().map(|key| self.api_key_view(key)).collect()
     }
 
+    /// The keys of the enrolments that are not yet redeemed, ordered by name.
+    #[must_use]
+    pub fn enrolments(&self) -> Vec<ApiKeyView> {
+        self.api_keys
+            .iter()
+            .filter(|key| key.secret.is_enrolment())
+            .map(|key| self.api_key_view(key))
+            .collect()
+    }
+
     /// Whether any API key exists.
     #[must_use]
     pub fn has_api_keys(&self) -> bool {
@@ -382,6 +392,10 @@ impl Inventory {
 }
 
 impl StateReader for Inventory {
+    fn stocktake(&self, id: crate::StocktakeId) -> Option<crate::StocktakeView> {
+        Inventory::stocktake(self, id)
+    }
+
     fn store(&self, store: &StoreId) -> crate::StoreView {
         Inventory::store(self, store)
     }

@@ -35,6 +35,7 @@ impl Command {
             | Target::Transfer(_)
             | Target::Order(_)
             | Target::Movement(_)
+            | Target::Stocktake(_)
             | Target::Subscription(_) => true,
             Target::NewHold(_) => {
                 self.sourced_lines().iter().any(|line| matches!(line.source, Source::Group { .. }))
@@ -126,6 +127,9 @@ impl<'a> ScopeCheck<'a> {
             Target::Subscription(subscription) => {
                 let found = self.history.subscription(subscription);
                 found.map_or(Ok(()), |subscription| self.store(&subscription.store))?;
+            }
+            Target::Stocktake(stocktake) => {
+                self.history.stocktake(stocktake).map_or(Ok(()), |stocktake| self.store(&stocktake.store))?;
             }
             Target::ApiKey(_) | Target::Cluster => return Err(OutOfScope::AllStores),
             Target::Batch => {}

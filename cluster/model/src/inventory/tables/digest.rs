@@ -46,6 +46,7 @@ pub enum DigestKind {
     RowPromises,
     CatalogItem,
     Monitor,
+    Stocktake,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

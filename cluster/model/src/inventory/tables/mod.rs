@@ -18,6 +18,7 @@ pub mod orders;
 pub mod registry;
 pub mod row_extras;
 pub mod rows;
+pub mod stocktakes;
 pub mod timeline;
 pub mod transfers;
 pub mod undo;

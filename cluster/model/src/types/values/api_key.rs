@@ -109,6 +109,12 @@ impl From<Roles> for u8 {
     }
 }
 
+/// How long an enrolment code can be redeemed. It is long enough to fetch the device, and makes a photo of the code worthless soon.
+pub const ENROLMENT_TTL_MS: u64 = 15 * 60_000;
+
+/// Replaces the first bytes of the hash of an enrolment code.
+const ENROLMENT_MARK: &[u8] = b"ENROLING";
+
 /// The SHA-256 hash of a secret. Secrets are long and random, so an unsalted hash reveals nothing about them.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct SecretHash([u8; 32]);
@@ -118,6 +124,17 @@ impl SecretHash {
     #[must_use]
     pub const fn new(bytes: [u8; 32]) -> Self {
         Self(bytes)
+    }
+
+    /// The form in which the hash of an enrolment code is stored. No secret has this hash, so the code does not authenticate.
+    #[must_use]
+    pub fn of_enrolment(mut self) -> Self {
+        self.0[..ENROLMENT_MARK.len()].copy_from_slice(ENROLMENT_MARK);
+        self
+    }
+
+    pub(crate) fn is_enrolment(&self) -> bool {
+        self.0.starts_with(ENROLMENT_MARK)
     }
 
     /// The hash as hexadecimal digits.
@@ -168,6 +185,26 @@ pub enum ApiKeyAction {
     },
     /// Deletes the key. Its secret no longer authenticates.
     Revoke,
+}
+
+/// An operation on the enrolment of a device. An enrolment is an API key that has no secret yet, so it is listed and revoked as one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum EnrolmentAction {
+    /// Creates the enrolment, or replaces one that was not redeemed.
+    Create {
+        /// The hash of the code that redeems it.
+        code: SecretHash,
+        /// The store in which the device gets the stock role.
+        store: StoreId,
+    },
+    /// Uses up the code, and makes the device's own secret that of the key.
+    Redeem {
+        /// The hash of the code.
+        code: SecretHash,
+        /// The hash of the device's secret.
+        secret: SecretHash,
+    },
 }
 
 /// The current state of an API key, without its secret or the secret's hash.

@@ -234,6 +234,14 @@ text_id!(
     EditId, "editId", Rule::UnicodeId
 );
 text_id!(
+    /// The caller's id for a tally. It is unique within the stocktake.
+    TallyId, "tallyId", Rule::UnicodeId
+);
+text_id!(
+    /// Where in a store the units of a tally were found.
+    Place, "place", Rule::UnicodeId
+);
+text_id!(
     /// The name of an item in the catalog: 1 to 256 bytes without control characters.
     ItemName, "name", Rule::Text
 );
@@ -357,6 +365,10 @@ uuid_id!(
 uuid_id!(
     /// The id of a webhook subscription: `W-` followed by a UUID. The caller chooses it, or the leader generates it.
     SubscriptionId, "subscriptionId", "W-"
+);
+uuid_id!(
+    /// The id of a stocktake: `ST-` followed by a UUID. The caller chooses it, or the leader generates it.
+    StocktakeId, "stocktakeId", "ST-"
 );
 uuid_id!(
     /// The id of a dead letter: `D-` followed by a UUID. The caller chooses it, or the leader generates it.

@@ -13,8 +13,9 @@ use crate::types::values::id_rules::{
 use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
     Actor, Code, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
-    ItemId, ItemName, MAX_TOTAL, Metadata, OrderId, Owner, PaymentId, Quantity, Reason, Reference, RefundId,
-    ReturnId, Secret, SignalBasis, StoreId, SubscriptionId, TransferId, WebhookUrl,
+    ItemId, ItemName, MAX_TOTAL, Metadata, OrderId, Owner, PaymentId, Place, Quantity, Reason, Reference,
+    RefundId, ReturnId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
+    WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -42,6 +43,8 @@ schemas! {
     Actor = ascii_id("The caller that requested a change.", "till-4");
     Owner = id("The owner of a hold, as named by the caller.", "cart-7");
     EditId = id("The caller's id for an edit. Unique within the order.", "edit-1");
+    TallyId = id("The caller's id for a tally. Unique within the stocktake.", "phone-2-17");
+    Place = id("Where in the store the units were found.", "SALES_FLOOR");
     ItemName = text("The name of an item.", "Stoneware mug, blue");
     Code = json_schema!({
         "description": "A barcode or other code. A GTIN is also found inside a GS1 element string or Digital Link.",
@@ -62,6 +65,7 @@ schemas! {
     TransferId = uuid("A transfer between two stores.", TransferId::PREFIX);
     OrderId = uuid("An order.", OrderId::PREFIX);
     SubscriptionId = uuid("A webhook subscription.", SubscriptionId::PREFIX);
+    StocktakeId = uuid("A stocktake.", StocktakeId::PREFIX);
     DeadLetterId = uuid("A dead letter.", DeadLetterId::PREFIX);
     Quantity = json_schema!({
         "description": "A quantity, in the item's own smallest unit.",

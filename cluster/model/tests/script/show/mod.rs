@@ -3,6 +3,7 @@
 mod detail;
 mod order_life;
 mod refusal;
+mod stocktakes;
 
 use holdfast_model::{
     Amount, Cause, Config, DeadLetterId, DeadLetterView, Direction, FulfillmentMode, HoldId, HoldLineView,
@@ -151,6 +152,7 @@ impl Show for Outcome {
             Self::Booked(booked) => booked.show(),
             Self::CatalogItem(entry) => entry.show(),
             Self::Store(store) => store.show(),
+            Self::Stocktake(stocktake) => stocktake.show(),
             Self::CatalogItemDeleted(item) => format!("deleted entry {item}"),
         }
     }

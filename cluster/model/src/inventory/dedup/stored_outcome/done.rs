@@ -66,6 +66,9 @@ pub enum Done {
         seq: Int,
     },
     Store,
+    Stocktake {
+        stocktake: Id,
+    },
 }
 
 /// A row's balances immediately after the command.
@@ -104,6 +107,7 @@ impl Done {
             Outcome::CatalogItem(_) => Self::CatalogItem,
             Outcome::CatalogItemDeleted(_) => Self::CatalogItemDeleted,
             Outcome::Store(_) => Self::Store,
+            Outcome::Stocktake(stocktake) => Self::Stocktake { stocktake: Id::of(stocktake.id.uuid()) },
             Outcome::GroupDeleted(_) => Self::GroupDeleted,
             Outcome::Booked(Booked { first_seq, conflict }) => {
                 Self::Booked { first: Int::unsigned(first_seq.0), seq, conflict: *conflict }
@@ -145,6 +149,9 @@ impl Done {
             Self::Store => {
                 let Target::Store(store) = command.properties().target else { return None };
                 (Outcome::Store(Box::new(state.store(store))), Seq(0))
+            }
+            Self::Stocktake { stocktake } => {
+                (Outcome::Stocktake(Box::new(state.stocktake(stocktake.stocktake())?)), Seq(0))
             }
             Self::GroupDeleted => {
                 let Command::DeleteGroup { group } = command else { return None };

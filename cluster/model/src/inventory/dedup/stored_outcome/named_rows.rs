@@ -33,6 +33,7 @@ pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {
         | Target::Order(_)
         | Target::Store(_)
         | Target::Subscription(_)
+        | Target::Stocktake(_)
         | Target::ApiKey(_)
         | Target::Cluster
         | Target::Movement(_)

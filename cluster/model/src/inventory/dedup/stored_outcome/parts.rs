@@ -7,8 +7,8 @@ use uuid::Uuid;
 use super::named_rows::requested;
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
-    Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SourcedLine, SubscriptionId, TransferId,
-    UnsourcedLine,
+    Command, DeadLetterId, HoldId, OrderId, RowKey, Seq, ShortLine, SourcedLine, StocktakeId, SubscriptionId,
+    TransferId, UnsourcedLine,
 };
 
 /// The maximum number of rows that a refusal in the dedup table lists. Further rows are only counted.
@@ -71,6 +71,10 @@ impl Id {
 
     pub fn order(self) -> OrderId {
         OrderId::from_uuid(Uuid::from_bytes(self.0))
+    }
+
+    pub fn stocktake(self) -> StocktakeId {
+        StocktakeId::from_uuid(Uuid::from_bytes(self.0))
     }
 
     pub fn subscription(self) -> SubscriptionId {

@@ -346,6 +346,8 @@ impl Refused {
             | Refusal::Catalog(_)
             | Refusal::StoreSilent { .. }
             | Refusal::MonitoringFull
+            | Refusal::Stocktake(_)
+            | Refusal::InvalidEnrolment
             | Refusal::StaleLookup => return None,
         })
     }

@@ -1,0 +1,8 @@
+//! Stocktakes: their tallies, their lines and their posting.
+
+mod requests;
+mod responses;
+pub(crate) mod routes;
+
+pub use requests::*;
+pub use responses::*;

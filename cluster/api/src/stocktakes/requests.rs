@@ -1,0 +1,208 @@
+//! Request bodies and parameters for stocktakes.
+
+use holdfast_model::{
+    self as model, Code, Command, ItemId, ItemRef, MAX_STOCKTAKE_ITEMS, MAX_TALLIES_PER_COMMAND, Place,
+    Reference, StocktakeAction, StocktakeId, StocktakeScope, StoreId, TallyId, TallyRequest,
+};
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+
+use crate::wire::macros::open_requests;
+use crate::wire::time;
+
+open_requests! {
+    /// Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store.
+    NewStocktake {
+        /// The store that is counted.
+        store_id: StoreId,
+        ;
+        /// The stocktake's id, which makes retries idempotent. Without it, the cluster generates one.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        stocktake_id: Option<StocktakeId>,
+        /// Covers only these items.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = MAX_STOCKTAKE_ITEMS)))]
+        item_ids: Option<Vec<ItemId>>,
+        /// Covers only the items whose id starts with this text.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = model::MAX_ID_BYTES)))]
+        prefix: Option<String>,
+        /// A label, such as the aisle.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reference: Option<Reference>,
+    }
+
+    /// The units of one item that were found in one place. It names the item by `itemId` or by `code`.
+    NewTally {
+        /// The caller's id. Sending a known id again corrects that tally.
+        tally_id: TallyId,
+        /// How many were found. With the code of a case, it is the number of cases.
+        #[cfg_attr(feature = "openapi", schemars(range(max = model::MAX_TALLY_QTY)))]
+        qty: u64,
+        ;
+        /// The item.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        item_id: Option<ItemId>,
+        /// A barcode of the item.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        code: Option<Code>,
+        /// Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        place: Option<Place>,
+        /// When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
+        occurred_at: Option<String>,
+        /// Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction.
+        #[serde(default)]
+        #[cfg_attr(feature = "openapi", schemars(range(max = u32::MAX)))]
+        revision: u32,
+        /// Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        withdrawn: bool,
+    }
+
+    /// Posts a stocktake.
+    StocktakePosting {
+        /// What happens to the rows that nobody has tallied.
+        uncounted: Uncounted,
+        ;
+    }
+}
+
+/// What posting does with the rows that nobody has tallied.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[non_exhaustive]
+pub enum Uncounted {
+    /// Their balances stay.
+    Keep,
+    /// They are counted as empty at the opening. Goods that have arrived since then stay.
+    Zero,
+}
+
+/// Selects lines of a stocktake.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum LineFilter {
+    /// The items that have a tally.
+    Counted,
+    /// The rows that have none.
+    Uncounted,
+    /// The counted items whose count differs from the books.
+    Variance,
+    /// The items whose stock changed between their first tally and their last.
+    Moved,
+    /// The items whose count cannot be booked.
+    Failed,
+}
+
+impl LineFilter {
+    /// Every filter.
+    pub const ALL: [Self; 5] = [Self::Counted, Self::Uncounted, Self::Variance, Self::Moved, Self::Failed];
+
+    /// The filter's value in a query.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Counted => "counted",
+            Self::Uncounted => "uncounted",
+            Self::Variance => "variance",
+            Self::Moved => "moved",
+            Self::Failed => "failed",
+        }
+    }
+
+    /// Whether the filter selects `line`.
+    #[must_use]
+    pub fn selects(self, line: &model::StocktakeLine) -> bool {
+        match self {
+            Self::Counted => line.counted.is_some(),
+            Self::Uncounted => line.counted.is_none(),
+            Self::Variance => line.counted.is_some() && line.variance.is_some_and(|variance| variance != 0),
+            Self::Moved => line.moved != 0,
+            Self::Failed => line.result == Some(model::CountResult::Failed),
+        }
+    }
+}
+
+impl NewStocktake {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If it has both `itemIds` and `prefix`, or one of them is empty or too long.
+    pub fn into_command(self) -> Result<Command, String> {
+        let scope = match (self.item_ids, self.prefix) {
+            (None, None) => StocktakeScope::Store,
+            (Some(_), Some(_)) => return Err("a stocktake has itemIds or a prefix, not both".to_owned()),
+            (Some(items), None) if !(1..=MAX_STOCKTAKE_ITEMS).contains(&items.len()) => {
+                return Err(format!(
+                    "itemIds must have 1 to {MAX_STOCKTAKE_ITEMS} items, got {}",
+                    items.len()
+                ));
+            }
+            (Some(mut items), None) => {
+                items.sort();
+                items.dedup();
+                StocktakeScope::Items(items)
+            }
+            (None, Some(prefix)) => {
+                // The start of an id may end in a space, which a whole id may not. Parsing also normalizes it.
+                let words = prefix.trim_end();
+                let start = words.parse::<ItemId>().ok().filter(|_| prefix.len() <= model::MAX_ID_BYTES);
+                let start =
+                    start.ok_or_else(|| format!("prefix must be the start of an item id, got {prefix:?}"))?;
+                StocktakeScope::Prefix(format!("{start}{}", &prefix[words.len()..]))
+            }
+        };
+        let stocktake = self.stocktake_id.unwrap_or(StocktakeId::from_uuid(Uuid::nil()));
+        let action =
+            StocktakeAction::Open { store: self.store_id, scope: Box::new(scope), reference: self.reference };
+        Ok(Command::Stocktake { stocktake, action })
+    }
+}
+
+impl NewTally {
+    /// Converts tallies into their command.
+    ///
+    /// # Errors
+    /// If there are none or too many, or one names both or neither of an item and a code, or its time is invalid.
+    pub fn into_command(tallies: Vec<Self>, stocktake: StocktakeId) -> Result<Command, String> {
+        if !(1..=MAX_TALLIES_PER_COMMAND).contains(&tallies.len()) {
+            return Err(format!(
+                "a request must have 1 to {MAX_TALLIES_PER_COMMAND} tallies, got {}",
+                tallies.len()
+            ));
+        }
+        let tallies = tallies.into_iter().map(Self::into_request).collect::<Result<_, _>>()?;
+        Ok(Command::Stocktake { stocktake, action: StocktakeAction::Tally(tallies) })
+    }
+
+    fn into_request(self) -> Result<TallyRequest, String> {
+        let id = self.tally_id;
+        let item = match (self.item_id, self.code) {
+            (Some(item), None) => ItemRef::Id(item),
+            (None, Some(code)) => ItemRef::Code(code),
+            _ => return Err(format!("tally {id} must have exactly one of itemId and code")),
+        };
+        let occurred_at = time::parse_member("occurredAt", self.occurred_at.as_deref());
+        let occurred_at = occurred_at.map_err(|error| format!("tally {id}: {error}"))?;
+        let mut request = TallyRequest::new(id, item, self.qty);
+        (request.place, request.occurred_at) = (self.place, occurred_at);
+        (request.revision, request.withdrawn) = (self.revision, self.withdrawn);
+        Ok(request)
+    }
+}
+
+impl StocktakePosting {
+    /// Converts the body into its command.
+    #[must_use]
+    pub const fn into_command(self, stocktake: StocktakeId) -> Command {
+        let uncounted = match self.uncounted {
+            Uncounted::Keep => model::Uncounted::Keep,
+            Uncounted::Zero => model::Uncounted::Zero,
+        };
+        Command::Stocktake { stocktake, action: StocktakeAction::Post(uncounted) }
+    }
+}

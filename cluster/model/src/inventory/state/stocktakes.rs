@@ -1,0 +1,225 @@
+//! Reads stocktakes and their lines.
+//!
+//! A line's variance depends on what has moved since its count, which only the ledger knows. As for any late count, the state yields a
+//! query, and the caller runs it without holding the lock.
+
+use std::ops::Bound;
+
+use super::{CountQuery, Inventory};
+use crate::inventory::tables::rows::{Row, signed};
+use crate::inventory::tables::stocktakes::Stocktake;
+use crate::{
+    CountLookup, CountResult, ItemId, LineCursor, Moment, Record, Seq, StocktakeId, StocktakeLine,
+    StocktakeView, Tally,
+};
+
+/// The number of items that one call examines, which takes about a millisecond.
+const MAX_EXAMINED: usize = 1024;
+
+/// The count that posting books for an item.
+#[derive(Clone, Copy)]
+pub struct PlannedCount {
+    /// The sum of its tallies, or `None` for an uncounted row.
+    tallied: Option<u64>,
+    pub occurred: Moment,
+}
+
+impl PlannedCount {
+    /// An item is counted at its last tally on the sales floor, because sales happen there, and otherwise at its last tally. An
+    /// uncounted row is counted at the opening, so that goods which have arrived since then stay.
+    pub fn of(stocktake: &Stocktake, item: &ItemId) -> Self {
+        let is_on_floor = |tally: &Tally| tally.place.as_ref().is_some_and(crate::Place::is_sales_floor);
+        let decisive = stocktake.tallies_of(item).max_by_key(|tally| (is_on_floor(tally), tally.occurred));
+        Self {
+            tallied: decisive.map(|_| stocktake.tallies_of(item).map(|tally| tally.qty).sum()),
+            occurred: decisive.map_or(stocktake.header.opened, |tally| tally.occurred),
+        }
+    }
+
+    /// The counted units, given the row's net change after the count. An uncounted row must have had what has left it since.
+    pub fn counted(self, changed_after: i64) -> u64 {
+        self.tallied.unwrap_or_else(|| changed_after.min(0).unsigned_abs())
+    }
+}
+
+/// A line of a stocktake that has yet to be compared with the ledger.
+pub struct LineQuery {
+    line: StocktakeLine,
+    planned: PlannedCount,
+    count: CountQuery,
+    /// The look-ups at the first tally and at the last, if their times differ.
+    span: Option<Box<[CountQuery; 2]>>,
+}
+
+/// A part of a stocktake's lines.
+#[non_exhaustive]
+pub struct LineScan {
+    /// The lines, each with the cursor that continues after it.
+    pub lines: Vec<(LineCursor, LineQuery)>,
+    /// The cursor that continues after this part, or `None` at the end.
+    pub resume: Option<LineCursor>,
+}
+
+impl LineQuery {
+    /// The line's item.
+    #[must_use]
+    pub const fn item(&self) -> &ItemId {
+        &self.line.item
+    }
+
+    /// Whether posting has dealt with the item.
+    #[must_use]
+    pub const fn is_posted(&self) -> bool {
+        self.line.result.is_some()
+    }
+
+    /// Runs the look-up that booking the item's count needs.
+    ///
+    /// # Errors
+    /// The first error of `read`.
+    pub fn lookup<E>(&self, read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
+        self.count.run(read)
+    }
+
+    /// The line of a query whose ledger records are gone.
+    #[must_use]
+    pub fn out_of_reach(&self) -> StocktakeLine {
+        StocktakeLine { result: self.line.result.or(Some(CountResult::Failed)), ..self.line.clone() }
+    }
+
+    /// Completes the line. `read` returns the ledger record with a given sequence number.
+    ///
+    /// # Errors
+    /// The first error of `read`.
+    pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<StocktakeLine, E> {
+        let mut line = self.line.clone();
+        if let Some([first, last]) = self.span.as_deref() {
+            let changes = first.changed_after(&mut read)?.zip(last.changed_after(&mut read)?);
+            line.moved = changes.map_or(0, |(first, last)| first.saturating_sub(last));
+        }
+        if line.result.is_some() {
+            return Ok(line);
+        }
+        if self.count.is_superseded() {
+            line.result = Some(CountResult::Superseded);
+        } else if let Some(changed_after) = self.count.changed_after(&mut read)? {
+            let expected = line.on_hand.saturating_sub(changed_after);
+            let counted = signed(self.planned.counted(changed_after));
+            (line.expected, line.variance) = (Some(expected), Some(counted.saturating_sub(expected)));
+        } else {
+            line.result = Some(CountResult::Failed);
+        }
+        Ok(line)
+    }
+}
+
+impl Inventory {
+    /// A stocktake, without its lines.
+    #[must_use]
+    pub fn stocktake(&self, id: StocktakeId) -> Option<StocktakeView> {
+        self.stocktakes.get(id).map(|stocktake| stocktake.header.clone())
+    }
+
+    /// The stocktakes whose ids follow `after`, in the order of their ids.
+    pub fn stocktakes(&self, after: Option<StocktakeId>) -> impl Iterator<Item = &StocktakeView> {
+        let later = (after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+        self.stocktakes.all().range(later).map(|(_, stocktake)| &stocktake.header)
+    }
+
+    /// The stocktakes whose counts the leader has to book.
+    #[must_use]
+    pub fn posting_stocktakes(&self) -> Vec<StocktakeId> {
+        self.stocktakes.posting().iter().copied().collect()
+    }
+
+    /// The line of one item, if it is tallied or is an uncounted row.
+    #[must_use]
+    pub fn stocktake_line(&self, id: StocktakeId, item: &ItemId) -> Option<LineQuery> {
+        let stocktake = self.stocktakes.get(id).filter(|stocktake| self.has_line(stocktake, item))?;
+        Some(self.line_query(stocktake, item))
+    }
+
+    /// Up to `limit` lines that follow `after`. They are either all tallied or all uncounted, and there can be none before the end.
+    #[must_use]
+    pub fn scan_stocktake(&self, id: StocktakeId, after: &LineCursor, limit: usize) -> LineScan {
+        let mut scan = LineScan { lines: Vec::new(), resume: None };
+        let Some(stocktake) = self.stocktakes.get(id) else { return scan };
+        let candidates: Box<dyn Iterator<Item = (LineCursor, Option<&ItemId>)>> = match after {
+            LineCursor::Counted(after) => {
+                scan.resume = Some(LineCursor::Uncounted(None));
+                let later = (after.as_ref().map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded);
+                Box::new(stocktake.tallies.range::<ItemId, _>(later).map(|(item, _)| {
+                    (LineCursor::Counted(Some(item.clone())), stocktake.is_counted(item).then_some(item))
+                }))
+            }
+            LineCursor::Uncounted(after) => Box::new(self.rows_after(stocktake, *after).map(|row| {
+                let item = self.is_uncounted(stocktake, row).then(|| self.items.text(row.item));
+                (LineCursor::Uncounted(Some(row.number.get())), item)
+            })),
+        };
+        for (examined, (cursor, item)) in (1..).zip(candidates) {
+            scan.lines.extend(item.map(|item| (cursor.clone(), self.line_query(stocktake, item))));
+            if scan.lines.len() >= limit || examined == MAX_EXAMINED {
+                scan.resume = Some(cursor);
+                break;
+            }
+        }
+        scan
+    }
+
+    /// Whether the item is tallied or is an uncounted row.
+    pub(crate) fn has_line(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
+        let row = || self.find_row(&stocktake.header.store, item).map(|ix| self.rows.get(ix));
+        stocktake.is_counted(item) || row().is_some_and(|row| self.is_uncounted(stocktake, row))
+    }
+
+    /// The items of the rows that the stocktake covers and nobody has tallied.
+    pub(crate) fn uncounted_items<'a>(
+        &'a self,
+        stocktake: &'a Stocktake,
+    ) -> impl Iterator<Item = &'a ItemId> {
+        let rows = self.rows_after(stocktake, None).filter(|row| self.is_uncounted(stocktake, row));
+        rows.map(|row| self.items.text(row.item))
+    }
+
+    /// Nobody was asked to count a row that is newer than the stocktake, or one that is retired and empty.
+    fn is_uncounted(&self, stocktake: &Stocktake, row: &Row) -> bool {
+        let (header, item) = (&stocktake.header, self.items.text(row.item));
+        !header.lines_removed
+            && row.number.get() < header.first_new_row
+            && stocktake.covers(item)
+            && !stocktake.is_counted(item)
+            && (!row.retired || row.on_hand() != 0 || stocktake.results.contains_key(item))
+    }
+
+    fn rows_after(&self, stocktake: &Stocktake, after: Option<u64>) -> impl Iterator<Item = &Row> + use<'_> {
+        self.store_rows_after(&stocktake.header.store, after).map(|(_, ix)| self.rows.get(ix))
+    }
+
+    fn line_query(&self, stocktake: &Stocktake, item: &ItemId) -> LineQuery {
+        let (store, planned) = (&stocktake.header.store, PlannedCount::of(stocktake, item));
+        let query = |moment: Moment| self.row_query(store, item, Some(moment.at), moment.seq);
+        let mut tallies: Vec<Tally> = stocktake.tallies_of(item).cloned().collect();
+        tallies.sort_by_key(|tally| tally.occurred);
+        let ends = tallies.first().zip(tallies.last()).map(|(first, last)| [first.occurred, last.occurred]);
+        let result = stocktake.results.get(item).copied();
+        let (expected, variance) = match result {
+            Some(CountResult::Booked { expected, variance, .. }) => (Some(expected), Some(variance)),
+            Some(CountResult::Superseded | CountResult::Failed) | None => (None, None),
+        };
+        let line = StocktakeLine {
+            item: item.clone(),
+            name: self.catalog.get(item).and_then(|entry| entry.name),
+            tallies,
+            counted: planned.tallied,
+            counted_at: planned.tallied.map(|_| planned.occurred.at),
+            on_hand: self.find_row(store, item).map_or(0, |ix| self.rows.get(ix).on_hand()),
+            expected,
+            variance,
+            moved: 0,
+            result,
+        };
+        let span = ends.filter(|[first, last]| first != last).map(|ends| Box::new(ends.map(query)));
+        LineQuery { line, planned, count: query(planned.occurred), span }
+    }
+}

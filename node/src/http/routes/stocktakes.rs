@@ -1,0 +1,219 @@
+//! Handlers for `/stocktakes`. The counts of a posted stocktake are booked by `write::stocktake_posting`.
+
+use std::time::Duration;
+
+use axum::body::Body;
+use axum::extract::{Path, Request, State};
+use axum::http::header::CONTENT_LENGTH;
+use axum::http::{StatusCode, Uri};
+use axum::response::Response;
+use holdfast_api::routes::StocktakeRoute;
+use holdfast_api::{
+    LineFilter, NewStocktake, NewTally, Problem, Retire, Stocktake, StocktakeLine, StocktakePage,
+    StocktakePosting, StocktakeReport, StocktakeStatus,
+};
+use holdfast_http::body::json_array;
+use holdfast_http::query::id;
+use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::{
+    self as model, Command, ItemId, LineCursor, LineQuery, Refusal, StocktakeAction, StocktakeId,
+    StocktakeRefusal, StoreId,
+};
+use tokio::task::yield_now;
+use tokio::time::{Instant, sleep};
+
+use crate::auth::Principal;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, choice, parse_query};
+use crate::http::reply::of_reply;
+use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed, read_in_turns};
+
+/// The lines that are compared with the ledger at a time.
+const LINES_PER_READ: usize = 256;
+/// A page ends once it has this many tallies, because one line can have a thousand.
+const MAX_PAGE_TALLIES: usize = 20_000;
+/// How long a page looks for matching lines before it ends short, and how long a request to post waits for the posting to end.
+const PATIENCE: Duration = Duration::from_secs(2);
+/// How often a request to post checks whether the posting has ended.
+const POSTING_POLL_INTERVAL: Duration = Duration::from_millis(20);
+
+/// The routes that open, list, read, tally, post and cancel stocktakes.
+pub fn routes() -> Routes<App> {
+    Routes::of(|route| match route {
+        StocktakeRoute::Open => endpoint(open),
+        StocktakeRoute::List => endpoint(list),
+        StocktakeRoute::Get => endpoint(report),
+        StocktakeRoute::Tally => endpoint(tally),
+        StocktakeRoute::Post => endpoint(post),
+        StocktakeRoute::Cancel => endpoint(cancel),
+    })
+}
+
+async fn open(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewStocktake = buffered.json()?;
+    let request = keyed(body.into_command().map_err(malformed)?, "stocktakes", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, true).await)
+}
+
+async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "status", "after", "limit"])?;
+    let (after, limit) = (params.id::<StocktakeId>("after")?, params.limit()?);
+    let status = choice(&params, "status", StocktakeStatus::ALL.map(|status| (status.name(), status)))?;
+    let store = params.id::<StoreId>("storeId")?;
+    let stores = principal.listed_stores(store.as_ref())?;
+    await_consistency(&app, &params).await?;
+    let mut found: Vec<Stocktake> = app.replica().read(|inventory| {
+        let found = inventory.stocktakes(after).filter(|view| {
+            status.is_none_or(|status| status == view.status.into())
+                && stores.is_none_or(|stores| stores.contains(&view.store))
+        });
+        found.take(limit + 1).map(Stocktake::from).collect()
+    });
+    let has_more = found.len() > limit;
+    found.truncate(limit);
+    let next = found.last().filter(|_| has_more).map(|last| last.stocktake_id);
+    Ok(json(200, &StocktakePage::new(found, next)))
+}
+
+async fn report(
+    State(app): State<App>,
+    principal: Principal,
+    Path(stocktake): Path<String>,
+    uri: Uri,
+) -> HandlerResult {
+    let stocktake: StocktakeId = id(&stocktake)?;
+    let params = parse_query(&uri, &["filter", "itemId", "after", "limit"])?;
+    let filter = choice(&params, "filter", LineFilter::ALL.map(|filter| (filter.name(), filter)))?;
+    let (item, after, limit) =
+        (params.id::<ItemId>("itemId")?, params.id::<LineCursor>("after")?, params.limit()?);
+    await_consistency(&app, &params).await?;
+    let view = app.replica().read(|inventory| inventory.stocktake(stocktake));
+    let view = view.ok_or_else(|| Problem::from(&Refusal::from(StocktakeRefusal::Unknown(stocktake))))?;
+    principal.may_see_stores(std::slice::from_ref(&view.store))?;
+    let (lines, next) = if let Some(item) = item {
+        let query = app.replica().read(|inventory| inventory.stocktake_line(stocktake, &item));
+        (matching_lines(&app, query.into_iter().collect(), filter).await?, None)
+    } else {
+        page_of_lines(&app, stocktake, filter, after, limit).await?
+    };
+    Ok(json(200, &StocktakeReport::new(Stocktake::from(&view), lines, next.map(|next| next.to_string()))))
+}
+
+async fn page_of_lines(
+    app: &App,
+    stocktake: StocktakeId,
+    filter: Option<LineFilter>,
+    after: Option<LineCursor>,
+    limit: usize,
+) -> Result<(Vec<StocktakeLine>, Option<LineCursor>), Problem> {
+    let only_counted = matches!(filter, Some(LineFilter::Counted | LineFilter::Variance | LineFilter::Moved));
+    let first = match filter {
+        Some(LineFilter::Uncounted) => LineCursor::Uncounted(None),
+        _ => LineCursor::Counted(None),
+    };
+    let (mut lines, mut cursor) = (Vec::<StocktakeLine>::new(), after.unwrap_or(first));
+    let (deadline, mut tallies) = (Instant::now() + PATIENCE.min(app.request_timeout() / 2), 0);
+    loop {
+        // One line more than fits shows whether another page follows.
+        let wanted =
+            if filter.is_some() { LINES_PER_READ } else { LINES_PER_READ.min(limit + 1 - lines.len()) };
+        let scan = app.replica().read(|inventory| inventory.scan_stocktake(stocktake, &cursor, wanted));
+        let (positions, queries): (Vec<LineCursor>, Vec<LineQuery>) = scan.lines.into_iter().unzip();
+        for (position, line) in positions.into_iter().zip(complete(app, queries).await?) {
+            if filter.is_none_or(|filter| filter.selects(&line)) {
+                if lines.len() == limit || tallies >= MAX_PAGE_TALLIES {
+                    return Ok((lines, Some(cursor)));
+                }
+                tallies += line.tallies.len();
+                lines.push(line.into());
+            }
+            cursor = position;
+        }
+        match scan.resume {
+            None => return Ok((lines, None)),
+            Some(LineCursor::Uncounted(_)) if only_counted => return Ok((lines, None)),
+            Some(resume) if Instant::now() >= deadline => return Ok((lines, Some(resume))),
+            Some(resume) => cursor = resume,
+        }
+        yield_now().await;
+    }
+}
+
+async fn matching_lines(
+    app: &App,
+    queries: Vec<LineQuery>,
+    filter: Option<LineFilter>,
+) -> Result<Vec<StocktakeLine>, Problem> {
+    let lines = complete(app, queries).await?.into_iter();
+    Ok(lines.filter(|line| filter.is_none_or(|filter| filter.selects(line))).map(Into::into).collect())
+}
+
+/// Compares lines with the ledger.
+async fn complete(app: &App, queries: Vec<LineQuery>) -> Result<Vec<model::StocktakeLine>, Problem> {
+    let deadline = Instant::now() + app.request_timeout();
+    read_in_turns(app, queries, deadline, |query, read| query.run(read), |query, _| query.out_of_reach())
+        .await
+}
+
+async fn tally(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let stocktake = id(&stocktake)?;
+    let tallies: Vec<NewTally> = json_array(&buffered.parts.headers, &buffered.body)?;
+    let command = NewTally::into_command(tallies, stocktake).map_err(malformed)?;
+    let request = keyed(command, "stocktakes/tallies", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn post(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let stocktake = id(&stocktake)?;
+    let body: StocktakePosting = buffered.json()?;
+    let request = keyed(body.into_command(stocktake), "stocktakes/post", &buffered.parts)?;
+    let (started, deadline) = (Instant::now(), buffered.deadline(&app)?);
+    let mut is_applied_here = false;
+    let response = execute_all(&app, &buffered, request, |submitted, ended| {
+        is_applied_here = submitted.replies[0].result.is_ok();
+        of_reply(&app, &submitted.replies[0], ended, false)
+    });
+    let response = response.await;
+    // A leader to which the request was forwarded has waited already. Half of the time is left for the way back.
+    let patience = PATIENCE.min(deadline.saturating_duration_since(started) / 2);
+    Ok(if is_applied_here {
+        once_posted(&app, stocktake, response, started + patience).await
+    } else {
+        response
+    })
+}
+
+/// Waits until the posting has ended or `deadline` has passed, and puts the stocktake's state at that time into `response`.
+async fn once_posted(
+    app: &App,
+    stocktake: StocktakeId,
+    mut response: Response,
+    deadline: Instant,
+) -> Response {
+    while let Some(view) = app.replica().read(|inventory| inventory.stocktake(stocktake)) {
+        let is_posting = view.status == model::StocktakeStatus::Posting;
+        if is_posting && Instant::now() < deadline {
+            sleep(POSTING_POLL_INTERVAL).await;
+            continue;
+        }
+        let body: Body = json(200, &Stocktake::from(&view)).into_body();
+        response.headers_mut().remove(CONTENT_LENGTH);
+        *response.body_mut() = body;
+        *response.status_mut() = if is_posting { StatusCode::ACCEPTED } else { StatusCode::OK };
+        break;
+    }
+    response
+}
+
+async fn cancel(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let stocktake = id(&stocktake)?;
+    let Retire {} = buffered.json()?;
+    let command = Command::Stocktake { stocktake, action: StocktakeAction::Cancel };
+    let request = keyed(command, "stocktakes/cancel", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
