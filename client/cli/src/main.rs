@@ -32,7 +32,7 @@ use crate::output::failure::{CliResult, Failure};
 use crate::output::{Format, Output};
 use crate::retail::{
     availability, batch, blocks, catalog, dead_letters, groups, holds, movements, orders, row_args, sku,
-    stores, subscriptions, transfers, watch,
+    stocktakes, stores, subscriptions, transfers, watch,
 };
 
 /// The example with which the top-level `--help` opens.
@@ -154,6 +154,9 @@ enum Command {
     /// Move stock between stores, and announce deliveries from suppliers
     #[command(subcommand)]
     Transfer(transfers::TransferCommand),
+    /// Count a store while it trades: collect tallies, review the variances and post them
+    #[command(subcommand)]
+    Stocktake(stocktakes::StocktakeCommand),
     /// Apply the commands of a JSON file in one request
     ///
     /// Each command succeeds or fails by itself, unless --atomic is given. Commands are numbered from 0. Exits with 1 if any is
@@ -181,8 +184,8 @@ enum Command {
     /// Create rows from a stock file, or set them to its quantities
     ///
     /// Detects the file's format and columns. By default, existing rows are left unchanged and those that differ from the file
-    /// are reported. With --mode set, every quantity is applied as a count. In both modes, an interrupted import can be resumed
-    /// by running it again.
+    /// are reported. With --mode set, every quantity is applied as a count, and the rows that the file lacks are reported. In
+    /// both modes, an interrupted import can be resumed by running it again.
     ///
     /// Exits with 1 if the file has no usable row, or if any line was rejected; the reject file lists those lines with the
     /// reasons.
@@ -238,7 +241,7 @@ enum Command {
     ///
     /// The restored cluster gets a new ID and a new epoch, so feed consumers start again from a snapshot.
     Restore(restore::Restore),
-    /// Manage API keys and their roles
+    /// Manage API keys and their roles, and enrol devices
     #[command(subcommand)]
     Key(key::KeyCommand),
     /// Generate TLS certificates
@@ -285,6 +288,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     if let Command::Cert(command) = cli.command {
         return command.run(out);
     }
+    let uses_tls = cli.ca.is_some();
     let options = Options {
         call_timeout: cli.timeout,
         ca: ca_file(cli.ca)?,
@@ -299,7 +303,8 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
             | Command::Replay(_)
             | Command::Bench(_)
             | Command::Lag(_)
-    ) || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes());
+    ) || matches!(&cli.command, Command::DeadLetter(command) if command.makes_many_changes())
+        || matches!(&cli.command, Command::Stocktake(command) if command.makes_many_changes());
     let client = match &cli.idempotency_key {
         Some(_) if makes_many_changes => {
             return Err(Failure::Usage(
@@ -326,6 +331,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Block(command) => command.run(&client, out).await,
         Command::Order(command) => command.run(&client, out).await,
         Command::Transfer(command) => command.run(&client, out).await,
+        Command::Stocktake(command) => command.run(&client, out).await,
         Command::Batch(command) => command.run(&client, out, cli.idempotency_key).await,
         Command::Movements(command) => command.run(&client, out).await,
         Command::Reverse(command) => command.run(&client, out).await,
@@ -344,7 +350,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Lag(command) => command.run(&client, out).await,
         Command::Backup(command) => command.run(&client, out).await,
         Command::Restore(command) => command.run(out).await,
-        Command::Key(command) => command.run(&client, out).await,
+        Command::Key(command) => command.run(&client, out, uses_tls).await,
         Command::Cert(command) => command.run(out),
         Command::Dev(command) => command.run(out).await,
         Command::Recover(command) => command.run(out).await,
@@ -422,6 +428,7 @@ mod tests {
         let parses = |line: &str| {
             let line = line.replace("ORDER", "O-01a20dc2-446b-724d-bce1-e99c8f060962");
             let line = line.replace("HOLD", "H-01a20dc2-446b-724d-bce1-e99c8f060962");
+            let line = line.replace("STOCKTAKE", "ST-01a20dc2-446b-724d-bce1-e99c8f060962");
             Cli::try_parse_from(["holdfast"].into_iter().chain(line.split(' '))).is_ok()
         };
         for (good, bad) in [
@@ -482,6 +489,22 @@ mod tests {
             ),
             ("sku policy S1 A --no-low-stock", "sku policy S1 A --no-low-stock --low-stock-at 1"),
             ("sku list --store S1 --low-stock", "sku list --item A --low-stock"),
+            ("sku list --oversold", "sku list --oversold --prefix A"),
+            ("sku list --oversold --store S1", "sku list --oversold --low-stock"),
+            ("transfer list --overdue", "transfer list --overdue --status received"),
+            ("import a.csv --mode set --zero-absent --yes", "import a.csv --mode set --yes"),
+            ("stocktake open S1 --item A --item B", "stocktake open S1 --item A --prefix B"),
+            ("stocktake tally STOCKTAKE A 0", "stocktake tally STOCKTAKE A"),
+            ("stocktake tally STOCKTAKE A 1 --correct t", "stocktake tally STOCKTAKE --correct t"),
+            ("stocktake tally STOCKTAKE --withdraw t", "stocktake tally STOCKTAKE A 1 --withdraw t"),
+            ("stocktake tally STOCKTAKE --file a.csv", "stocktake tally STOCKTAKE A 1 --file a.csv"),
+            ("stocktake tally STOCKTAKE --file a.csv --replace", "stocktake tally STOCKTAKE A 1 --replace"),
+            ("stocktake post STOCKTAKE --uncounted KEEP", "stocktake post STOCKTAKE"),
+            ("key enrol p --store S1 --url https://a.example", "key enrol p --store S1 --url a.example"),
+            (
+                "key enrol p --store S1 --url http://[::1]:80/",
+                "key enrol p --store S1 --url http://a.example/b",
+            ),
             ("watch --signal low-stock,OUT_OF_STOCK", "watch --signal SOLD"),
         ] {
             assert!(parses(good), "{good}");

@@ -10,6 +10,7 @@ use serde_json::json;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
+use crate::cluster::enrolment::{self, EnrolArgs};
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::table;
@@ -39,6 +40,15 @@ pub enum KeyCommand {
         #[arg(long, value_name = "FILE")]
         secret_file: Option<PathBuf>,
     },
+    /// Enrol a store's phone or scanner: print a link and its QR code
+    ///
+    /// The device that opens the link gets an API key with the stock role in that store. The link works once, for 15 minutes.
+    /// Enrolling the same name again replaces an unused link, and key revoke revokes the link or the device.
+    ///
+    /// Example: holdfast key enrol phone-3 --store S1 --url https://stock.shop.example
+    Enrol(EnrolArgs),
+    /// List the enrolments that no device has used yet
+    Enrolments,
     /// List all API keys, without their secrets
     List,
     /// Revoke an API key, so that it can no longer authenticate requests
@@ -51,8 +61,10 @@ pub enum KeyCommand {
 }
 
 impl KeyCommand {
-    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+    pub async fn run(self, client: &Client, out: &Output, uses_tls: bool) -> CliResult {
         match self {
+            Self::Enrol(args) => args.run(client, out, uses_tls).await,
+            Self::Enrolments => enrolment::list(client, out).await,
             Self::Create { name, role, store, secret_file } => {
                 let (secret, is_known) = match secret_file {
                     Some(file) => (read_secret(&file)?, true),

@@ -28,7 +28,50 @@ pub struct Loss {
     pub needs_consent: bool,
 }
 
+/// The most rows that a description of a loss names.
+const MAX_NAMED_ROWS: usize = 10;
+
+/// Sums up what counting rows as 0 would change.
+#[derive(Debug, Default)]
+pub struct Zeroing {
+    /// The correction and the name of each row that changes.
+    corrections: Vec<(i64, String)>,
+}
+
+impl Zeroing {
+    /// Adds a row whose on hand would change by `correction`.
+    pub fn add(&mut self, name: String, correction: i64) {
+        if correction != 0 {
+            self.corrections.push((correction, name));
+        }
+    }
+
+    /// Describes the loss, naming the rows that lose most. `which` completes "rows", as in "that the file lacks".
+    pub fn loss(mut self, which: &str) -> Loss {
+        let count = self.corrections.len();
+        if count == 0 {
+            return Loss::default();
+        }
+        self.corrections.sort_unstable();
+        let units: i128 =
+            self.corrections.iter().map(|(correction, _)| -i128::from(*correction.min(&0))).sum();
+        let mut sentences =
+            vec![format!("{count} rows {which} will be counted as 0, which erases {units} units:")];
+        let named = self.corrections.iter().take(MAX_NAMED_ROWS);
+        sentences.extend(named.map(|(correction, name)| format!("  {name}: {correction:+}")));
+        if count > MAX_NAMED_ROWS {
+            sentences.push(format!("  and {} more rows", count - MAX_NAMED_ROWS));
+        }
+        Loss { sentences, needs_consent: true }
+    }
+}
+
 impl Confirmation {
+    /// For a command that has its own `--yes` and handles a dry run itself.
+    pub fn new(yes: bool) -> Self {
+        Self { yes, dry_run: false }
+    }
+
     /// Whether the operator has accepted any loss in advance.
     pub fn is_given(&self) -> bool {
         self.yes

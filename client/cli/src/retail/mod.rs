@@ -1,4 +1,4 @@
-//! The subcommands on stock, holds, orders, transfers and webhooks, and the arguments that they share.
+//! The subcommands on stock, holds, orders, transfers, stocktakes and webhooks, and the arguments that they share.
 
 pub mod availability;
 pub mod batch;
@@ -17,6 +17,7 @@ pub mod paging;
 pub mod row_args;
 pub mod sku;
 pub mod sourcing;
+pub mod stocktakes;
 pub mod store_status;
 pub mod stores;
 pub mod subscriptions;

@@ -19,21 +19,21 @@ pub enum Sku {
     Create(RowArgs<Opening>),
     /// Show a row
     Get(RowArgs),
-    /// List a store's rows, or an item's rows in all stores
+    /// List a store's rows, an item's rows in all stores, or the oversold rows of all stores
     List {
         /// List the rows of this store
-        #[arg(long, required_unless_present = "item", conflicts_with = "item")]
+        #[arg(long, required_unless_present_any = ["item", "oversold"], conflicts_with = "item")]
         store: Option<StoreId>,
         /// List the rows of this item
         #[arg(long)]
         item: Option<ItemId>,
         /// List only the store's rows whose item ID starts with this text
-        #[arg(long, conflicts_with = "item")]
+        #[arg(long, requires = "store", conflicts_with = "item")]
         prefix: Option<String>,
         /// List only the store's rows whose sellable quantity is at or below their low-stock level
-        #[arg(long, conflicts_with = "item")]
+        #[arg(long, requires = "store", conflicts_with = "item")]
         low_stock: bool,
-        /// List only the store's oversold rows
+        /// List only oversold rows. Without --store, lists those of all stores
         #[arg(long, conflicts_with = "item")]
         oversold: bool,
     },
@@ -277,7 +277,7 @@ async fn list(
             rows.await?
         }
         (None, Some(item)) => client.rows_of_item(&item).try_collect().await?,
-        (None, None) => Vec::new(),
+        (None, None) => client.oversold_rows().try_collect().await?,
     };
     out.print(&rows, |rows: &Vec<Row>| tables::rows(rows))
 }

@@ -1,5 +1,7 @@
 //! `holdfast transfer`: moves stock between stores, and announces deliveries from suppliers.
 
+use std::time::SystemTime;
+
 use clap::{Args, Subcommand, ValueEnum};
 use holdfast_sdk::api::{
     NewShipment, Transfer, TransferCancellation, TransferChange, TransferClosure, TransferReceipt,
@@ -197,6 +199,9 @@ pub struct ListArgs {
     /// List only transfers that were created with this external reference, if the ledger still has that movement
     #[arg(long)]
     reference: Option<Reference>,
+    /// List only transfers and deliveries that are still in transit after their expected time
+    #[arg(long, conflicts_with = "status")]
+    overdue: bool,
     /// Maximum number of transfers to list
     #[arg(long, default_value_t = 100)]
     limit: usize,
@@ -227,6 +232,10 @@ impl ListArgs {
         (query.store_id, query.item_id) = row_name::filter(self.row, self.store, self.item);
         (query.from_store_id, query.to_store_id) = (self.from, self.to);
         (query.status, query.reference) = (self.status.and_then(paging::api_name), self.reference);
+        if self.overdue {
+            query.status = paging::api_name(Status::Shipped);
+            query.expected_before = Some(humantime::format_rfc3339_millis(SystemTime::now()).to_string());
+        }
         let found = paging::collect(paging::one_more(self.limit), async |after, size| {
             (query.after, query.limit) = (after, Some(size));
             client.find_transfers(&query).await.map(|page| (page.transfers, page.next))

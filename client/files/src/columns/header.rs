@@ -36,6 +36,7 @@ pub enum Field {
     LowStockAt,
     Retired,
     Basket,
+    Place,
     Name,
     Code,
     CodeQty,
@@ -68,6 +69,7 @@ impl Field {
             Self::LowStockAt => "lowStockAt",
             Self::Retired => "retired",
             Self::Basket => "basket",
+            Self::Place => "place",
             Self::Name => "name",
             Self::Code => "barcode",
             Self::CodeQty => "barcodeQty",
@@ -101,6 +103,7 @@ impl FromStr for ColumnChoice {
             "lowstockat" => Field::LowStockAt,
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
+            "place" => Field::Place,
             "name" => Field::Name,
             "barcode" | "barcodes" | "code" | "codes" => Field::Code,
             "barcodeqty" | "codeqty" => Field::CodeQty,
@@ -110,7 +113,7 @@ impl FromStr for ColumnChoice {
             "componentqty" => Field::ComponentQty,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty or basket"
+                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket or place"
                 ));
             }
         };

@@ -1,9 +1,10 @@
 //! Gives meaning to the tables that `crate::input` reads: which column holds which field, what number or ID a cell holds, and
-//! which records are not data. `import` uses `StockReader`, and `replay` uses `SaleReader`.
+//! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, and `stocktake tally` uses `CountReader`.
 
 mod candidates;
 mod catalog;
 mod content;
+mod counts;
 mod header;
 mod ids;
 mod layout;
@@ -22,6 +23,7 @@ use clap::Args;
 use holdfast_model::{ItemId, StoreId};
 
 pub use self::catalog::CatalogLine;
+pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use self::header::ColumnChoice;
 pub use self::ids::similarity_key;
 use self::number::DecimalMark;

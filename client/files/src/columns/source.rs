@@ -1,4 +1,4 @@
-//! The part that `StockReader` and `SaleReader` share: it steps through a table and reads the current record's cells as IDs,
+//! The part that the readers of stock, sales and counts share: it steps through a table and reads the current record's cells as IDs,
 //! numbers and flags.
 
 use std::borrow::Cow;
@@ -132,6 +132,14 @@ impl Source {
     /// Returns the trimmed text of a cell, without its protection against spreadsheets.
     pub fn unescaped(&self, column: usize) -> Cow<'_, str> {
         unprotected(self.text(column), self.unescapes)
+    }
+
+    /// Runs `read` without adding warnings, for cells whose values are not imported.
+    pub fn quietly<T>(&mut self, read: impl FnOnce(&mut Self) -> T) -> T {
+        let saved = (std::mem::take(&mut self.warnings), std::mem::take(&mut self.stores));
+        let result = read(self);
+        (self.warnings, self.stores) = saved;
+        result
     }
 
     pub fn store(&mut self, source: &StoreSource) -> Result<StoreId, String> {

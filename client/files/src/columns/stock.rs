@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use holdfast_model::StoreId;
+use holdfast_model::{ItemId, StoreId};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
@@ -92,6 +92,21 @@ impl StockReader {
             if self.is_catalog_only() && catalog.is_some() { StockOutcome::CatalogOnly } else { outcome }
         };
         Ok(Some(StockLine { line: self.source.record.line(), outcome, catalog }))
+    }
+
+    /// Returns the rows that the last result is about, even if it was skipped or rejected. Those whose IDs cannot be read are missing.
+    pub fn named_rows(&mut self) -> Vec<(StoreId, ItemId)> {
+        if self.source.record.problem().is_some() {
+            return Vec::new();
+        }
+        let plan = &self.plan;
+        // A record that was skipped as a whole has no current slot.
+        let slots = plan.slots.get(self.next_slot.saturating_sub(1)..self.next_slot).unwrap_or(&plan.slots);
+        self.source.quietly(|source| {
+            let column = item_column(source, plan);
+            let Ok(item) = source.item(column) else { return Vec::new() };
+            slots.iter().filter_map(|slot| Some((source.store(&slot.store).ok()?, item.clone()))).collect()
+        })
     }
 
     /// Returns whether only names, barcodes and kits are read.

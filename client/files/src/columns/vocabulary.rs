@@ -100,6 +100,7 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::LowStockAt => "low reorder threshold alert",
         Field::Retired => "retired archived active discontinued",
         Field::Basket => "basket cart order transaction receipt invoice",
+        Field::Place => "place location area zone bin aisle shelf room",
         Field::Name => "name title description",
         Field::Code | Field::CaseCode => "code ean upc gtin isbn",
         Field::CodeQty | Field::CaseQty | Field::ComponentQty => "qty quantit units size",

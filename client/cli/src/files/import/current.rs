@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 
 use futures_util::TryStreamExt;
 use holdfast_sdk::api::ErrorCode;
-use holdfast_sdk::model::StoreId;
+use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Error};
 
 use super::table::{RowState, StockTable};
+use crate::output::row_name::RowId;
 
 /// The most stores that get a snapshot each. A node scans all rows for every snapshot, so one of all stores is cheaper beyond this.
 const MAX_STORE_SNAPSHOTS: usize = 16;
@@ -33,13 +34,15 @@ pub struct CurrentRows {
     rows: Vec<Option<CurrentRow>>,
     /// The file's stores in which the cluster has no row at all, by their ID.
     new_stores: BTreeMap<String, StoreId>,
+    /// The other rows of the file's stores, if the caller wants them.
+    unlisted: Option<BTreeMap<RowId, CurrentRow>>,
 }
 
 impl CurrentRows {
-    /// Reads every row of `table` that exists.
-    pub async fn fetch(client: &Client, table: &StockTable) -> Result<Self, Error> {
+    /// Reads every row of `table` that exists and, if `with_unlisted` is set, the other rows of its stores.
+    pub async fn fetch(client: &Client, table: &StockTable, with_unlisted: bool) -> Result<Self, Error> {
         let new_stores = table.stores().map(|store| (store.as_str().to_owned(), store.clone())).collect();
-        let mut current = Self { rows: Vec::new(), new_stores };
+        let mut current = Self { rows: Vec::new(), new_stores, unlisted: with_unlisted.then(BTreeMap::new) };
         if table.stores().len() > MAX_STORE_SNAPSHOTS {
             match current.add_snapshot(client, table, None).await {
                 // A key that is limited to some stores must name each of them.
@@ -51,6 +54,16 @@ impl CurrentRows {
             current.add_snapshot(client, table, Some(store)).await?;
         }
         Ok(current)
+    }
+
+    /// Wraps rows that are already known, by their positions.
+    pub fn of(rows: Vec<CurrentRow>) -> Self {
+        Self { rows: rows.into_iter().map(Some).collect(), new_stores: BTreeMap::new(), unlisted: None }
+    }
+
+    /// Removes and returns the rows of the file's stores for which it states no quantity.
+    pub fn take_unlisted(&mut self) -> BTreeMap<RowId, CurrentRow> {
+        self.unlisted.take().unwrap_or_default()
     }
 
     /// Returns the row at `position` of the table, if it exists.
@@ -83,15 +96,21 @@ impl CurrentRows {
                 Err(error) => return Err(error),
             };
             self.new_stores.remove(row.store_id.as_str());
-            let Some(position) = table.position(&row.store_id, &row.item_id) else { continue };
-            let state = RowState::from(&row);
-            self.rows.resize(table.rows.len(), None);
-            self.rows[position] = Some(CurrentRow {
-                state,
+            let current = CurrentRow {
+                state: RowState::from(&row),
                 counted: row.counted,
                 last_seq: row.last_seq,
                 has_moved: row.version > 1,
-            });
+            };
+            if let Some(position) = table.position(&row.store_id, &row.item_id) {
+                self.rows.resize(table.rows.len(), None);
+                self.rows[position] = Some(current);
+            } else if let Some(unlisted) = &mut self.unlisted
+                && let Some(store) = table.store(&row.store_id)
+            {
+                let item = ItemId::new(&row.item_id).map_err(|error| Error::Protocol(error.to_string()))?;
+                unlisted.insert((store.clone(), item), current);
+            }
         }
     }
 }

@@ -32,6 +32,8 @@ pub struct Since {
     pub negative_balance: i64,
     /// Whether the row has a later count, so that this one changes nothing.
     pub is_superseded: bool,
+    /// Whether the row was created after the count. Only [`read_with_creations`] sets this for a row that has not moved since.
+    pub is_created: bool,
     /// If the cluster cannot look back as far as the count, the oldest sequence number that it can read.
     out_of_reach: Option<u64>,
     /// Whether the row's newest movement is from before the count.
@@ -39,6 +41,11 @@ pub struct Since {
 }
 
 impl Since {
+    /// Returns the row's on hand after a count of `counted`, unless that is superseded.
+    pub fn on_hand_after_count(&self, counted: i64) -> i64 {
+        counted.saturating_add(self.net_change).saturating_sub(self.negative_balance)
+    }
+
     /// Returns the refusal that the count would get.
     pub fn refusal(&self) -> Option<Refusal> {
         self.out_of_reach.map(|oldest| Refusal::CursorCompacted { oldest: Seq(oldest) })
@@ -53,14 +60,36 @@ pub async fn read(
     mut positions: Vec<usize>,
     as_of: UtcMillis,
 ) -> Result<HashMap<usize, Since>, Error> {
-    let mut found = HashMap::new();
     positions.retain(|&position| current.get(position).is_some());
     if positions.is_empty() {
-        return Ok(found);
+        return Ok(HashMap::new());
     }
     let ledger_start = ledger_start_after(client, as_of).await?;
     positions
         .retain(|&position| ledger_start.is_some() || current.get(position).is_some_and(|row| row.has_moved));
+    read_rows(client, rows, current, positions, as_of, ledger_start).await
+}
+
+/// Like [`read`] for all of `rows`, which exist. It also reads those whose only movement is their creation.
+pub async fn read_with_creations(
+    client: &Client,
+    rows: &[FileRow],
+    current: &CurrentRows,
+    as_of: UtcMillis,
+) -> Result<HashMap<usize, Since>, Error> {
+    let ledger_start = ledger_start_after(client, as_of).await?;
+    read_rows(client, rows, current, (0..rows.len()).collect(), as_of, ledger_start).await
+}
+
+async fn read_rows(
+    client: &Client,
+    rows: &[FileRow],
+    current: &CurrentRows,
+    mut positions: Vec<usize>,
+    as_of: UtcMillis,
+    ledger_start: Option<u64>,
+) -> Result<HashMap<usize, Since>, Error> {
+    let mut found = HashMap::new();
     // In this order, the first idle row proves that all further rows are idle.
     positions.sort_by_key(|&position| Reverse(current.get(position).map(|row| row.last_seq)));
     let mut reads = stream::iter(positions)
@@ -117,7 +146,7 @@ async fn read_row(
         }
         since.is_idle = false;
         if movement.kind == "CREATED" {
-            return Ok(Since { out_of_reach: None, ..since });
+            return Ok(Since { is_created: parse_time(&movement.at)? > as_of, out_of_reach: None, ..since });
         }
         if reads == MAX_LOOKUP_MOVEMENTS {
             return Ok(Since { out_of_reach: Some(movement.seq + 1), ..since });

@@ -1,6 +1,7 @@
 //! `holdfast import`: creates stock rows from a file, or sets them to its quantities. It reads the whole file, then the rows that
 //! the cluster already has, and then writes in batches. Names, barcodes and kits go to the catalog.
 
+mod absent;
 mod as_of;
 mod catalog;
 mod commands;
@@ -20,6 +21,7 @@ use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
 use holdfast_sdk::model::UtcMillis;
 
+use self::absent::AbsentRows;
 use self::as_of::AsOf;
 use self::catalog::{CatalogReport, CatalogTable};
 pub use self::commands::{BATCH, create};
@@ -31,6 +33,7 @@ use self::table::StockTable;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
 use crate::output::Output;
+use crate::output::confirm::Confirmation;
 use crate::output::failure::{CliResult, Failure};
 use holdfast_files::columns::{ImportArgs, StockArgs, StockReader};
 
@@ -59,6 +62,13 @@ pub struct Import {
     /// and receipts still count [default: the file's modification time]
     #[arg(long, value_name = "TIME")]
     as_of: Option<AsOf>,
+    /// With --mode set, also count as 0 the rows that the file lacks, in the stores that it names. Says first what this erases, and
+    /// needs --yes unless it runs at a terminal
+    #[arg(long)]
+    zero_absent: bool,
+    /// With --zero-absent, proceed without asking, and accept the loss that the command describes
+    #[arg(long, visible_alias = "accept-data-loss", requires = "zero_absent")]
+    yes: bool,
     /// Add up lines with the same store and item, such as lots or bins, instead of rejecting all but the first
     #[arg(long)]
     sum_duplicates: bool,
@@ -82,6 +92,9 @@ impl Import {
         let mut warnings = Vec::new();
         let as_of = match (self.mode, self.as_of) {
             (Mode::Set, stated) => Some(as_of::resolve(stated, &self.file, &mut warnings).await?),
+            (Mode::Create, None) if self.zero_absent => {
+                return Err(Failure::Usage("--zero-absent applies only with --mode set".to_owned()));
+            }
             (Mode::Create, None) => None,
             (Mode::Create, Some(_)) => {
                 return Err(Failure::Usage("--as-of applies only with --mode set".to_owned()));
@@ -113,7 +126,7 @@ impl Import {
             out.note(&format!("warning: {warning}"));
         }
 
-        let mut current = CurrentRows::fetch(client, &table).await?;
+        let mut current = CurrentRows::fetch(client, &table, as_of.is_some()).await?;
         let new_stores = NewStores::new(current.new_stores(), store_hint);
         new_stores.check_doubtful(&doubtful).map_err(|reason| Failure::file(&self.file, &reason))?;
         new_stores.announce(out, self.dry_run, self.max_listed);
@@ -123,6 +136,15 @@ impl Import {
         }) {
             out.note(&format!("warning: {warning}"));
             warnings.push(warning);
+        }
+
+        let mut absent = AbsentRows::take(&mut current, &table);
+        let zero_at = as_of.filter(|_| self.zero_absent);
+        if let Some(as_of) = zero_at {
+            let loss = absent.plan_zeroing(client, as_of).await?;
+            if !self.dry_run {
+                Confirmation::new(self.yes).ask(out, &loss)?;
+            }
         }
 
         let mut catalog = None;
@@ -138,7 +160,7 @@ impl Import {
                 warnings.push(warning);
                 report.not_imported = Some(reason);
             } else if table.skip_kits(&catalog::apply(client, out, entries, &table, report).await?) {
-                current = CurrentRows::fetch(client, &table).await?;
+                current = CurrentRows::fetch(client, &table, false).await?;
             }
             // Beside stock, a value that is left out is only a warning, because the line's row is imported.
             report.finish(|problem| {
@@ -155,6 +177,9 @@ impl Import {
         let applied = self.apply(client, &table, &current, as_of, &mut tally).await;
         rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock)?;
         applied?;
+        if let Some(as_of) = zero_at.filter(|_| !self.dry_run) {
+            absent.zero(client, out, as_of).await?;
+        }
 
         let has_usable_entries = catalog.as_ref().is_some_and(|report| report.not_imported.is_none());
         let report = Report {
@@ -166,6 +191,7 @@ impl Import {
             skipped_by_reason: &table.skipped,
             summed: table.summed,
             as_of: as_of.map(rfc3339),
+            absent: as_of.map(|_| absent.into_report(self.max_listed)),
             new_stores,
             catalog,
             detected,
@@ -176,7 +202,10 @@ impl Import {
             (0, _) if table.rows.is_empty() && !has_usable_entries => {
                 Err(Failure::Check(format!("{}: the file has no usable row", self.file.display())))
             }
-            (0, _) => Ok(()),
+            (0, _) => match report.absent.as_ref().map_or(0, |absent| absent.refused) {
+                0 => Ok(()),
+                count => Err(Failure::Check(format!("{count} absent rows cannot be counted as 0"))),
+            },
             (count, Some(path)) => Err(Failure::Check(format!("{count} lines were rejected, see {path}"))),
             (count, None) => Err(Failure::Check(format!("{count} lines would be rejected"))),
         }

@@ -10,6 +10,7 @@ use indicatif::ProgressBar;
 use serde::Serialize;
 use serde_json::Value;
 
+use super::absent::AbsentReport;
 use super::catalog::CatalogReport;
 use super::new_stores::NewStores;
 use super::table::{FileRow, RowState};
@@ -147,6 +148,9 @@ pub struct Report<'a> {
     pub summed: u64,
     /// The time of the counts, in `--mode set`.
     pub as_of: Option<String>,
+    /// The rows that the file lacks, in `--mode set`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub absent: Option<AbsentReport>,
     #[serde(flatten)]
     pub new_stores: NewStores,
     /// Absent if the file has no names, barcodes or kits.
@@ -186,6 +190,9 @@ impl Report<'_> {
         print_rows(out, tally.differ, &why, &tally.differences)?;
         if let Some(catalog) = &self.catalog {
             catalog.print(out)?;
+        }
+        if let Some(absent) = &self.absent {
+            absent.print(out, tally.dry_run)?;
         }
         if tally.dry_run {
             for Rejection { line, reason } in self.rejections {

@@ -67,11 +67,7 @@ pub async fn preview(
         }
         let before = current.get(position).map(|existing| existing.state);
         let base = before.unwrap_or_default();
-        let on_hand = if since.is_superseded {
-            base.on_hand
-        } else {
-            row.on_hand.saturating_add(since.net_change).saturating_sub(since.negative_balance)
-        };
+        let on_hand = if since.is_superseded { base.on_hand } else { since.on_hand_after_count(row.on_hand) };
         tally.record(row, before, RowState { on_hand, ..row.over(base) });
     }
     Ok(())

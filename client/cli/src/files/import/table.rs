@@ -11,6 +11,7 @@ use serde::Serialize;
 
 use super::catalog::CatalogTable;
 use crate::output::failure::{CliResult, Failure};
+use crate::output::row_name::RowId;
 
 /// The parts of a stock row that an import can set.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
@@ -93,6 +94,11 @@ impl Settings {
 }
 
 impl FileRow {
+    /// A quantity of 0 for a row that no line names.
+    pub fn implied_zero(store: StoreId, item: ItemId) -> Self {
+        Self { store, item, line: 0, on_hand: 0, settings: None }
+    }
+
     /// Returns the state that the file states, taking what it does not state from `base`.
     pub fn over(&self, base: RowState) -> RowState {
         let settings = self.settings();
@@ -134,6 +140,10 @@ pub struct StockTable {
     pub skipped: BTreeMap<&'static str, u64>,
     /// The number of lines that were added to an earlier one.
     pub summed: u64,
+    /// The rows that skipped records name.
+    pub without_stock: Vec<RowId>,
+    /// The number of each rejected line, and its row if the IDs can be read.
+    pub rejected: Vec<(u64, Option<RowId>)>,
     positions: HashMap<StoreId, HashMap<ItemId, usize>>,
 }
 
@@ -155,12 +165,14 @@ impl StockTable {
                 StockOutcome::Row(row) => table.add(line, row, sum_duplicates),
                 StockOutcome::Skipped(reason) => {
                     *table.skipped.entry(reason).or_default() += 1;
+                    table.without_stock.extend(reader.named_rows());
                     Ok(())
                 }
                 StockOutcome::Rejected(reason) => Err(reason),
                 StockOutcome::CatalogOnly => Ok(()),
             };
             if let Err(reason) = added {
+                table.rejected.push((line, reader.named_rows().pop()));
                 reject(line, &reason, &reader.record_text())?;
             }
         }
@@ -170,6 +182,11 @@ impl StockTable {
     /// Returns the stores that the file names.
     pub fn stores(&self) -> impl ExactSizeIterator<Item = &StoreId> {
         self.positions.keys()
+    }
+
+    /// Returns the file's own copy of a store's ID, if it names that store.
+    pub fn store(&self, store: &str) -> Option<&StoreId> {
+        self.positions.get_key_value(&StoreId::new(store).ok()?).map(|(store, _)| store)
     }
 
     /// Returns whether the file gives `item` a row in any store.

@@ -8,7 +8,7 @@ mod reader;
 use holdfast_model::{Code, ItemId, ItemName, Quantity};
 
 pub(super) use self::columns::{CatalogColumns, KIT};
-pub(super) use self::reader::CatalogReader;
+pub(super) use self::reader::{CatalogReader, read_code};
 
 /// The part of an item's catalog entry that one record states.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -184,6 +184,13 @@ fn code_list(source: &mut Source, column: usize, qty: Option<usize>) -> Result<L
     Ok(codes.into_iter().map(|code| (code.to_owned(), qty)).collect())
 }
 
+/// Reads a cell that holds one barcode.
+pub fn read_code(source: &mut Source, column: usize) -> Result<Code, String> {
+    let (text, is_trusted) = (usable_text(source, column)?, source.raw);
+    code(source, column, &text, is_trusted)
+        .map_err(|why| format!("{} {} {why}", source.header.name(column), quoted(&text)))
+}
+
 fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Result<Code, String> {
     let key = source.header.key(column);
     let must_be_gtin = ["ean", "upc", "gtin"].iter().any(|kind| key.contains(kind)) && !key.contains("isbn");

@@ -2,6 +2,7 @@
 
 mod ambiguity;
 mod catalog;
+mod counts;
 mod vendors;
 
 use clap::Parser;

@@ -79,7 +79,7 @@ impl Fixture {
     }
 }
 
-fn minutes_ago(minutes: i64) -> String {
+pub fn minutes_ago(minutes: i64) -> String {
     let now = i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_millis()).unwrap();
     rfc3339(UtcMillis(now - minutes * 60_000))
 }

@@ -1,0 +1,222 @@
+//! `holdfast stocktake show` and `list`, and the tables of stocktakes, their lines and their tallies.
+
+use clap::{Args, ValueEnum};
+use comfy_table::Table;
+use holdfast_sdk::Client;
+use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeLine, StocktakeStatus, Tally};
+use holdfast_sdk::model::{ItemId, StocktakeId, StoreId};
+use serde::Serialize;
+
+use crate::output::Output;
+use crate::output::failure::CliResult;
+use crate::output::tables::{numbers, or_blank, sparse_table};
+use crate::retail::paging;
+
+/// Arguments of `holdfast stocktake show`.
+#[derive(Debug, Args)]
+pub struct ShowArgs {
+    /// Stocktake ID
+    stocktake: StocktakeId,
+    /// Show only these lines [default: the counted items, and then the uncounted rows]
+    #[arg(long, value_enum)]
+    filter: Option<Filter>,
+    /// Show only this item, with its tallies
+    #[arg(long, conflicts_with = "filter")]
+    item: Option<ItemId>,
+    /// Maximum number of lines to show
+    #[arg(long, default_value_t = 100)]
+    limit: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Filter {
+    /// Items that have a tally.
+    Counted,
+    /// Rows in scope that have no tally.
+    Uncounted,
+    /// Counted items that differ from the books.
+    Variance,
+    /// Items whose stock changed between their first and last tally.
+    Moved,
+    /// Items whose count cannot be booked.
+    Failed,
+}
+
+impl From<Filter> for LineFilter {
+    fn from(filter: Filter) -> Self {
+        match filter {
+            Filter::Counted => Self::Counted,
+            Filter::Uncounted => Self::Uncounted,
+            Filter::Variance => Self::Variance,
+            Filter::Moved => Self::Moved,
+            Filter::Failed => Self::Failed,
+        }
+    }
+}
+
+/// Arguments of `holdfast stocktake list`.
+#[derive(Debug, Args)]
+pub struct ListArgs {
+    /// List only this store's stocktakes
+    #[arg(long)]
+    store: Option<StoreId>,
+    /// List only stocktakes with this status
+    #[arg(long, value_enum)]
+    status: Option<Status>,
+    /// Maximum number of stocktakes to list
+    #[arg(long, default_value_t = 100)]
+    limit: usize,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Status {
+    /// It takes tallies.
+    Open,
+    /// Its counts are being booked.
+    Posting,
+    /// Every item has its result.
+    Posted,
+    /// It ended without changing any stock.
+    Cancelled,
+}
+
+impl From<Status> for StocktakeStatus {
+    fn from(status: Status) -> Self {
+        match status {
+            Status::Open => Self::Open,
+            Status::Posting => Self::Posting,
+            Status::Posted => Self::Posted,
+            Status::Cancelled => Self::Cancelled,
+        }
+    }
+}
+
+/// A stocktake with some of its lines, in the shape of `-o json`.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Review<'a> {
+    #[serde(flatten)]
+    stocktake: &'a Stocktake,
+    lines: &'a [StocktakeLine],
+    /// The number of lines that the limit left out.
+    unlisted_lines: usize,
+}
+
+impl ShowArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let lines = match &self.item {
+            Some(item) => Vec::from_iter(client.stocktake_line(self.stocktake, item).await?),
+            None => client.stocktake_lines(self.stocktake, self.filter.map(Into::into)).await?,
+        };
+        let stocktake = client.stocktake(self.stocktake).await?;
+        print_lines(out, &stocktake, &lines, self.limit)?;
+        if let (Some(_), [line]) = (&self.item, &lines[..])
+            && !line.tallies.is_empty()
+        {
+            out.line(&format!("\n{}", tallies_table(&line.tallies)))?;
+        }
+        if lines.len() > self.limit {
+            out.note(&format!(
+                "showing the first {} of {} lines; raise --limit to see more",
+                self.limit,
+                lines.len()
+            ));
+        }
+        if stocktake.lines_removed {
+            out.note("the lines were removed to make space for other stocktakes; the counts are still in the ledger");
+        }
+        Ok(())
+    }
+}
+
+impl ListArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let found = client.stocktakes(self.store.as_ref(), self.status.map(Into::into)).await?;
+        paging::print(out, &found, self.limit, stocktakes_table)
+    }
+}
+
+/// Prints a stocktake without its lines.
+pub fn print_summary(out: &Output, stocktake: &Stocktake) -> CliResult {
+    out.print(stocktake, summary_table)
+}
+
+/// Prints a stocktake and the first `limit` of `lines`.
+pub fn print_lines(out: &Output, stocktake: &Stocktake, lines: &[StocktakeLine], limit: usize) -> CliResult {
+    let (listed, unlisted) = lines.split_at(limit.min(lines.len()));
+    out.print(&Review { stocktake, lines: listed, unlisted_lines: unlisted.len() }, |_| {
+        summary_table(stocktake)
+    })?;
+    if listed.is_empty() { Ok(()) } else { out.line(&format!("\n{}", lines_table(listed))) }
+}
+
+/// Formats one stocktake without its lines.
+pub fn summary_table(stocktake: &Stocktake) -> Table {
+    stocktakes_table(std::slice::from_ref(stocktake))
+}
+
+fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
+    let line = |stocktake: &Stocktake| {
+        let scope = match (&stocktake.prefix, stocktake.scope_items) {
+            (Some(prefix), _) => format!("prefix {prefix}"),
+            (None, Some(items)) => format!("{items} items"),
+            (None, None) => "store".to_owned(),
+        };
+        vec![
+            stocktake.stocktake_id.to_string(),
+            stocktake.store_id.to_string(),
+            stocktake.status.name().to_owned(),
+            scope,
+            stocktake.opened_at.clone(),
+            stocktake.tallies.to_string(),
+            stocktake.counted_items.to_string(),
+            or_blank(stocktake.uncounted.map(|_| stocktake.booked_items)),
+            or_blank(stocktake.uncounted.map(|_| stocktake.failed_items)),
+            or_blank(stocktake.reference.as_ref()),
+        ]
+    };
+    let always = ["stocktake", "store", "status", "scope", "opened at", "tallies", "items"];
+    numbers(
+        sparse_table(&always, &["booked", "failed", "reference"], stocktakes.iter().map(line).collect()),
+        5,
+    )
+}
+
+fn lines_table(lines: &[StocktakeLine]) -> Table {
+    let line = |line: &StocktakeLine| {
+        let result = line.result.and_then(|result| serde_json::to_value(result).ok());
+        vec![
+            line.item_id.to_string(),
+            line.counted.map_or_else(|| "-".to_owned(), |counted| counted.to_string()),
+            or_blank(line.expected),
+            or_blank(line.variance),
+            line.on_hand.to_string(),
+            or_blank((line.moved != 0).then_some(line.moved)),
+            or_blank(line.counted_at.as_ref()),
+            or_blank(result.as_ref().and_then(serde_json::Value::as_str)),
+            or_blank(line.name.as_ref()),
+        ]
+    };
+    let always = ["item", "counted", "expected", "variance", "on hand"];
+    numbers(
+        sparse_table(&always, &["moved", "counted at", "result", "name"], lines.iter().map(line).collect()),
+        1,
+    )
+}
+
+/// Formats the tallies of one item.
+fn tallies_table(tallies: &[Tally]) -> Table {
+    let line = |tally: &Tally| {
+        vec![
+            tally.tally_id.to_string(),
+            tally.qty.to_string(),
+            tally.occurred_at.clone(),
+            or_blank(tally.place.as_ref()),
+            or_blank(tally.by.as_ref()),
+        ]
+    };
+    numbers(
+        sparse_table(&["tally", "qty", "occurred at"], &["place", "by"], tallies.iter().map(line).collect()),
+        1,
+    )
+}

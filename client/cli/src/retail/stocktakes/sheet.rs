@@ -1,0 +1,333 @@
+//! `holdfast stocktake tally --file`: loads a count sheet, with one tally for each line.
+//!
+//! A tally's ID is a hash of the sheet's name followed by a hash of the line's content. Loading a sheet again therefore adds nothing
+//! twice, in any order of lines, and the stored tallies show which lines have left the sheet. They are sent with revision 0, so a
+//! correction by hand stands.
+
+use std::collections::{BTreeMap, HashMap};
+use std::path::{Path, PathBuf};
+use std::time::UNIX_EPOCH;
+
+use clap::Args;
+use holdfast_files::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
+use holdfast_sdk::api::time::{Timestamp, rfc3339};
+use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake};
+use holdfast_sdk::model::{
+    MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, TallyId, UtcMillis,
+};
+use holdfast_sdk::{Client, Error};
+use serde::Serialize;
+use serde_json::Value;
+use sha2::{Digest, Sha256};
+
+use super::review;
+use super::tally::{new_tally, stored_tallies, withdrawal};
+use crate::files::paths::check_outputs;
+use crate::files::rejects::Rejects;
+use crate::output::Output;
+use crate::output::failure::{CliResult, Failure};
+use crate::output::tables::one_row;
+
+/// The cluster names one invalid tally for each request. A sheet with this many is the wrong one, so loading stops.
+const MAX_REFUSED_LINES: usize = 1000;
+
+/// The options that load a count sheet.
+#[derive(Debug, Args)]
+pub struct SheetArgs {
+    /// Add a tally for each line of this count sheet, which has an item or a barcode, a quantity and optionally a place: CSV, JSON
+    /// Lines, a JSON array, xlsx or Parquet
+    #[arg(long)]
+    pub file: Option<PathBuf>,
+    /// Name of the sheet, by which it is recognised when it is loaded again [default: the file's name]
+    #[arg(long, requires = "file", conflicts_with_all = ["item", "withdraw"])]
+    name: Option<String>,
+    /// Withdraw the tallies of an earlier version of the sheet whose lines have changed or are gone
+    #[arg(long, requires = "file", conflicts_with_all = ["item", "withdraw"])]
+    replace: bool,
+    /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]
+    #[arg(long, requires = "file", conflicts_with_all = ["item", "withdraw"])]
+    reject_file: Option<PathBuf>,
+    #[command(flatten)]
+    reading: CountArgs,
+}
+
+/// A usable line of the sheet.
+struct SheetLine {
+    number: u64,
+    /// The line as it is written, for the reject file.
+    text: String,
+    tally: NewTally,
+}
+
+/// The result of loading a sheet, in the shape of `-o json`.
+#[derive(Default, Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Report {
+    sheet: String,
+    /// The lines that were not yet in the stocktake, and that the cluster accepted.
+    loaded: usize,
+    already_loaded: usize,
+    withdrawn: usize,
+    rejected: u64,
+    reject_file: String,
+    skipped: u64,
+    skipped_by_reason: BTreeMap<&'static str, u64>,
+    occurred_at: String,
+    stocktake: Option<Stocktake>,
+    detected: Value,
+    warnings: Vec<String>,
+}
+
+/// Derives the IDs of one sheet's tallies. Changing how would make a sheet that is loaded again count twice.
+struct TallyIds {
+    prefix: String,
+    /// How many lines had each content. Equal lines are separate tallies, as in a scanner's log.
+    seen: HashMap<String, u32>,
+}
+
+impl TallyIds {
+    fn new(sheet: &str) -> Self {
+        Self { prefix: format!("sheet-{}-", short_hash(sheet)), seen: HashMap::new() }
+    }
+
+    fn assign(&mut self, goods: &CountedGoods, qty: u64, place: Option<&Place>) -> TallyId {
+        let place = place.map_or("", Place::as_str);
+        let content = short_hash(&match goods {
+            CountedGoods::Item(item) => format!("item\n{item}\n{qty}\n{place}"),
+            CountedGoods::Code(code) => format!("code\n{}\n{qty}\n{place}", code.key()),
+        });
+        let occurrence = self.seen.entry(content.clone()).or_default();
+        *occurrence += 1;
+        TallyId::new(format!("{}{content}-{occurrence}", self.prefix))
+            .expect("letters, digits and hyphens are valid")
+    }
+}
+
+/// Returns 64 bits of a hash. Two different lines of the largest sheet collide with a probability of about 2 in a billion.
+fn short_hash(text: &str) -> String {
+    format!("{:x}", Sha256::digest(text))[..16].to_owned()
+}
+
+impl SheetArgs {
+    /// Loads `file`. `place` applies to the lines that have none.
+    pub async fn load(
+        &self,
+        client: &Client,
+        out: &Output,
+        id: StocktakeId,
+        file: &Path,
+        place: Option<&Place>,
+        occurred_at: Option<Timestamp>,
+    ) -> CliResult {
+        let reject_path = self.reject_file.clone().unwrap_or_else(|| file.with_extension("rejects.csv"));
+        check_outputs(file, &[reject_path.as_path()])?;
+        let mut report = self.start_report(file, occurred_at)?;
+        report.reject_file = reject_path.display().to_string();
+        let mut ids = TallyIds::new(&report.sheet);
+        let (store, bar) = (client.stocktake(id).await?.store_id, out.byte_progress(0, "read"));
+        let mut reader = CountReader::open(file, &self.reading, store, &bar)?;
+        let mut rejects = Rejects::create(&reject_path, self.reading.raw)?;
+        let lines = read(&mut reader, &mut ids, place, &mut rejects, &mut report);
+        bar.finish_and_clear();
+        rejects.flush()?;
+        let mut lines = lines?;
+        out.note(&reader.describe());
+        report.detected = reader.detected();
+        report.warnings.extend_from_slice(reader.warnings());
+        report.warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
+        if lines.is_empty() && rejects.count() == 0 {
+            return Err(Failure::Check(format!("{}: the sheet has no line with a quantity", file.display())));
+        }
+
+        let stored = stored_tallies(client, id).await?;
+        let of_sheet = stored.filter(|(_, tally)| tally.tally_id.as_str().starts_with(&ids.prefix));
+        let mut stale: BTreeMap<_, _> =
+            of_sheet.map(|(item, tally)| (tally.tally_id.clone(), (item, tally))).collect();
+        let usable = lines.len();
+        lines.retain(|line| {
+            let is_stored = stale.remove(&line.tally.tally_id).is_some();
+            report.already_loaded += usize::from(is_stored);
+            // A stated time corrects that of an earlier run. A modification time changes with every edit, so it must not.
+            !is_stored || occurred_at.is_some()
+        });
+        if !stale.is_empty() && !self.replace {
+            return Err(Failure::Check(format!(
+                "a sheet named {:?} was loaded before, and {} of its lines are not in this file, so nothing was changed. If this \
+                 is a corrected version, pass --replace to withdraw them. If it is another sheet, give it another --name",
+                report.sheet,
+                stale.len()
+            )));
+        }
+
+        let withdrawals = Vec::from_iter(stale.into_values().map(|(item, tally)| {
+            let revision = tally.revision;
+            withdrawal(item, tally, revision)
+        }));
+        let sent = async {
+            let refused = send(client, out, id, &lines, &mut rejects).await?;
+            for batch in withdrawals.chunks(MAX_TALLIES_PER_COMMAND) {
+                client.add_tallies(id, batch.to_vec()).await?;
+            }
+            Ok::<_, Failure>((refused, client.stocktake(id).await?))
+        };
+        let sent = sent.await;
+        rejects.flush()?;
+        let (refused, stocktake) = sent.map_err(partly_loaded)?;
+        report.loaded = (usable - report.already_loaded).saturating_sub(refused);
+        (report.withdrawn, report.rejected, report.stocktake) =
+            (withdrawals.len(), rejects.count(), Some(stocktake));
+        report.print(out)
+    }
+
+    /// Decides the sheet's name and time. A pipe has neither.
+    fn start_report(&self, file: &Path, occurred_at: Option<Timestamp>) -> Result<Report, Failure> {
+        let metadata = file.metadata().map_err(|error| Failure::file(file, &error))?;
+        let is_regular =
+            metadata.is_file() && !file.starts_with("/dev/stdin") && !file.starts_with("/dev/fd");
+        let needs = |flag: &str| {
+            Failure::file(file, &format!("{flag} is needed, because this is not a regular file"))
+        };
+        let own_name =
+            file.file_name().filter(|_| is_regular).map(|name| name.to_string_lossy().into_owned());
+        let mut report = Report {
+            sheet: self.name.clone().or(own_name).ok_or_else(|| needs("--name"))?,
+            ..Report::default()
+        };
+        if let Some(time) = occurred_at {
+            report.occurred_at = time.to_string();
+        } else {
+            let modified =
+                metadata.modified().ok().filter(|_| is_regular).ok_or_else(|| needs("--occurred-at"))?;
+            let millis = modified.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
+            report.occurred_at = rfc3339(UtcMillis(i64::try_from(millis).unwrap_or(i64::MAX)));
+            report.warnings.push(format!(
+                "no --occurred-at was given, so new tallies occurred at the file's modification time, {}; if the goods were \
+                 counted earlier, load it again with that time to keep the sales in between",
+                report.occurred_at
+            ));
+        }
+        Ok(report)
+    }
+}
+
+/// Reads the whole sheet before anything is sent, so that a file which cannot be read to its end changes nothing.
+fn read(
+    reader: &mut CountReader,
+    ids: &mut TallyIds,
+    default_place: Option<&Place>,
+    rejects: &mut Rejects,
+    report: &mut Report,
+) -> Result<Vec<SheetLine>, Failure> {
+    let mut lines = Vec::new();
+    while let Some((number, outcome)) = reader.next()? {
+        match outcome {
+            CountOutcome::Counted(CountLine { goods, qty, place }) => {
+                let place = place.or_else(|| default_place.cloned());
+                let mut tally = new_tally(ids.assign(&goods, qty, place.as_ref()), goods, qty);
+                (tally.place, tally.occurred_at) = (place, Some(report.occurred_at.clone()));
+                lines.push(SheetLine { number, text: reader.record_text(), tally });
+            }
+            CountOutcome::Skipped(label) => {
+                report.skipped += 1;
+                *report.skipped_by_reason.entry(label).or_default() += 1;
+            }
+            CountOutcome::Rejected(reason) => rejects.add(number, &reason, &reader.record_text())?,
+        }
+        if lines.len() > MAX_STOCKTAKE_TALLIES {
+            return Err(Failure::Usage(format!(
+                "the sheet has more than {MAX_STOCKTAKE_TALLIES} lines, which is the limit of a stocktake; count the store in parts"
+            )));
+        }
+    }
+    Ok(lines)
+}
+
+/// Sends the tallies of `lines`, adds those that the cluster refuses to `rejects`, and returns their number.
+async fn send(
+    client: &Client,
+    out: &Output,
+    id: StocktakeId,
+    lines: &[SheetLine],
+    rejects: &mut Rejects,
+) -> Result<usize, Failure> {
+    let bar = out.progress(lines.len() as u64, "load");
+    let (mut pending, mut refused) = (Vec::from_iter(lines.chunks(MAX_TALLIES_PER_COMMAND).rev()), 0);
+    while let Some(batch) = pending.pop() {
+        let Err(error) = client.add_tallies(id, batch.iter().map(|line| line.tally.clone()).collect()).await
+        else {
+            bar.inc(batch.len() as u64);
+            continue;
+        };
+        let Some((position, reason)) = invalid_line(&error, batch) else { return Err(error.into()) };
+        rejects.add(batch[position].number, &reason, &batch[position].text)?;
+        bar.inc(1);
+        refused += 1;
+        if refused == MAX_REFUSED_LINES {
+            return Err(Failure::Check(format!(
+                "the cluster has refused {MAX_REFUSED_LINES} lines, so loading stopped; see the reject file. The last: {reason}"
+            )));
+        }
+        // Halving the rest keeps a batch with many invalid lines from being sent in full for each of them.
+        let rest = &batch[position + 1..];
+        let (first, second) = rest.split_at(rest.len() / 2);
+        pending.extend([second, first, &batch[..position]].into_iter().filter(|part| !part.is_empty()));
+    }
+    bar.finish_and_clear();
+    Ok(refused)
+}
+
+/// Returns the position of the line for which the cluster refused `batch`, and the reason.
+fn invalid_line(error: &Error, batch: &[SheetLine]) -> Option<(usize, String)> {
+    let problem = error.problem().filter(|problem| problem.code == ErrorCode::InvalidTally)?;
+    let id = problem.more.get("tallyId")?.as_str()?;
+    let position = batch.iter().position(|line| line.tally.tally_id.as_str() == id)?;
+    Some((position, format!("{}: {}", problem.code.as_str(), problem.detail)))
+}
+
+/// Earlier batches may be stored, so an unreachable cluster does not mean that nothing was changed.
+fn partly_loaded(failure: Failure) -> Failure {
+    match failure {
+        Failure::Sdk(error) if error.may_pass() => Error::OutcomeUnknown(format!(
+            "{error}; part of the sheet may be loaded, so run this command again"
+        ))
+        .into(),
+        other => other,
+    }
+}
+
+impl Report {
+    /// Prints the totals, and fails if a line was rejected.
+    fn print(&self, out: &Output) -> CliResult {
+        out.print(self, |_| {
+            let sent = [self.loaded, self.already_loaded, self.withdrawn].map(|count| count.to_string());
+            let unused = [self.rejected, self.skipped].map(|count| count.to_string());
+            one_row(
+                &["loaded", "already loaded", "withdrawn", "rejected", "skipped"],
+                [&sent[..], &unused].concat(),
+            )
+        })?;
+        for (reason, count) in &self.skipped_by_reason {
+            out.line(&format!("skipped {count}: {reason}"))?;
+        }
+        if let Some(stocktake) = &self.stocktake {
+            out.line(&format!("\n{}", review::summary_table(stocktake)))?;
+        }
+        match self.rejected {
+            0 => Ok(()),
+            count => Err(Failure::Check(format!("{count} lines were rejected, see {}", self.reject_file))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn tally_ids_are_stable_and_tell_equal_lines_apart() {
+        let mug = CountedGoods::Item("MUG".parse().unwrap());
+        let mut ids = TallyIds::new("aisle-4.csv");
+        assert_eq!(ids.assign(&mug, 4, None).as_str(), "sheet-53e3ab726c69f2f7-7c452df783cd8343-1");
+        assert_eq!(ids.assign(&mug, 4, None).as_str(), "sheet-53e3ab726c69f2f7-7c452df783cd8343-2");
+    }
+}

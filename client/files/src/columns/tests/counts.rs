@@ -1,0 +1,78 @@
+//! Count sheets.
+
+use clap::Parser;
+use holdfast_model::StoreId;
+use indicatif::ProgressBar;
+
+use crate::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
+
+#[derive(Parser)]
+struct Flags {
+    #[command(flatten)]
+    args: CountArgs,
+}
+
+/// Reads a sheet of the store S1, and describes each outcome.
+fn read(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
+    let file = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(file.path(), text).unwrap();
+    let args = Flags::parse_from(["holdfast"].iter().chain(flags)).args;
+    let opened = CountReader::open(file.path(), &args, StoreId::new("S1").unwrap(), &ProgressBar::hidden());
+    let mut reader = opened.map_err(|error| error.to_string())?;
+    let mut outcomes = Vec::new();
+    while let Some((_, outcome)) = reader.next().unwrap() {
+        outcomes.push(match outcome {
+            CountOutcome::Counted(CountLine { goods, qty, place }) => {
+                let place = place.map(|place| place.to_string()).unwrap_or_default();
+                match goods {
+                    CountedGoods::Item(item) => format!("item {item}|{qty}|{place}"),
+                    CountedGoods::Code(code) => format!("code {code}|{qty}|{place}"),
+                }
+            }
+            CountOutcome::Skipped(label) => format!("skipped: {label}"),
+            CountOutcome::Rejected(reason) => format!("rejected: {reason}"),
+        });
+    }
+    Ok(outcomes)
+}
+
+#[test]
+fn the_counted_column_is_read_and_a_blank_is_not_zero() {
+    let sheet = "SKU;Barcode;Location;On hand;Qty;Counted\nA;4006381333931;Shelf;9;9;4\nB;;;9;9;\nC;;;9;9;0\n\
+        ;036000291452;Back room;;;2\nSKU;Barcode;Location;On hand;Qty;Counted\nTotal;;;27;27;6\n";
+    let expected = [
+        "item A|4|Shelf",
+        "skipped: not counted",
+        "item C|0|",
+        "code 036000291452|2|Back room",
+        "skipped: repeated header",
+        "skipped: total row",
+    ];
+    assert_eq!(read(sheet, &[]).unwrap(), expected);
+    assert!(read("SKU,On hand\nA,9\n", &[]).unwrap_err().contains("no column counted"));
+    assert_eq!(read("SKU,On hand\nA,9\n", &["--column", "quantity=On hand"]).unwrap(), ["item A|9|"]);
+}
+
+#[test]
+fn a_column_called_item_is_a_name_beside_barcodes() {
+    assert_eq!(read("Item,EAN,Qty\nMug,4006381333931,3\n", &[]).unwrap(), ["code 4006381333931|3|"]);
+    assert_eq!(read("Item,Qty\nMug,3\n", &[]).unwrap(), ["item Mug|3|"]);
+    assert_eq!(
+        read("EAN,Qty\n4006381333931,3\n", &["--column", "item=EAN"]).unwrap(),
+        ["item 4006381333931|3|"]
+    );
+}
+
+#[test]
+fn unusable_lines_are_rejected_with_their_cause() {
+    for (line, cause) in [
+        ("S2,A,,1", "is not the stocktake's store"),
+        ("S1,A,,-1", "must not be negative"),
+        ("S1,A,,1.5", "has a fraction"),
+        ("S1,,4.00638E+12,1", "a spreadsheet rounded"),
+        ("S1,,,1", "no item and no barcode"),
+    ] {
+        let outcomes = read(&format!("Store,SKU,Barcode,Count\n{line}\n"), &[]).unwrap();
+        assert!(outcomes[0].starts_with("rejected") && outcomes[0].contains(cause), "{line}: {outcomes:?}");
+    }
+}
