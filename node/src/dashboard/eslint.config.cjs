@@ -3,11 +3,12 @@ const js = require("@eslint/js");
 const globals = require("globals");
 
 module.exports = [
-  { ignores: ["*.js"] },
+  { ignores: ["*.js", "vendor/"] },
   js.configs.recommended,
   {
-    files: ["store/*.js", "operator/*.js"],
+    files: ["store/**/*.js", "operator/*.js"],
     languageOptions: { globals: globals.browser },
     rules: { eqeqeq: "error", "no-shadow": "error", "no-var": "error", "prefer-const": "error" },
   },
+  { files: ["store/app/store-worker.js"], languageOptions: { globals: globals.serviceworker } },
 ];

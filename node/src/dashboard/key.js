@@ -1,8 +1,10 @@
-// The API key of this tab: kept until the tab is closed or it is forgotten, and shown to no other tab.
+// The API key of this tab: kept until the tab is closed or it is forgotten, and shown to no other tab. Without one, a tab uses the key
+// of the enrolled device, which all tabs share.
 
 const KEY = "holdfast-api-key";
 /** Why it was forgotten, for the page that comes next. */
 const SAID = "holdfast-signed-out";
+const DEVICE = "holdfast-device";
 
 function read(name) {
   try {
@@ -13,7 +15,43 @@ function read(name) {
   }
 }
 
-const held = read(KEY);
+/** @typedef {{ secret: string, code: string, caller: import("./store-api.js").Caller, isRevoked?: boolean }} Device */
+
+/** @returns {Device | null} This browser's enrolment. */
+export function device() {
+  try {
+    return JSON.parse(localStorage.getItem(DEVICE) ?? "null");
+  } catch {
+    return null;
+  }
+}
+
+/** @param {Device | null} enrolled */
+export function setDevice(enrolled) {
+  if (enrolled) localStorage.setItem(DEVICE, JSON.stringify(enrolled));
+  else localStorage.removeItem(DEVICE);
+}
+
+const enrolment = read(KEY) === null ? device() : null;
+const held = read(KEY) ?? (enrolment && !enrolment.isRevoked ? enrolment.secret : null);
+
+/** Whether this page uses the device's key. */
+export const isDevice = () => enrolment !== null && held !== null;
+
+/** Whether the cluster has refused the device's key, and this tab has no other. */
+export const isRevoked = () => enrolment !== null && held === null;
+
+/** Makes this tab use the device's key from its next page load. */
+export function useDevice() {
+  sessionStorage.removeItem(KEY);
+  sessionStorage.removeItem(SAID);
+}
+
+/** Records that the device's key was refused, unless another tab has enrolled the device again. */
+export function markRevoked() {
+  if (device()?.secret === held) setDevice({ ...device(), isRevoked: true });
+  location.reload();
+}
 
 /** The key that this page asks with; null without one. A page asks with one key as long as it is open. */
 export const key = () => held;
@@ -30,6 +68,7 @@ export function keep(text) {
 
 /** Forgets the key, and all that was shown to its holder. */
 export function forget(why) {
+  if (isDevice()) setDevice(null);
   sessionStorage.removeItem(KEY);
   sessionStorage.setItem(SAID, why);
   location.reload();

@@ -3,12 +3,15 @@
 import { startCluster } from "./cluster.js";
 import { byId } from "./dom.js";
 import { closeFeed, startFeed } from "./feed.js";
-import { key } from "./key.js";
+import { forgotten, isRevoked, key } from "./key.js";
 import { startLists } from "./lists.js";
 import { startHeartbeats } from "./operator-heartbeats.js";
 import { startLookup } from "./operator-lookup.js";
 import { startRow } from "./row.js";
 import { startSession } from "./session.js";
+import { eraseCopies } from "./store-copy.js";
+import { codeInAddress, enrol, showRevoked, showWelcome } from "./store-enrolment.js";
+import { callerOrLastKnown, isInstalled } from "./store-install.js";
 import { addressNamesStoreView, isStoreView } from "./store-route.js";
 import { startStoreView } from "./store-view.js";
 import { startTheme } from "./theme.js";
@@ -16,15 +19,24 @@ import { startTheme } from "./theme.js";
 let hasFeed = false;
 
 startTheme(byId("theme"));
-const caller = startSession();
-document.addEventListener("unauthenticated", closeFeed);
-// A store's key must not send the operator's requests, so with a key the page waits to learn whose it is.
-if (key() === null && !addressNamesStoreView()) startClusterView(null);
-else caller.then(startView);
+addEventListener("hashchange", () => codeInAddress() !== null && location.reload());
+if (forgotten() !== null || isRevoked()) eraseCopies();
+if (codeInAddress() !== null) enrol(codeInAddress());
+else if (isRevoked()) showRevoked();
+else start();
+
+function start() {
+  const caller = startSession();
+  document.addEventListener("unauthenticated", closeFeed);
+  // A store's key must not send the operator's requests, so with a key the page waits to learn whose it is.
+  if (key() === null && !addressNamesStoreView()) startClusterView(null);
+  else callerOrLastKnown(caller).then(startView);
+}
 
 /** @param {import("./store-api.js").Caller | null} known Null if nobody is signed in. */
 function startView(known) {
   if (isStoreView(known)) startStoreView(known);
+  else if (key() === null && isInstalled()) showWelcome();
   else if (key() === null) byId("health-text").textContent = "Sign in to see the store";
   else startClusterView(known);
 }

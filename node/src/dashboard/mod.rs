@@ -4,48 +4,71 @@
 //! The page reads and changes everything through this node's API, with the credentials of its user. Its files therefore
 //! contain no secrets and grant no rights.
 
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::LazyLock;
+
 use axum::extract::Path;
-use axum::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS};
+use axum::http::header::{
+    CACHE_CONTROL, CONTENT_SECURITY_POLICY, ETAG, REFERRER_POLICY, X_CONTENT_TYPE_OPTIONS,
+};
 use axum::http::{HeaderValue, Uri};
 use axum::response::Response;
 use holdfast_api::routes::DashboardRoute;
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::{problem, with_body};
 use holdfast_http::{Routes, endpoint};
+use serde_json::json;
 
 const HTML: &str = "text/html; charset=utf-8";
 const CSS: &str = "text/css; charset=utf-8";
 const JS: &str = "text/javascript; charset=utf-8";
 const SVG: &str = "image/svg+xml";
+const PNG: &str = "image/png";
+const MANIFEST: &str = "application/manifest+json";
+const TEXT: &str = "text/plain; charset=utf-8";
+const WASM: &str = "application/wasm";
 
-/// The content security policy: the page may contact only this node and run only its own scripts.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
-                      base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+/// The content security policy: the page may contact only this node and run only its own scripts. The barcode decoder
+/// needs `wasm-unsafe-eval`, which allows compiling WebAssembly and not JavaScript's `eval`.
+const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; img-src 'self'; \
+                      connect-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 const PAGE: &str = include_str!("index.html");
+
+/// The service worker, with which the store view opens without a connection.
+const WORKER: &str = "store-worker.js";
+
+/// Identifies this build's page and assets, and is the entity tag of each. The service worker compares the tags, so that it never caches
+/// a mix of two releases.
+static VERSION: LazyLock<String> = LazyLock::new(|| {
+    let mut hasher = DefaultHasher::new();
+    (PAGE, POLICY, all_files().collect::<Vec<_>>()).hash(&mut hasher);
+    format!("{:016x}", hasher.finish())
+});
 
 /// An asset, as name, content type and content.
 type File = (&'static str, &'static str, &'static [u8]);
 
 /// Defines `FILES`, the assets of a module. Paths are relative to the module's source file.
 macro_rules! files {
-    ($($($folder:literal /)? $name:literal: $kind:expr,)*) => {
-        pub(in crate::dashboard) const FILES: &[$crate::dashboard::File] =
-            &[$(($name, $kind, include_bytes!(concat!($($folder, "/",)? $name)))),*];
+    ($($($path:literal)/+: $kind:expr,)*) => {
+        pub(in crate::dashboard) const FILES: &[$crate::dashboard::File] = &[$(files!(@one $($path)/+: $kind)),*];
     };
+    (@one $name:literal: $kind:expr) => { ($name, $kind, include_bytes!($name)) };
+    (@one $folder:literal / $name:literal: $kind:expr) => { ($name, $kind, include_bytes!(concat!($folder, "/", $name))) };
 }
 
 mod operator;
+mod store;
 
 /// All assets. They are served side by side, whatever folder they are in.
 fn all_files() -> impl Iterator<Item = &'static File> {
-    FILES.iter().chain(operator::FILES)
+    FILES.iter().chain(operator::FILES).chain(store::FILES)
 }
 
 files! {
     "style.css": CSS,
     "panels.css": CSS,
-    "store" / "store.css": CSS,
     "icon.svg": SVG,
     "main.js": JS,
     "api.js": JS,
@@ -61,20 +84,6 @@ files! {
     "stream.js": JS,
     "dialog.js": JS,
     "actions.js": JS,
-    "store" / "store-api.js": JS,
-    "store" / "store-dom.js": JS,
-    "store" / "store-feed.js": JS,
-    "store" / "store-item.js": JS,
-    "store" / "store-lists.js": JS,
-    "store" / "store-movements.js": JS,
-    "store" / "store-pick.js": JS,
-    "store" / "store-route.js": JS,
-    "store" / "store-scanner.js": JS,
-    "store" / "store-search.js": JS,
-    "store" / "store-sheet.js": JS,
-    "store" / "store-tasks.js": JS,
-    "store" / "store-view.js": JS,
-    "store" / "store-write.js": JS,
 }
 
 /// The routes of the page and its files. They need no state.
@@ -86,20 +95,32 @@ pub fn routes<S: Clone + Send + Sync + 'static>() -> Routes<S> {
 }
 
 async fn page() -> Response {
-    asset_response(HTML, PAGE.as_bytes())
+    asset_response(HTML, PAGE.into())
 }
 
 async fn file(Path(name): Path<String>, uri: Uri) -> Response {
     match all_files().find(|(known, _, _)| *known == name) {
-        Some((_, kind, content)) => asset_response(kind, content),
+        Some((WORKER, kind, content)) => worker_response(kind, content),
+        Some((_, kind, content)) => asset_response(kind, content.to_vec()),
         None => {
             problem(&Problem::new(ErrorCode::UnknownRoute, format!("there is nothing at {}", uri.path())))
         }
     }
 }
 
-fn asset_response(kind: &'static str, content: &'static [u8]) -> Response {
-    let mut response = with_body(200, kind, content.into());
+/// Prefixes the service worker with the files that it caches and their version, and lets it serve the page at `/`.
+fn worker_response(kind: &'static str, content: &[u8]) -> Response {
+    let assets = all_files().filter(|(name, _, _)| *name != WORKER);
+    let paths: Vec<String> =
+        assets.map(|(name, _, _)| format!("/dashboard/{name}")).chain(["/".to_owned()]).collect();
+    let release = format!("self.RELEASE = {};\n", json!({"version": *VERSION, "paths": paths}));
+    let mut response = asset_response(kind, [release.as_bytes(), content].concat());
+    response.headers_mut().insert("service-worker-allowed", HeaderValue::from_static("/"));
+    response
+}
+
+fn asset_response(kind: &'static str, content: Vec<u8>) -> Response {
+    let mut response = with_body(200, kind, content);
     let headers = response.headers_mut();
     for (name, value) in [
         (CONTENT_SECURITY_POLICY, POLICY),
@@ -110,6 +131,8 @@ fn asset_response(kind: &'static str, content: &'static [u8]) -> Response {
     ] {
         headers.insert(name, HeaderValue::from_static(value));
     }
+    let tag = HeaderValue::try_from(format!("\"{}\"", *VERSION));
+    headers.insert(ETAG, tag.expect("hex digits are valid in a header"));
     response
 }
 
@@ -121,7 +144,9 @@ mod tests {
     fn the_dashboard_references_exactly_its_embedded_files_and_no_external_urls() {
         let known: Vec<String> = all_files().map(|(name, _, _)| format!("/dashboard/{name}")).collect();
         let mut referenced = Vec::new();
-        for content in all_files().filter_map(|(_, _, content)| str::from_utf8(content).ok()).chain([PAGE]) {
+        // The barcode decoder names a CDN as its default location, which the page overrides and the policy forbids.
+        let own = all_files().filter(|(name, _, _)| !name.starts_with("zxing_"));
+        for content in own.filter_map(|(_, _, content)| str::from_utf8(content).ok()).chain([PAGE]) {
             let quoted = content.split(['"', '\'']);
             referenced.extend(quoted.filter(|text| text.starts_with("/dashboard/")).map(str::to_owned));
             let imports = content.lines().filter(|line| line.starts_with("import "));

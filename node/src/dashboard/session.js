@@ -3,7 +3,9 @@
 import { Failed, ask } from "./api.js";
 import { openDialog } from "./dialog.js";
 import { byId } from "./dom.js";
-import { forget, forgotten, keep, key } from "./key.js";
+import { forget, forgotten, isDevice, keep, key, markRevoked } from "./key.js";
+import { enrolmentCode, openEnrolment } from "./store-enrolment.js";
+import { attemptInFlight } from "./store-outbox.js";
 
 /** Between two attempts to learn who one is, in milliseconds. */
 const AGAIN_MS = 2000;
@@ -15,15 +17,23 @@ let isAsked = false;
 
 /** Learns who looks, and lets them sign in and out. Resolves to the caller, or to null if the node refuses the request. */
 export function startSession() {
-  byId("sign").addEventListener("click", () => (key() === null ? signIn() : forget("You have signed out.")));
+  byId("sign").addEventListener("click", () => (key() === null ? signIn() : signOut()));
   document.addEventListener("unauthenticated", () => {
-    if (key() !== null) return forget("The key is not good any more.");
+    if (isDevice()) return attemptInFlight().then(markRevoked);
+    if (key() !== null) return attemptInFlight().then(() => forget("The key is not good any more."));
     show("", "Sign in");
     if (isAsked) return;
     isAsked = true;
     signIn();
   });
   return new Promise(learn);
+}
+
+function signOut() {
+  const act = async () => forget("You have signed out.");
+  if (!isDevice()) return act();
+  const text = "This device will need a new enrolment code. Changes that are still waiting stay on it, and are sent once it is enrolled again.";
+  openDialog({ title: "Sign this device out", text, go: "Sign out", act });
 }
 
 async function learn(resolve) {
@@ -59,6 +69,7 @@ function signIn() {
     go: "Sign in",
     async act({ key: given }) {
       const text = given.trim();
+      if (enrolmentCode(text)) return openEnrolment(enrolmentCode(text));
       if (!PLAIN.test(text)) throw new Failed("A key has printable ASCII characters alone, and no spaces.", "malformed", 400);
       try {
         await ask("/whoami", { key: text });

@@ -2,6 +2,8 @@
 // The store view's shared elements, and the in-place update that keeps focus and touches intact during a refresh.
 
 import { h, number, s } from "./dom.js";
+import { nameOf } from "./store-catalog.js";
+import { isOnline } from "./store-connection.js";
 import { PAGE_SIZE, address, navigate } from "./store-route.js";
 
 /** @typedef {Node | string | null | false} Child */
@@ -10,6 +12,8 @@ const ICONS = {
   stock: "M3 7.5 12 3l9 4.5v9L12 21l-9-4.5zM3 7.5l9 4.5 9-4.5M12 12v9",
   pick: "M5 8h14l1 13H4zM9 8V6a3 3 0 0 1 6 0v2M9 14.5l2.2 2.2L15 13",
   receive: "M12 3v11M7.5 9.5 12 14l4.5-4.5M4 14v6h16v-6",
+  count: "M9 4H6v17h12V4h-3M9 3h6v3H9zM9 11h6M9 15h6",
+  camera: "M3 8h4l2-3h6l2 3h4v12H3zM12 10a3.5 3.5 0 1 0 0 7 3.5 3.5 0 0 0 0-7z",
   blocked: "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18zM5.6 5.6l12.8 12.8",
   activity: "M3 12h4l3-8 4 16 3-8h4",
   scan: "M4 6v12M8 6v12M11 6v12M16 6v12M20 6v12",
@@ -32,7 +36,7 @@ export const badge = (text, state) => h("span", { class: "tag", "data-state": st
 /** @type {(title: string, text: string) => HTMLElement} */
 export const emptyState = (title, text) => h("p", { class: "s-empty" }, h("strong", {}, title), text);
 
-/** @type {(title: string, detail?: string) => HTMLElement} */
+/** @type {(title: string | HTMLElement, detail?: string | HTMLElement) => HTMLElement} */
 export const heading = (title, detail) => h("div", { class: "s-heading" }, h("h2", { tabindex: -1 }, title), detail ? h("p", {}, detail) : null);
 
 /** @type {(key: string, title: string, ...children: Child[]) => HTMLElement} */
@@ -52,7 +56,25 @@ export function button(text, onClick, attributes = {}) {
 }
 
 /** @type {(store: string, item: string) => HTMLElement} */
-export const itemLink = (store, item) => h("a", { class: "s-item-link", href: address({ store, item }) }, userText(item));
+export const itemLink = (store, item) => h("a", { class: "s-item-link", href: address({ store, item }) }, itemName(item));
+
+/** @type {(item: string) => HTMLElement} */
+export const itemName = (item) => userText(nameOf(item));
+
+/** @type {(text: string, target: Partial<import("./store-route.js").Route>) => HTMLElement} */
+export const backLink = (text, target) => h("a", { class: "s-back", href: address(target) }, icon("back"), text);
+
+/** @type {(text: string, target: Partial<import("./store-route.js").Route>, attributes?: Record<string, string | undefined>) => HTMLElement} */
+export const linkButton = (text, target, attributes) => button(text, () => navigate(address(target)), attributes);
+
+/** @type {(...buttons: Child[]) => HTMLElement | null} */
+export const actions = (...buttons) => (buttons.some(Boolean) ? h("div", { class: "s-actions" }, buttons) : null);
+
+/** @type {(...content: Child[]) => HTMLElement} */
+export const notice = (...content) => h("p", { class: "aside" }, content);
+
+/** Stands in for something that the copy does not have yet. */
+export const loading = () => (isOnline() ? h("p", { class: "s-loading" }, "Loading…") : emptyState("Not on this device", "This appears when the connection is back."));
 
 /**
  * @param {import("./store-route.js").Route} route
@@ -68,7 +90,7 @@ export const signed = (value) => (value > 0 ? `+${number(value)}` : number(value
 
 /**
  * A time in the device's zone, with the date unless it is today.
- * @param {string} timestamp
+ * @param {string | number} timestamp
  */
 export function dateTime(timestamp) {
   const [date, now] = [new Date(timestamp), new Date()];

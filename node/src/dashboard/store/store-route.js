@@ -3,12 +3,24 @@
 
 /**
  * `q` is the search text, and `shown` the length to which the screen's list was extended.
- * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, shown: number }} Route
+ * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, stocktake: string,
+ *   shown: number }} Route
  * @typedef {{ caller: import("./store-api.js").Caller, route: Route }} Context
+ * @typedef {{ itemId: string, qty: number, at: string }} Scan
+ */
+
+/**
+ * @typedef {object} Screen
+ * @property {(context: Context) => import("./store-dom.js").Child[]} render Draws the screen from the copy. It never waits, so what is
+ *   on screen always belongs to the address.
+ * @property {(context: Context) => Promise<unknown>} [refresh] Reads what the screen shows from the cluster.
+ * @property {(movement: import("./store-api.js").Movement, route: Route) => boolean} [follows] Whether a movement calls for a refresh.
+ * @property {(context: Context, scan: Scan) => void} [scan] Takes scans of items, which otherwise open the item.
+ * @property {() => void} [deselect] Forgets the item that input applies to, once the user has turned to something else.
  */
 
 export const PAGE_SIZE = 50;
-const DEFAULTS = { store: "", tab: "stock", q: "", filter: "", item: "", shown: PAGE_SIZE };
+const DEFAULTS = { store: "", tab: "stock", q: "", filter: "", item: "", order: "", delivery: "", stocktake: "", shown: PAGE_SIZE };
 
 /** The operator's page rewrites the address without `view`, so a store's key that chose that page is remembered for a reload. */
 const CHOSE_CLUSTER = "holdfast-cluster-view";
@@ -43,6 +55,10 @@ export function currentRoute() {
     q: text("q"),
     filter: text("filter"),
     item: text("item"),
+    order: text("order"),
+    // A reference is free text, which the cluster does not normalize.
+    delivery: given.get("delivery") ?? "",
+    stocktake: text("stocktake"),
     shown: Number.isSafeInteger(shown) && shown > PAGE_SIZE ? shown : PAGE_SIZE,
   };
 }
@@ -60,14 +76,14 @@ export function address(route) {
 /**
  * Goes to a place in the store view. Unlike a change of `location.hash`, this takes effect before the next key press.
  * @param {string} target An `address`.
- * @param {{ replace?: boolean, byTyping?: boolean }} options `byTyping` leaves the search field's text and focus alone.
+ * @param {{ replace?: boolean, byTyping?: boolean, scannedUnits?: number }} options `byTyping` leaves the search field's text and focus alone.
  */
-export function navigate(target, { replace = false, byTyping = false } = {}) {
+export function navigate(target, { replace = false, byTyping = false, scannedUnits } = {}) {
   if (replace || target === location.hash) {
-    history.replaceState(history.state, "", target);
+    history.replaceState({ ...history.state, scannedUnits }, "", target);
   } else {
     history.replaceState({ ...history.state, scrollY }, "");
-    history.pushState({ from: location.hash }, "", target);
+    history.pushState({ from: location.hash, scannedUnits }, "", target);
   }
   document.dispatchEvent(new CustomEvent("store-navigate", { detail: { byTyping } }));
 }

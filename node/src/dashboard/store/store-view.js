@@ -1,97 +1,75 @@
 // @ts-check
-// The store view's frame: header, navigation and messages, and the loading and refreshing of the current screen. `main.js` starts it.
+// Runs the store view: draws the screen that the address names, refreshes it, and passes it the user's scans. `main.js` starts it.
 
-import { Failed } from "./api.js";
-import { byId, h } from "./dom.js";
-import { refreshModelVersion } from "./store-api.js";
-import { button, emptyState, heading, icon, patch, userText } from "./store-dom.js";
-import { followStore } from "./store-feed.js";
+import { byId, count, h, number } from "./dom.js";
+import { Camera } from "./store-camera.js";
+import { now } from "./store-clock.js";
+import { isOnline, isOutage } from "./store-connection.js";
+import { copy, openCopy } from "./store-copy.js";
+import { countingScreen } from "./store-counting.js";
+import { deliveryScreen, receiveScreen } from "./store-deliveries.js";
+import { button, dateTime, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
+import { isFeedLive } from "./store-feed.js";
+import { askForStore, mount } from "./store-frame.js";
+import { hasNewVersion, install } from "./store-install.js";
 import { itemScreen } from "./store-item.js";
-import { blockedScreen, receiveScreen, stockScreen } from "./store-lists.js";
+import { blockedScreen, searchRows, stockScreen } from "./store-lists.js";
 import { activityScreen } from "./store-movements.js";
-import { pickScreen } from "./store-pick.js";
+import { foreign, openOutbox, refused, waiting } from "./store-outbox.js";
+import { pendingScreen } from "./store-pending.js";
+import { orderScreen, pickScreen } from "./store-pick.js";
 import { address, currentRoute, isStoreView, navigate } from "./store-route.js";
+import { Scans } from "./store-scans.js";
 import { searchForm } from "./store-search.js";
-import { openUnconfirmed } from "./store-sheet.js";
-import { startWrites, unconfirmed } from "./store-write.js";
+import { reviewScreen, stocktakesScreen } from "./store-stocktakes.js";
+import { POLL_MS, startFailure, startSync } from "./store-sync.js";
+import { hideToast, notify, toast } from "./store-toast.js";
 
 /**
  * @typedef {import("./store-api.js").Caller} Caller
  * @typedef {import("./store-route.js").Route} Route
+ * @typedef {import("./store-route.js").Screen} Screen
  */
 
 /** Limits the reads that a busy store's feed causes. */
 const REFRESH_DELAY_MS = 400;
-/** Shipments to this store and other stores' stock are not in its feed, so the screen is also polled. */
-const POLL_MS = 10_000;
-const TOAST_MS = 6000;
+const MAX_SUGGESTIONS = 8;
 
 const TABS = /** @type {const} */ ([
   { tab: "stock", label: "Stock", screen: stockScreen },
   { tab: "pick", label: "Pick", screen: pickScreen },
   { tab: "receive", label: "Receive", screen: receiveScreen },
+  { tab: "count", label: "Count", screen: stocktakesScreen },
   { tab: "blocked", label: "Blocked", screen: blockedScreen },
   { tab: "activity", label: "Activity", screen: activityScreen },
 ]);
 
+/** @type {(route: Route) => Screen} */
+function screenOf(route) {
+  if (route.item) return itemScreen;
+  if (route.order) return orderScreen;
+  if (route.delivery) return deliveryScreen;
+  if (route.stocktake) return route.filter === "review" ? reviewScreen : countingScreen;
+  return route.tab === "pending" ? pendingScreen : (TABS.find(({ tab }) => tab === route.tab) ?? TABS[0]).screen;
+}
+
 /** @param {Route} route */
-const tabOf = (route) => TABS.find(({ tab }) => tab === route.tab && !route.item) ?? TABS[0];
+const subjectOf = ({ item, order, delivery, stocktake }) => JSON.stringify([item, order, delivery, stocktake]);
 
 /** @param {Caller} caller */
-export function startStoreView(caller) {
+export async function startStoreView(caller) {
   const asked = currentRoute();
   const isAllowed = caller.stores === null || caller.stores.includes(asked.store);
   const store = isAllowed ? asked.store : (caller.stores?.[0] ?? "");
   history.replaceState(history.state, "", address(isAllowed || !asked.store ? { ...asked, store } : { store }));
   history.scrollRestoration = "manual";
   document.title = store ? `${store} · Holdfast` : "Holdfast";
-  startWrites(caller);
   if (!store) return askForStore(caller);
-  const view = new StoreView(caller, store);
-  if (asked.store && !isAllowed) view.notify(`This key is not for ${asked.store}, so ${store} is shown.`, "bad");
-}
-
-/**
- * Replaces the operator's page, whose account controls move into the menu.
- * @type {(caller: Caller, store: string, status: HTMLElement | null, ...content: HTMLElement[]) => void}
- */
-function mount(caller, store, status, ...content) {
-  const clusterLink = h("a", { href: caller.stores === null ? "#" : "#view=cluster", id: "store-to-cluster" }, "Cluster view");
-  const otherStore = caller.stores === null && store ? h("a", { href: address({}) }, "Another store") : null;
-  const menu = h("div", { class: "s-menu", id: "store-menu", popover: "auto" }, byId("caller"), otherStore, clusterLink, byId("theme"), byId("sign"));
-  const header = h(
-    "header",
-    { class: "s-header" },
-    h("img", { src: "/dashboard/icon.svg", alt: "", width: 28, height: 28 }),
-    storeTitle(caller, store),
-    status,
-    h("button", { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": "Menu" }, icon("menu")),
-    menu,
-  );
-  for (const element of document.querySelectorAll("body > :is(.skip, header, main, footer)")) element.setAttribute("hidden", "");
-  document.body.prepend(h("div", { id: "store" }, header, ...content));
-}
-
-/** @type {(caller: Caller, store: string) => HTMLElement} */
-function storeTitle({ stores }, store) {
-  if (stores === null || stores.length < 2) return h("h1", { title: store }, userText(store || "Holdfast"));
-  const options = stores.map((id) => h("option", { value: id, selected: id === store }, id));
-  const select = h("select", { id: "store-switch", "aria-label": "Store" }, options);
-  select.addEventListener("change", () => navigate(address({ store: select.value, tab: currentRoute().tab })));
-  return h("h1", {}, select);
-}
-
-/** @param {Caller} caller */
-function askForStore(caller) {
-  const field = h("input", { id: "store-name", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
-  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, h("label", { for: field.id }, "Store id"), field), h("button", {}, "Open"));
-  form.addEventListener("submit", (/** @type {Event} */ event) => {
-    event.preventDefault();
-    location.hash = address({ store: field.value.trim() });
-  });
-  const content = caller.stores === null ? form : emptyState("This key has no store", "Ask an administrator for a key to your store.");
-  mount(caller, "", null, h("main", {}, heading("Open a store"), content));
-  addEventListener("hashchange", () => location.reload());
+  await openCopy(caller, store);
+  await openOutbox(caller);
+  new StoreView(caller, store);
+  install(caller);
+  if (asked.store && !isAllowed) notify(`This key is not for ${asked.store}, so ${store} is shown.`, "bad");
 }
 
 class StoreView {
@@ -100,21 +78,21 @@ class StoreView {
   /** @type {HTMLElement} */
   #banners = h("div", { class: "s-banners", role: "status" });
   /** @type {HTMLElement} */
-  #toast = h("div", { class: "s-toast", id: "store-toast", role: "status" });
-  /** @type {HTMLElement} */
   #tabs = h("nav", { class: "s-tabs", "aria-label": "Tasks" });
   /** @type {HTMLElement} */
-  #live = h("span", { class: "s-live", id: "store-live", role: "status" }, "Connecting");
+  #live = h("a", { class: "s-live", id: "store-live" });
   #route = currentRoute();
-  /** Numbers the loads, so that only the latest one is shown. */
+  /** Text that is typed on a screen that takes scans. Choosing one of its matches is like scanning that item. */
+  #suggestFor = "";
+  /** What the screen's elements were drawn for. They are never reused for another subject, so a touch cannot end on the wrong one. */
+  #drawnFor = "";
+  #isDrawDue = false;
+  /** Numbers the refreshes, so that only the latest one reports an error. */
   #generation = 0;
-  #isLoading = false;
+  #isRefreshing = false;
   #isStale = false;
-  #loadError = "";
+  #refreshError = "";
   #refreshTimer = 0;
-  #toastTimer = 0;
-  /** @type {(() => void) | null} Runs once the screen that was navigated to is shown. */
-  #onArrival = null;
 
   /**
    * @param {Caller} caller
@@ -123,120 +101,167 @@ class StoreView {
   constructor(caller, store) {
     this.caller = caller;
     this.store = store;
-    this.search = searchForm(store, (text, state) => this.notify(text, state));
-    mount(caller, store, this.#live, this.#tabs, h("main", {}, this.search.form, this.#banners, this.#screen, this.#toast));
+    this.scans = new Scans({ current: () => this.#current(), showMatches: (text) => this.#showMatches(text) });
+    this.search = searchForm({ onCode: (code, isScan) => this.#onCode(code, isScan), onText: (text) => this.#showMatches(text) });
+    this.camera = new Camera((code) => this.#onCode(code.normalize("NFC"), true), (text) => notify(text, "bad"));
+    this.search.form.append(this.camera.button, this.camera.element);
+    this.#live.setAttribute("href", address({ store, tab: "pending" }));
+    mount(caller, store, this.#live, this.#tabs, h("main", {}, this.search.form, this.#banners, this.#screen, toast));
     this.#listen();
-    this.#arrive({ isFirst: true });
-    followStore(
-      store,
-      (movements) => movements.some(({ itemId }) => !this.#route.item || itemId === this.#route.item) && this.#refreshSoon(),
-      (isLive) => this.#showConnection(isLive),
-    );
+    this.#arrive({});
+    startSync((movements) => movements.some((movement) => screenOf(this.#route).follows?.(movement, this.#route)) && this.#refreshSoon());
     setInterval(() => this.#refreshSoon(), POLL_MS);
+  }
+
+  #current() {
+    return { screen: screenOf(this.#route), context: { caller: this.caller, route: this.#route } };
   }
 
   #listen() {
     /** @type {(name: string, handler: (detail: any) => void) => void} */
     const on = (name, handler) => document.addEventListener(name, (event) => handler(/** @type {CustomEvent} */ (event).detail));
     on("store-navigate", (detail) => this.#arrive(detail));
-    on("store-saved", (text) => this.notify(text, "good"));
-    on("store-failed", (text) => this.notify(text, "bad"));
-    for (const name of ["store-saved", "store-failed", "store-sheet-closed", "store-refresh"]) on(name, () => this.#load());
-    on("visibilitychange", () => this.#refreshSoon());
+    on("store-scan", (code) => this.#onCode(code, true));
+    for (const name of ["store-changed", "store-connection", "store-delayed"]) on(name, () => this.#drawSoon());
+    for (const name of ["store-refresh", "store-connection", "visibilitychange"]) on(name, () => this.#refreshSoon());
     addEventListener("popstate", () => this.#arrive({}));
     addEventListener("pagehide", () => history.replaceState({ ...history.state, scrollY }, ""));
     document.addEventListener("click", (event) => {
       const link = event.target instanceof Element ? event.target.closest("a[href^='#view=store']") : null;
       if (!link || event.ctrlKey || event.metaKey || event.shiftKey) return;
       event.preventDefault();
+      hideToast();
       if (link.hasAttribute("data-back") && history.state?.from) history.back();
       else navigate(link.getAttribute("href") ?? "");
     });
   }
 
-  /** @param {{ isFirst?: boolean, byTyping?: boolean }} how */
-  #arrive({ isFirst = false, byTyping = false }) {
-    const [previous, route] = [this.#route, currentRoute()];
-    // A page load serves one view of one store, so that no feed, cache or late response outlives its store.
-    if (!isStoreView(this.caller) || route.store !== this.store) return location.reload();
-    this.#route = route;
-    if (!byTyping) this.search.reset(route.q);
-    const current = tabOf(route);
-    patch(
-      this.#tabs,
-      TABS.map(({ tab, label }) => h("a", { href: address({ store: this.store, tab }), "data-key": tab, "aria-current": tab === current.tab ? "page" : undefined }, icon(tab), label)),
-    );
-    const isNewScreen = isFirst || current !== tabOf(previous) || route.item !== previous.item;
-    if (isNewScreen) {
-      // The previous item's buttons must not stay on screen while the next one loads.
-      this.#screen.replaceChildren(h("p", { class: "s-loading" }, "Loading…"));
-      this.#loadError = "";
-      const top = history.state?.scrollY ?? 0;
-      this.#onArrival = () => {
-        scrollTo(0, top);
-        if (!isFirst && document.activeElement === document.body) this.#screen.querySelector("h2")?.focus({ preventScroll: true });
-      };
-    } else if (route.q !== previous.q) {
-      scrollTo(0, 0);
-    }
-    this.#load();
+  /** @type {(code: string, isScan: boolean) => void} */
+  #onCode(code, isScan) {
+    this.#suggestFor = "";
+    if (screenOf(this.#route).scan) this.search.reset("");
+    this.scans.add(code, isScan);
+    if (!screenOf(this.#route).scan) this.camera.close();
   }
 
-  async #load() {
-    const generation = ++this.#generation;
-    const route = this.#route;
-    [this.#isLoading, this.#isStale] = [true, false];
-    this.#showBanners();
-    const screen = route.item ? itemScreen : tabOf(route).screen;
-    const result = await refreshModelVersion()
-      .then(() => screen({ caller: this.caller, route }))
-      .catch((/** @type {Error} */ error) => error);
-    if (generation !== this.#generation) return;
-    this.#isLoading = false;
-    if (result instanceof Error) {
-      const isTransient = result instanceof Failed && (result.status === 0 || result.status >= 500);
-      this.#loadError = isTransient ? "No connection. What you see may be out of date." : `This cannot be shown. ${result.message}`;
-    } else {
-      this.#loadError = "";
-      patch(this.#screen, result);
-      this.#onArrival?.();
-      this.#onArrival = null;
+  /** @param {string} text */
+  #showMatches(text) {
+    const screen = screenOf(this.#route);
+    if (screen.scan) {
+      this.#suggestFor = text;
+      return this.#draw();
     }
-    this.#showBanners();
+    const isListing = screen === stockScreen;
+    navigate(address({ store: this.store, q: text, filter: isListing ? this.#route.filter : "" }), { replace: isListing, byTyping: true });
+  }
+
+  /** @param {{ byTyping?: boolean }} how */
+  #arrive({ byTyping = false }) {
+    const [previous, route] = [this.#route, currentRoute()];
+    // A page load serves one view of one store, so that no feed, copy or late response outlives its store.
+    if (!isStoreView(this.caller) || route.store !== this.store) return location.reload();
+    this.scans.abandon();
+    const isNewScreen = screenOf(route) !== screenOf(previous) || subjectOf(route) !== subjectOf(previous);
+    if (isNewScreen) screenOf(previous).deselect?.();
+    [this.#route, this.#suggestFor, this.#refreshError] = [route, "", ""];
+    if (!byTyping) this.search.reset(route.q);
+    if (!screenOf(route).scan) this.camera.close();
+    const active = route.item ? "stock" : route.tab;
+    patch(this.#tabs, TABS.map(({ tab, label }) => h("a", { href: address({ store: this.store, tab }), "data-key": tab, "aria-current": tab === active ? "page" : undefined }, icon(tab), label)));
+    this.#draw();
+    if (isNewScreen || route.q !== previous.q || this.#generation === 0) scrollTo(0, (!byTyping && history.state?.scrollY) || 0);
+    if (isNewScreen && document.activeElement === document.body) this.#screen.querySelector("h2")?.focus({ preventScroll: true });
+    this.#refresh();
+  }
+
+  #drawSoon() {
+    if (this.#isDrawDue) return;
+    this.#isDrawDue = true;
+    queueMicrotask(() => {
+      this.#isDrawDue = false;
+      this.#draw();
+    });
+  }
+
+  #draw() {
+    const code = this.scans.lookingUp;
+    const subject = JSON.stringify([this.#route.tab, subjectOf(this.#route), code, this.#suggestFor !== ""]);
+    if (subject !== this.#drawnFor) this.#screen.replaceChildren();
+    this.#drawnFor = subject;
+    patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, "Looking up ", userText(code), "…")]);
+    this.#drawStatus();
+  }
+
+  #content() {
+    // Nothing can be dated before the node's clock has been read once.
+    if (copy.status.seenAt === 0) return [startFailure() ? emptyState("This store cannot be opened", startFailure()) : loading()];
+    const { screen, context } = this.#current();
+    return this.#suggestFor ? this.#suggestions() : screen.render(context);
+  }
+
+  #suggestions() {
+    const close = () => {
+      this.#suggestFor = "";
+      this.search.reset("");
+      this.#drawSoon();
+    };
+    /** @param {string} itemId */
+    const choose = (itemId) => {
+      const { screen, context } = this.#current();
+      close();
+      screen.scan?.(context, { itemId, qty: 1, at: now() });
+    };
+    const cancel = () => {
+      screenOf(this.#route).deselect?.();
+      close();
+    };
+    const entries = searchRows(this.#suggestFor, MAX_SUGGESTIONS).items.map(({ itemId }) => {
+      const choice = button("", () => choose(itemId), { class: "s-row s-choice" });
+      choice.append(h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, userText(itemId))));
+      return h("li", { "data-key": itemId }, choice);
+    });
+    const found = entries.length > 0 ? h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-suggestions" }, entries)) : emptyState("Nothing found", `No item has a name or code like “${this.#suggestFor}”.`);
+    return [found, button("Back to the task", cancel, { class: "s-secondary s-more" })];
+  }
+
+  #drawStatus() {
+    const [unsent, failed] = [waiting().length, refused().length];
+    const [text, state] = !isOnline() ? ["Offline", "warn"] : isFeedLive() ? ["Live", "good"] : ["Connecting", ""];
+    patch(this.#live, [h("span", { role: "status" }, text), unsent > 0 && h("span", {}, ` · ${number(unsent)} waiting`)]);
+    this.#live.dataset.state = state;
+    patch(/** @type {HTMLElement} */ (byId("store-as-of")), [!isOnline() && copy.status.seenAt > 0 && `As of ${dateTime(copy.status.seenAt).replace("today ", "")}`]);
+    /** @type {(key: string, message: string, action: HTMLElement) => HTMLElement} */
+    const banner = (key, message, action) => h("div", { class: "s-banner", "data-key": key }, h("p", {}, message), action);
+    const look = () => linkButton("Look", { store: this.store, tab: "pending" }, { class: "s-secondary" });
+    const isElsewhere = screenOf(this.#route) !== pendingScreen;
+    const hasForeign = foreign().some(({ store }) => store === this.store);
+    patch(this.#banners, [
+      isElsewhere && failed > 0 && !document.querySelector("dialog[open]") && banner("refused", `${count(failed, "change was", "changes were")} refused.`, look()),
+      isElsewhere && hasForeign && banner("foreign", "Changes that were entered with another key are not sent yet.", look()),
+      this.#refreshError !== "" && banner("error", this.#refreshError, button("Retry", () => this.#refresh(), { class: "s-secondary" })),
+      hasNewVersion() && banner("version", "This page has a new version.", button("Reload", () => location.reload(), { class: "s-secondary" })),
+    ]);
+  }
+
+  async #refresh() {
+    const generation = ++this.#generation;
+    const { screen, context } = this.#current();
+    [this.#isRefreshing, this.#isStale] = [true, false];
+    const failure = isOnline() ? await screen.refresh?.(context).then(() => null, (/** @type {Error} */ error) => error) : null;
+    if (generation !== this.#generation) return;
+    this.#isRefreshing = false;
+    this.#refreshError = failure && !isOutage(failure) ? `This may be out of date. ${failure.message}` : "";
+    this.#drawSoon();
     if (this.#isStale) this.#refreshSoon();
   }
 
-  /** A refresh waits for the load in flight. Superseding it would starve the screen in a busy store on a slow connection. */
+  /** A refresh waits for the one in flight. Superseding it would starve the screen in a busy store on a slow connection. */
   #refreshSoon() {
     this.#isStale = true;
     if (this.#refreshTimer) return;
     this.#refreshTimer = setTimeout(() => {
       this.#refreshTimer = 0;
-      if (this.#isStale && !this.#isLoading && !document.hidden) this.#load();
+      if (this.#isStale && !this.#isRefreshing && !document.hidden) this.#refresh();
     }, REFRESH_DELAY_MS);
-  }
-
-  /** @param {boolean} isLive */
-  #showConnection(isLive) {
-    patch(this.#live, [isLive ? "Live" : "Reconnecting"]);
-    this.#live.dataset.state = isLive ? "good" : "bad";
-    this.#refreshSoon();
-  }
-
-  #showBanners() {
-    const attempt = document.querySelector("dialog[open]") ? null : unconfirmed();
-    /** @type {(key: string, text: string, action: HTMLElement) => HTMLElement} */
-    const banner = (key, text, action) => h("div", { class: "s-banner", "data-key": key }, h("p", {}, text), action);
-    patch(this.#banners, [
-      attempt && banner("unconfirmed", `Not confirmed: ${attempt.summary}.`, button("Check", openUnconfirmed, { class: "s-secondary" })),
-      this.#loadError !== "" && banner("error", this.#loadError, button("Retry", () => this.#load(), { class: "s-secondary" })),
-    ]);
-  }
-
-  /** @type {(text: string, state: "good" | "bad") => void} */
-  notify(text, state) {
-    clearTimeout(this.#toastTimer);
-    this.#toast.replaceChildren(h("p", { "data-state": state }, text));
-    this.#toastTimer = setTimeout(() => this.#toast.replaceChildren(), TOAST_MS);
   }
 }

@@ -2,9 +2,11 @@
 // Movements in plain words, for an item's history and the store's activity.
 
 import { h, number } from "./dom.js";
-import { badge, button, dateTime, emptyState, heading, itemLink, signed, userText } from "./store-dom.js";
-import { recentMovements } from "./store-feed.js";
+import { badge, button, dateTime, emptyState, heading, itemLink, loading, signed, userText } from "./store-dom.js";
+import { readBacklog, recentMovements } from "./store-feed.js";
+import { WASTE } from "./store-outgoing.js";
 import { undoMovement } from "./store-tasks.js";
+import { COUNT_UNDO, undoReference } from "./store-undo.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
 
@@ -51,9 +53,11 @@ const REVERSALS = {
 };
 
 /** @param {Movement} movement */
-function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted }) {
+function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason, reference }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
   if (alreadyCounted) return { label: "Already in the last count", factor };
+  if (kind === "ADJUSTED" && reason?.startsWith(WASTE)) return { label: "Waste", factor };
+  if (kind === "ADJUSTED" && reference?.startsWith(COUNT_UNDO)) return { label: "Count undone", factor };
   if (reversedKind === "RECEIVED" && orderId) return { label: "Return undone", factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
   if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: "Returned by a customer", factor };
@@ -66,16 +70,19 @@ function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounte
  */
 export function movementList(movements, { store, mayUndo }) {
   const reversed = new Set(movements.map((movement) => movement.reversesSeq));
+  const references = new Set(movements.map((movement) => movement.reference));
+  // A count replaces all earlier ones, so only the latest can be undone.
+  const lastCount = movements.find(({ kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted);
   /** @param {Movement} movement */
   function entry(movement) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
     const amount = factor === 0 ? (movement.qty === 0 ? "" : number(Math.abs(movement.qty))) : signed(change || 0);
-    const details = [movement.actor && `by ${movement.actor}`, movement.reason, movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
-    const isReversed = reversed.has(movement.seq);
+    const details = [movement.actor && `by ${movement.actor}`, movement.reason?.replace(WASTE, ""), movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
+    const isReversed = reversed.has(movement.seq) || references.has(undoReference(movement));
     const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
     const undo =
-      mayUndo && !isReversed && movement.kind in REVERSALS
+      mayUndo && !isReversed && (movement.kind in REVERSALS || (movement === lastCount && change !== 0))
         ? button("Undo", () => undoMovement(movement, description), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
         : null;
     return h(
@@ -89,13 +96,14 @@ export function movementList(movements, { store, mayUndo }) {
   return h("ul", { class: "s-rows s-movements" }, movements.map(entry));
 }
 
-/** @param {import("./store-route.js").Context} context */
-export async function activityScreen({ route: { store } }) {
-  const movements = await recentMovements(store);
-  return [
-    heading("Activity", "The latest changes, as they happen"),
-    movements.length === 0
-      ? emptyState("No recent activity", "Sales, deliveries and counts appear here as they happen.")
-      : h("div", { class: "s-card s-flush" }, movementList(movements, { store })),
-  ];
-}
+/** @type {import("./store-route.js").Screen} */
+export const activityScreen = {
+  refresh: readBacklog,
+  render({ route: { store } }) {
+    const movements = recentMovements();
+    const title = heading("Activity", "The latest changes, as they happen");
+    if (!movements) return [title, loading()];
+    if (movements.length === 0) return [title, emptyState("No recent activity", "Sales, deliveries and counts appear here as they happen.")];
+    return [title, h("div", { class: "s-card s-flush" }, movementList(movements, { store }))];
+  },
+};

@@ -1,24 +1,32 @@
 // @ts-check
 // The store view's reads, and the types of the responses that it uses.
 
-import { Failed, ask, asked, rowPath } from "./api.js";
+import { Failed, rowPath } from "./api.js";
+import { request } from "./store-connection.js";
 
 /**
  * @typedef {{ name: string | null, roles: string[], stores: string[] | null }} Caller
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
- *   oversold: boolean, retired: boolean, lastSeq: number }} Row
+ *   preordered?: number, oversold: boolean, retired: boolean, lastSeq: number }} Row
+ * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[] }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, lines: Line[],
  *   ready?: { storeId: string, readyAt: string }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
- *   received: number, inTransit: number, fromBlockId?: string }} Transfer
- * @typedef {{ seq: number, at: string, kind: string, itemId: string, qty: number, onHand: number, available: number, actor?: string,
- *   reason?: string, reference?: string, orderId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
+ *   received: number, inTransit: number, fromBlockId?: string, reference?: string }} Transfer
+ * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
+ *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
+ *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
  *   alreadyCounted?: boolean }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
+ * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
+ *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number }} Stocktake
+ * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
+ * @typedef {{ itemId: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
+ *   tallies: Tally[] }} StocktakeLine
  */
 
 /**
@@ -29,29 +37,6 @@ import { Failed, ask, asked, rowPath } from "./api.js";
 /** Keeps each response small enough to arrive within the request timeout on a slow connection. */
 const MAX_PAGE_SIZE = 1000;
 export const MAX_ID_BYTES = 128;
-/** The model version that added conditions, reversals and transfers from a block. */
-const SHOP_FLOOR_VERSION = 7;
-
-let modelVersion = 0;
-
-/**
- * Whether the page may use those features. It must not find out by trying: a request that uses one raises the model version as soon
- * as every node is upgraded, and the operator can then no longer roll back.
- */
-export const hasShopFloorFeatures = () => modelVersion >= SHOP_FLOOR_VERSION;
-
-/** Called before each screen loads. The version never falls, so it is read only until it is high enough. */
-export async function refreshModelVersion() {
-  if (hasShopFloorFeatures()) return;
-  const status = await ask("/cluster");
-  modelVersion = Math.max(modelVersion, status.modelVersion);
-}
-
-/**
- * The members of a request that make the cluster refuse it if its record has changed. An older cluster gets none.
- * @param {{ ifOpenQty: number, ifHoldId?: string }} expected
- */
-export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {});
 
 /**
  * Reads the first `wanted` records of a list, across as many pages as that takes.
@@ -68,7 +53,7 @@ export async function list(path, field, filters, wanted, cursorName = "after") {
   // One extra record tells whether there are more, which a cursor does not.
   while (items.length <= wanted) {
     query.set("limit", String(Math.min(MAX_PAGE_SIZE, wanted + 1 - items.length)));
-    const page = await ask(`${path}?${query}`);
+    const page = await request(`${path}?${query}`);
     items.push(...page[field]);
     if (page.next === null) break;
     query.set(cursorName, page.next);
@@ -79,19 +64,15 @@ export async function list(path, field, filters, wanted, cursorName = "after") {
 /** @type {(store: string, filters: Record<string, string>, wanted: number) => Promise<Listing<Row>>} */
 export const listRows = (store, filters, wanted) => list(`/inventory/${encodeURIComponent(store)}/items`, "rows", filters, wanted);
 
-/** @type {(store: string, filters: Record<string, string>, wanted: number) => Promise<Listing<Order>>} */
-export const listOrdersToPick = (storeId, filters, wanted) =>
-  list("/orders", "orders", { storeId, status: "AWAITING_FULFILLMENT", ...filters }, wanted);
-
-/** @type {(store: string, filters: Record<string, string>, wanted: number) => Promise<Listing<Transfer>>} */
-export const listIncoming = (toStoreId, filters, wanted) => list("/transfers", "transfers", { toStoreId, status: "SHIPPED", ...filters }, wanted);
-
-/** @type {(store: string, filters: Record<string, string>, wanted: number) => Promise<Listing<Block>>} */
-export const listBlocks = (storeId, filters, wanted) => list("/holds", "holds", { storeId, kind: "BLOCK", ...filters }, wanted);
-
 /** @type {(store: string, item: string, wanted: number) => Promise<Listing<Movement>>} */
 export const listHistory = (store, item, wanted) =>
-  list(`${rowPath(store, item)}/movements`, "movements", {}, wanted, "before").catch(recover([410], { items: [], hasMore: false }));
+  list(`${rowPath(store, item)}/movements`, "movements", {}, wanted, "before").catch(recover([400, 404, 410], { items: [], hasMore: false }));
+
+/** @type {(stocktakeId: string) => string} */
+export const stocktakePath = (stocktakeId) => `/stocktakes/${encodeURIComponent(stocktakeId)}`;
+
+/** @type {(stocktakeId: string, filters: Record<string, string>, wanted: number) => Promise<Listing<StocktakeLine>>} */
+export const listStocktakeLines = (stocktakeId, filters, wanted) => list(stocktakePath(stocktakeId), "lines", filters, wanted);
 
 /**
  * A rejection handler that turns the given HTTP statuses into a value.
@@ -102,7 +83,7 @@ export const listHistory = (store, item, wanted) =>
  */
 export function recover(statuses, value) {
   return (error) => {
-    if (error instanceof Failed && statuses.includes(error.status)) return value;
+    if (error instanceof Failed && error.code !== "unreadable" && statuses.includes(error.status)) return value;
     throw error;
   };
 }
@@ -111,16 +92,19 @@ export function recover(statuses, value) {
 export const byteLength = (text) => new TextEncoder().encode(text).length;
 
 /**
- * Null if the store has no such item, which includes text that is not a valid id.
- * @param {string} store
- * @param {string} item
- * @returns {Promise<Row | null>}
+ * A browser resolves "." and ".." as path segments, even when they are percent-encoded.
+ * @param {string} text
  */
-export async function findRow(store, item) {
-  // A browser resolves "." and ".." as path segments, even when they are percent-encoded.
-  if (["", ".", ".."].includes(item) || byteLength(item) > MAX_ID_BYTES) return null;
-  return ask(rowPath(store, item)).catch(recover([400, 404], null));
-}
+export const fitsInPath = (text) => !["", ".", ".."].includes(text) && byteLength(text) <= MAX_ID_BYTES;
+
+/**
+ * Null if the store has no such item, which includes text that is not a valid id.
+ * @type {(store: string, item: string) => Promise<Row | null>}
+ */
+export const findRow = async (store, item) => (fitsInPath(item) ? request(rowPath(store, item)).catch(recover([400, 404], null)) : null);
+
+/** @type {(item: string) => Promise<CatalogItem | null>} */
+export const findCatalogItem = async (item) => (fitsInPath(item) ? request(`/catalog/${encodeURIComponent(item)}`).catch(recover([400, 404], null)) : null);
 
 /**
  * The item's stock in the other stores that the caller may see.
@@ -137,30 +121,7 @@ export async function stockElsewhere(caller, store, item) {
   }
   const storeIds = caller.stores.filter((other) => other !== store);
   if (storeIds.length === 0) return [];
-  const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ itemIds: [item], storeIds }) };
-  return (await ask("/availability", /** @type {object} */ (request))).items[0].stores;
-}
-
-/** @typedef {{ row: Row, when: { asOfSeq: number, occurredAt?: string } }} CountStart */
-
-/**
- * Marks the moment at which a count starts. The cluster applies later changes on top of the count: `asOfSeq` orders the count among
- * the cluster's own movements, and `occurredAt` among sales that a till reports late.
- * @param {string} store
- * @param {string} item
- * @returns {Promise<CountStart>}
- */
-export async function startCount(store, item) {
-  const response = await asked(rowPath(store, item), /** @type {any} */ ({ signal: AbortSignal.timeout(6000) }));
-  /** @type {Row} */
-  const row = await response.json();
-  const asOfSeq = Math.max(row.lastSeq, Number(response.headers.get("holdfast-applied-seq")));
-  // The node's clock is used because a phone's may be wrong. The header has whole seconds, so the row's last movement can be later.
-  const nodeTime = Date.parse(response.headers.get("date") ?? "");
-  if (Number.isNaN(nodeTime)) return { row, when: { asOfSeq } };
-  const history = await ask(`${rowPath(store, item)}/movements?before=${asOfSeq + 1}&limit=1`).catch(recover([410], { movements: [] }));
-  const lastMoved = history.movements.length > 0 ? Date.parse(history.movements[0].at) + 1 : 0;
-  return { row, when: { asOfSeq, occurredAt: new Date(Math.max(nodeTime, lastMoved)).toISOString() } };
+  return (await request("/availability", { method: "POST", body: { itemIds: [item], storeIds } })).items[0].stores;
 }
 
 /** @type {(caller: Caller, role: "stock" | "sell") => boolean} */
@@ -184,7 +145,7 @@ export const unitsInStore = (line) => line.reserved - (line.backordered ?? 0);
  */
 export async function hasOpenUnits(path, lines) {
   /** @type {{ lines: Line[] }} */
-  const record = await ask(path);
+  const record = await request(path);
   /** @type {(line: Line, seen: Line) => boolean} */
   const isAsSeen = (line, seen) => line.itemId === seen.itemId && line.reserved === seen.reserved && unitsInStore(line) >= unitsInStore(seen);
   return lines.every((seen) => openLines(record, seen.storeId).some((line) => isAsSeen(line, seen)));

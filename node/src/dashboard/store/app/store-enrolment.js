@@ -1,0 +1,126 @@
+// @ts-check
+// Enrols this device with the code from an administrator's QR code, and tells a revoked device what to do. `main.js` calls it.
+
+import { Failed, ask } from "./api.js";
+import { count, h } from "./dom.js";
+import { device, setDevice, useDevice } from "./key.js";
+import { Camera } from "./store-camera.js";
+import { isTransient, sleep } from "./store-connection.js";
+import { button, heading, notice, userText } from "./store-dom.js";
+import { replacePage } from "./store-frame.js";
+import { storedEntries } from "./store-outbox.js";
+import { address } from "./store-route.js";
+import { randomHex } from "./store-write.js";
+
+/** The code that is being redeemed, and the secret for it. A retry after a lost response or a reload must send the same pair. */
+const ATTEMPT = "holdfast-enrolment";
+const RETRY_MS = 2000;
+/** A node that lags can refuse a new key for a moment, so a key that seems revoked is tried again after these delays. */
+const RECHECKS_MS = [0, 2000, 10_000];
+
+/** Null unless the address is an enrolment link. */
+export const codeInAddress = () => new URLSearchParams(location.hash.slice(1)).get("enrol");
+
+/** @type {(text: string) => string | null} The code in an enrolment link, or the code itself. */
+export const enrolmentCode = (text) => /^(?:\S*#enrol=)?(hfe_[\w-]+)$/.exec(text.trim())?.[1] ?? null;
+
+/** @param {string} fragment */
+function restartAt(fragment) {
+  history.replaceState(null, "", fragment);
+  location.reload();
+}
+
+/** @param {string} code */
+export const openEnrolment = (code) => restartAt(`#${new URLSearchParams({ enrol: code })}`);
+
+/** @type {(title: string, ...content: import("./store-dom.js").Child[]) => void} */
+const show = (title, ...content) => replacePage([h("h1", {}, "Holdfast")], h("main", {}, h("div", { class: "s-enrolment", id: "store-enrolment" }, heading(title), content)));
+
+/** @param {string} code */
+export async function enrol(code) {
+  const enrolled = device();
+  if (enrolled?.code === code) return openStore();
+  show("Enrolling this device", h("p", { role: "status" }, "One moment…"));
+  try {
+    const earlier = JSON.parse(localStorage.getItem(ATTEMPT) ?? "null");
+    const attempt = earlier?.code === code ? earlier : { code, secret: `hfk_${randomHex(32)}` };
+    localStorage.setItem(ATTEMPT, JSON.stringify(attempt));
+    const { name, storeId } = await redeem(attempt);
+    setDevice({ ...attempt, caller: { name, roles: ["stock"], stores: [storeId] } });
+    localStorage.removeItem(ATTEMPT);
+    openStore();
+  } catch (error) {
+    const isRefused = error instanceof Failed;
+    const why = isRefused && [400, 403].includes(error.status) ? "This code has been used, has expired or is incomplete. A code works once, for 15 minutes." : isRefused ? error.message : "This browser does not let the page store anything. Allow site data, and leave private browsing.";
+    const back = enrolled && !enrolled.isRevoked && button("Back to the store", openStore, { class: "s-secondary" });
+    show("This device was not enrolled", h("p", {}, why, " Ask an administrator for a new one."), codeForm(), back ?? null);
+  }
+}
+
+function openStore() {
+  useDevice();
+  restartAt(address({}));
+}
+
+/** @type {(attempt: { code: string, secret: string }) => Promise<{ name: string, storeId: string }>} */
+async function redeem(attempt) {
+  for (;;) {
+    try {
+      return await ask("/enrolments/redeem", /** @type {any} */ ({ key: null, method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(attempt) }));
+    } catch (error) {
+      if (!isTransient(error)) throw error;
+      show("Enrolling this device", h("p", { role: "status" }, "There is no connection yet. This page keeps trying."));
+      await sleep(RETRY_MS);
+    }
+  }
+}
+
+/** An installed page has no address bar, and on iOS it does not share the browser's storage, so it reads the QR code itself. */
+function codeForm() {
+  /** @type {HTMLInputElement} */
+  const field = h("input", { id: "store-code", autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
+  const problem = h("p", { class: "s-refusal", role: "status" });
+  /** @param {string} text */
+  function use(text) {
+    const code = enrolmentCode(text);
+    if (code) openEnrolment(code);
+    else problem.textContent = "That is not an enrolment code. It starts with hfe_.";
+  }
+  const camera = new Camera(use, (text) => (problem.textContent = text));
+  const label = h("label", { for: field.id }, "Scan the QR code, or paste its link");
+  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, label, h("div", { class: "s-code" }, field, camera.button)), camera.element, problem, h("button", {}, "Enrol"));
+  form.addEventListener("submit", (/** @type {Event} */ event) => {
+    event.preventDefault();
+    use(field.value);
+  });
+  return form;
+}
+
+/** What an installed page without a key shows. */
+export function showWelcome() {
+  const signIn = /** @type {HTMLElement} */ (document.getElementById("sign"));
+  document.querySelector("dialog")?.close();
+  show("Enrol this device", h("p", {}, "Ask an administrator for this device's QR code."), codeForm(), button("Sign in with a key", () => signIn.click(), { class: "s-secondary" }));
+}
+
+export async function showRevoked() {
+  const enrolled = /** @type {import("./key.js").Device} */ (device());
+  const unsent = (await storedEntries()).filter((entry) => entry.isFromDevice && !entry.refusal).length;
+  function signIn() {
+    setDevice(null);
+    restartAt(address({}));
+  }
+  show(
+    "This device is no longer enrolled",
+    h("p", {}, "The key of ", userText(enrolled.caller.name ?? ""), " was revoked, and the store's data has been removed from this device. Ask an administrator for a new QR code."),
+    unsent > 0 && notice(`${count(unsent, "change is", "changes are")} not sent yet, and will be once this device is enrolled again for the same store.`),
+    codeForm(),
+    button("Sign in with a key", signIn, { class: "s-secondary" }),
+  );
+  for (const delayMs of RECHECKS_MS) {
+    await sleep(delayMs);
+    const isAccepted = await ask("/whoami", /** @type {any} */ ({ key: enrolled.secret })).then(() => true, () => false);
+    if (isAccepted && device()?.secret === enrolled.secret) setDevice({ ...enrolled, isRevoked: false });
+    if (device()?.isRevoked !== true) return location.reload();
+  }
+}

@@ -1,0 +1,95 @@
+// @ts-check
+// Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
+
+import { matchInCluster, matchInCopy } from "./store-catalog.js";
+import { now } from "./store-clock.js";
+import { isOnline } from "./store-connection.js";
+import { copy, redraw } from "./store-copy.js";
+import { deliveryLines } from "./store-deliveries.js";
+import { ordersWithCode } from "./store-pick.js";
+import { address, navigate } from "./store-route.js";
+import { readList } from "./store-sync.js";
+import { rejectScan } from "./store-toast.js";
+
+/**
+ * `current` returns what is on screen. `showMatches` searches for a code that stands for nothing.
+ * @typedef {{ current: () => { screen: import("./store-route.js").Screen, context: import("./store-route.js").Context },
+ *   showMatches: (text: string) => void }} Host
+ * @typedef {{ code: string, isScan: boolean, at: string }} Input
+ */
+
+/**
+ * The place of the order or delivery that has this number.
+ * @type {(code: string) => Partial<import("./store-route.js").Route> | null}
+ */
+function recordWith(code) {
+  const [store, orders] = [copy.store, ordersWithCode(code)];
+  if (orders.length > 0) return orders.length === 1 ? { store, tab: "pick", order: orders[0].orderId } : { store, tab: "pick", q: code };
+  return deliveryLines(code).length > 0 ? { store, tab: "receive", delivery: code } : null;
+}
+
+export class Scans {
+  /** @type {Input[]} The first is being looked up in the cluster. The others were scanned since, and keep their order. */
+  #queue = [];
+
+  /** @param {Host} host */
+  constructor(host) {
+    this.host = host;
+  }
+
+  /** While a code is looked up, the view shows it in place of the screen, whose buttons belong to something else. */
+  get lookingUp() {
+    return this.#queue[0]?.code ?? null;
+  }
+
+  /** @type {(code: string, isScan: boolean) => void} */
+  add(code, isScan) {
+    // Where a scan only opens something, the latest one wins. In a task, each one counts.
+    if (!this.host.current().screen.scan) this.#queue = [];
+    this.#queue.push({ code, isScan, at: now() });
+    if (this.#queue.length === 1) this.#work(this.#queue);
+  }
+
+  /** Called when the user goes elsewhere. */
+  abandon() {
+    const lost = this.host.current().screen.scan ? this.#queue.filter(({ isScan }) => isScan) : [];
+    if (lost.length > 0) rejectScan(`Not recorded: ${lost.map(({ code }) => code).join(", ")}. You left the screen before it was looked up.`);
+    this.#queue = [];
+  }
+
+  /** @param {Input[]} queue */
+  async #work(queue) {
+    while (queue.length > 0) {
+      const [input] = queue;
+      let match = matchInCopy(input.code);
+      let isChecked = false;
+      if (!match && !recordWith(input.code) && isOnline()) {
+        redraw();
+        const [item, ...lists] = await Promise.allSettled([matchInCluster(input.code), readList("orders"), readList("transfers")]);
+        if (queue !== this.#queue) return;
+        match = item.status === "fulfilled" ? item.value : null;
+        isChecked = [item, ...lists].every(({ status }) => status === "fulfilled");
+      }
+      // Opening a screen must not abandon the scans that were meant for it.
+      this.#queue = [];
+      queue.shift();
+      this.#deliver(input, match, isChecked);
+      this.#queue = queue;
+      redraw();
+    }
+  }
+
+  /** @type {(input: Input, match: import("./store-catalog.js").Match | null, isChecked: boolean) => void} */
+  #deliver({ code, isScan, at }, match, isChecked) {
+    const { screen, context } = this.host.current();
+    if (document.querySelector("dialog[open]")) return rejectScan(`${code} was ignored, because a dialog is open.`);
+    if (match && screen.scan) return screen.scan(context, { ...match, at });
+    if (match) return navigate(address({ store: copy.store, item: match.itemId }), { scannedUnits: match.qty });
+    const record = recordWith(code);
+    if (record) return navigate(address(record));
+    // A number that is entered next must not go to the item that was scanned before.
+    if (isScan && screen.scan) screen.deselect?.();
+    else this.host.showMatches(code);
+    if (isScan) rejectScan(isChecked ? `No item, open order or open delivery has the code ${code}.` : `${code} is not known on this device, and there is no connection to look it up.`);
+  }
+}

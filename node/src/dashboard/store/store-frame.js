@@ -1,0 +1,54 @@
+// @ts-check
+// The store view's header and menu, which replace the operator's page, and the screen on which an operator chooses a store.
+
+import { byId, h } from "./dom.js";
+import { emptyState, heading, icon, userText } from "./store-dom.js";
+import { address, currentRoute, navigate } from "./store-route.js";
+
+/** @typedef {import("./store-api.js").Caller} Caller */
+
+/** @type {(header: (HTMLElement | SVGElement | null)[], ...content: HTMLElement[]) => void} */
+export function replacePage(header, ...content) {
+  for (const element of document.querySelectorAll("body > :is(.skip, header, main, footer)")) element.setAttribute("hidden", "");
+  byId("store")?.remove();
+  const logo = h("img", { src: "/dashboard/icon.svg", alt: "", width: 28, height: 28 });
+  document.body.prepend(h("div", { id: "store" }, h("header", { class: "s-header" }, logo, header), ...content));
+}
+
+/**
+ * The operator's account controls move into the menu.
+ * @type {(caller: Caller, store: string, status: HTMLElement | null, ...content: HTMLElement[]) => void}
+ */
+export function mount(caller, store, status, ...content) {
+  const clusterLink = h("a", { href: caller.stores === null ? "#" : "#view=cluster", id: "store-to-cluster" }, "Cluster view");
+  const otherStore = caller.stores === null && store ? h("a", { href: address({}) }, "Another store") : null;
+  const pending = store ? h("a", { href: address({ store, tab: "pending" }) }, "Changes on this device") : null;
+  const licences = h("a", { href: "/dashboard/zxing_licence.txt", target: "_blank" }, "Licences");
+  const menu = h("div", { class: "s-menu", id: "store-menu", popover: "auto" }, byId("caller"), pending, otherStore, clusterLink, licences, byId("theme"), byId("sign"));
+  document.addEventListener("store-navigate", () => menu.matches(":popover-open") && menu.hidePopover());
+  const menuButton = h("button", { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": "Menu" }, icon("menu"));
+  const title = h("div", { class: "s-title" }, storeTitle(caller, store), h("small", { class: "s-as-of", id: "store-as-of" }));
+  replacePage([title, status, menuButton, menu], ...content);
+}
+
+/** @type {(caller: Caller, store: string) => HTMLElement} */
+function storeTitle({ stores }, store) {
+  if (stores === null || stores.length < 2) return h("h1", { title: store }, userText(store || "Holdfast"));
+  const options = stores.map((id) => h("option", { value: id, selected: id === store }, id));
+  const select = h("select", { id: "store-switch", "aria-label": "Store" }, options);
+  select.addEventListener("change", () => navigate(address({ store: select.value, tab: currentRoute().tab })));
+  return h("h1", {}, select);
+}
+
+/** @param {Caller} caller */
+export function askForStore(caller) {
+  const field = h("input", { id: "store-name", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
+  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, h("label", { for: field.id }, "Store id"), field), h("button", {}, "Open"));
+  form.addEventListener("submit", (/** @type {Event} */ event) => {
+    event.preventDefault();
+    location.hash = address({ store: field.value.trim() });
+  });
+  const content = caller.stores === null ? form : emptyState("This key has no store", "Ask an administrator for a key to your store.");
+  mount(caller, "", null, h("main", {}, heading("Open a store"), content));
+  addEventListener("hashchange", () => location.reload());
+}

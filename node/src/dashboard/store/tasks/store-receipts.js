@@ -1,0 +1,161 @@
+// @ts-check
+// The sheets for goods that arrive: a whole delivery, one line of it, goods that nobody announced, and a customer's return.
+
+import { count, h, number } from "./dom.js";
+import { nameOf, units } from "./store-catalog.js";
+import { now } from "./store-clock.js";
+import { request } from "./store-connection.js";
+import { copy, hasShopFloorFeatures } from "./store-copy.js";
+import { itemName, notice } from "./store-dom.js";
+import { InvalidInput, checkboxField, isLarge, quantityField, stockPreview, textField } from "./store-fields.js";
+import { waiting } from "./store-outbox.js";
+import { transfers } from "./store-records.js";
+import { openSheet } from "./store-sheet.js";
+import { newBlock } from "./store-tasks.js";
+import { batch, conditions, dated, randomId } from "./store-write.js";
+
+/** @typedef {import("./store-api.js").Transfer} Transfer */
+
+/** A delivery often multiplies the stock, so only one of this size is queried. */
+const LARGE_DELIVERY = 100;
+
+/** @param {Transfer} transfer */
+export const sender = (transfer) => transfer.fromStoreId || transfer.supplier || "a supplier";
+
+/** @param {Transfer[]} lines */
+export const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
+
+/** @type {(transfer: Transfer, qty: number) => object} */
+const receipt = ({ transferId, inTransit }, qty) => ({
+  op: "receiveTransfer",
+  transferId,
+  qty,
+  allowExcess: qty > inTransit || undefined,
+  ...conditions({ ifOpenQty: inTransit }),
+  ...dated(),
+});
+
+/** @type {(transfer: Transfer, missing: number) => object} */
+const closure = ({ transferId }, missing) => ({ op: "closeTransfer", transferId, reason: "did not arrive", ...conditions({ ifOpenQty: missing }) });
+
+/**
+ * An older cluster takes no conditions, so its transfers are read again.
+ * @param {Transfer[]} lines
+ */
+const areCurrent = (lines) => async () =>
+  hasShopFloorFeatures() || (await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))).every(Boolean);
+
+const damagedField = () => quantityField({ name: "damaged", label: "Of these, damaged", hint: "They are blocked, and cannot be sold.", value: 0, min: 0 });
+
+/** @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) => (ReturnType<typeof newBlock> & { text: string }) | null} */
+function readDamage(field, item, arrived, reason) {
+  const qty = field.read();
+  if (qty > arrived) throw new InvalidInput(`At most the ${number(arrived)} that arrived can be damaged.`, field.input);
+  return qty > 0 ? { ...newBlock(item, qty, reason), text: `${number(qty)} damaged` } : null;
+}
+
+/** @param {Transfer} transfer */
+export function receiveGoods(transfer) {
+  const { itemId, inTransit } = transfer;
+  function form() {
+    const hint = `${number(inTransit)} expected from ${sender(transfer)}`;
+    const qty = quantityField({ name: "qty", label: "Units that arrived", hint, value: inTransit, min: 0, max: hasShopFloorFeatures() ? undefined : inTransit });
+    const damaged = damagedField();
+    const close = checkboxField("close", "The rest will never arrive: record it as missing");
+    const excessNote = notice();
+    const excess = () => (qty.peek() ?? inTransit) - inTransit;
+    function onInput() {
+      close.element.hidden = excess() >= 0;
+      excessNote.hidden = excess() <= 0;
+      excessNote.textContent = `${number(excess())} more than expected. All of them are added to the stock.`;
+    }
+    function write() {
+      const arrived = qty.read();
+      const missing = close.input.checked ? Math.max(0, -excess()) : 0;
+      if (arrived === 0 && missing === 0) throw new InvalidInput("Enter how many arrived, or record them all as missing.", qty.input);
+      const damage = readDamage(damaged, itemId, arrived, "Damaged on delivery");
+      const after = { ...transfer, received: transfer.received + arrived, inTransit: Math.max(0, inTransit - arrived - missing) };
+      const remarks = [excess() > 0 && `${number(excess())} more than expected`, missing > 0 && `${number(missing)} missing`, damage?.text];
+      return {
+        ...batch(arrived > 0 && receipt(transfer, arrived), missing > 0 && closure(transfer, missing), damage?.command),
+        effects: { transfers: [after], ...damage?.effects },
+        summary: [`received ${units(arrived, itemId)}`, ...remarks].filter(Boolean).join(", "),
+        items: [itemId],
+      };
+    }
+    const question = () => (excess() > 0 && isLarge(inTransit, excess()) ? `This receives ${units(qty.read(), itemId)}, where ${number(inTransit)} are expected.` : null);
+    const blocked = transfer.fromBlockId ? notice("These units are blocked. Keep them off the shelf.") : null;
+    return { body: [blocked, qty.element, close.element, excessNote, !blocked && damaged.element], onInput, question, write, isCurrent: areCurrent([transfer]) };
+  }
+  openSheet({ title: "Receive goods", subject: nameOf(itemId), submit: "Receive", form });
+}
+
+/**
+ * Receives every open line of a delivery in full, or records them all as missing.
+ * @type {(reference: string, lines: Transfer[], ending: "received" | "missing") => void}
+ */
+export function endDelivery(reference, lines, ending) {
+  const isReceived = ending === "received";
+  const total = `${count(lines.length, "line", "lines")} with ${count(unitsInTransit(lines), "unit", "units")}`;
+  const form = () => ({
+    body: [
+      h("p", {}, "Confirm that ", h("strong", {}, total), isReceived ? " arrived, complete and undamaged." : " will never arrive."),
+      isReceived && lines.some(({ received }) => received > 0) && notice("This includes the rest of lines that were received in part."),
+      isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice("Some units are blocked. Keep them off the shelf."),
+      h("ul", { class: "s-lines" }, lines.map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemName(itemId)))),
+    ],
+    write: () => ({
+      ...batch(...lines.map((line) => (isReceived ? receipt : closure)(line, line.inTransit))),
+      effects: { transfers: lines.map((line) => ({ ...line, inTransit: 0 })) },
+      summary: isReceived ? `received ${reference}, ${total}` : `missing from ${reference}, ${total}`,
+      items: lines.map(({ itemId }) => itemId),
+    }),
+    isCurrent: areCurrent(lines),
+  });
+  openSheet({ title: isReceived ? "Receive all" : "Record as missing", subject: reference, submit: isReceived ? "Receive all" : "Record as missing", isDestructive: !isReceived, form });
+}
+
+const ARRIVALS = {
+  DELIVERY: { title: "Unannounced delivery", submit: "Receive", label: "Units that arrived", paper: "Delivery note (optional)", done: "received", damage: "Damaged on delivery" },
+  RETURN: { title: "Customer return", submit: "Take back", label: "Units returned", paper: "Receipt number (optional)", done: "took back", damage: "Returned damaged" },
+};
+
+/** @type {(match: import("./store-catalog.js").Match, kind: keyof typeof ARRIVALS, reference?: string) => void} */
+export function receiveUnannounced({ itemId, qty: scanned }, kind, reference) {
+  const words = ARRIVALS[kind];
+  function form() {
+    const [storeId, row] = [copy.store, copy.rows.get(itemId)];
+    const qty = quantityField({ name: "qty", label: words.label, value: scanned, min: 1 });
+    const damaged = damagedField();
+    const paper = textField({ name: "reference", label: words.paper, value: reference });
+    const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
+    const expected = kind === "DELIVERY" ? unitsInTransit(transfers().filter((transfer) => transfer.itemId === itemId)) : 0;
+    function write() {
+      const damage = readDamage(damaged, itemId, qty.read(), words.damage);
+      const fact = { op: "receive", storeId, itemId, kind, qty: qty.read(), reference: paper.read() || undefined, eventId: randomId(), occurredAt: now() };
+      // Of two arrivals of a new item, the second must not create the row again.
+      const isNew = !copy.rows.has(itemId) && !waiting().some(({ items }) => items?.includes(itemId));
+      return {
+        ...batch(isNew && { op: "createSku", storeId, itemId, available: 0 }, fact, damage?.command),
+        effects: damage?.effects,
+        summary: [`${words.done} ${units(qty.read(), itemId)}`, damage?.text].filter(Boolean).join(", "),
+        items: [itemId],
+        hasOwnIds: !isNew,
+      };
+    }
+    return {
+      body: [
+        expected > 0 && notice(`${number(expected)} of this item are announced. If these are those, cancel and receive them there, or they stay expected.`),
+        !row && notice("This adds the item to the store."),
+        qty.element,
+        damaged.element,
+        paper.element,
+        preview.element,
+      ],
+      onInput: preview.update,
+      question: () => (kind === "RETURN" || qty.read() >= LARGE_DELIVERY ? preview.question() : null),
+      write,
+    };
+  }
+  openSheet({ title: words.title, subject: nameOf(itemId), submit: words.submit, form });
+}

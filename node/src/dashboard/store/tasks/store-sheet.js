@@ -1,0 +1,263 @@
+// @ts-check
+// The dialog in which changes are entered and confirmed. On a phone it is a sheet at the bottom of the screen.
+
+import { h } from "./dom.js";
+import { connectionChange, isOnline, isTransient } from "./store-connection.js";
+import { copy, redraw } from "./store-copy.js";
+import { button, userText } from "./store-dom.js";
+import { InvalidInput } from "./store-fields.js";
+import { discard, enqueue, waiting } from "./store-outbox.js";
+import { Burst, SCANNER_KEY_MS, isCharacter } from "./store-scanner.js";
+import { beep, hideToast, notify } from "./store-toast.js";
+import { undoAction } from "./store-undo.js";
+import { CHANGED } from "./store-write.js";
+
+/**
+ * @typedef {object} Form
+ * @property {import("./store-dom.js").Child[]} body
+ * @property {() => import("./store-write.js").Write | null} write Builds the request, or throws `InvalidInput`. Null if there is none.
+ * @property {() => void} [onInput]
+ * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
+ * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
+ *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
+ * @property {(response: any) => string} [saved] Adds to the message that confirms the write.
+ * @property {() => void} [done] Runs once the write is saved or queued.
+ */
+
+/** @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet */
+
+/** @param {Sheet} sheet */
+export async function openSheet(sheet) {
+  if (document.querySelector("dialog[open]")) return;
+  hideToast();
+  const dialog = new SheetDialog(sheet);
+  dialog.say("Loading…", "wait");
+  try {
+    dialog.show(await sheet.form());
+  } catch (error) {
+    dialog.say(`This cannot be done now. ${failureText(error)}`, "bad");
+  }
+}
+
+/** @param {unknown} error */
+const failureText = (error) => (isTransient(error) ? "It needs a connection." : error instanceof Error ? error.message : String(error));
+
+/** @param {Form} form */
+async function isOutdated({ isCurrent }) {
+  // The cluster's record lacks the effects of writes that are still waiting.
+  if (!isCurrent || !isOnline() || waiting().length > 0) return false;
+  // If the record cannot be read, the write's own refusal explains why.
+  return (await Promise.race([isCurrent().catch(() => true), connectionChange()])) === false;
+}
+
+class SheetDialog {
+  /** @type {Form | null} */
+  #form = null;
+  #isBusy = false;
+  #isAsking = false;
+  #burst = new Burst();
+  /** @type {string[]} Scans that were made while saving. They belong to the next task. */
+  #nextScans = [];
+  /** @type {(() => void) | null} Leaves a stored write to the outbox. */
+  #stopWaiting = null;
+
+  /** @param {Omit<Sheet, "form">} sheet */
+  constructor({ title, subject, submit: submitText, isDestructive }) {
+    this.submitText = submitText;
+    /** @type {HTMLFieldSetElement} */
+    this.fields = h("fieldset");
+    /** @type {HTMLElement} */
+    this.status = h("p", { class: "said", role: "status" });
+    /** @type {HTMLButtonElement} */
+    this.submit = h("button", { type: "submit", class: isDestructive ? "s-danger" : undefined, disabled: true }, submitText);
+    this.cancel = button("Cancel", () => this.element.close(), { class: "s-secondary" });
+    const titles = h("div", {}, h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title), h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))));
+    /** @type {HTMLFormElement} */
+    const form = h("form", { novalidate: true }, titles, this.fields, h("div", { class: "s-sheet-end" }, this.status, h("div", { class: "s-actions" }, this.cancel, this.submit)));
+    /** @type {HTMLDialogElement} */
+    this.element = h("dialog", { class: "s-sheet", "aria-labelledby": "sheet-title" }, form);
+
+    form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      this.#save();
+    });
+    form.addEventListener("input", (event) => {
+      /** @type {Element} */ (event.target).removeAttribute("aria-invalid");
+      this.#ask(null);
+      this.#form?.onInput?.();
+    });
+    // The second half of a double tap must not confirm what the first half opened or asked.
+    this.submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
+    this.element.addEventListener("cancel", (event) => this.cancel.disabled && event.preventDefault());
+    const listeners = new AbortController();
+    const { signal } = listeners;
+    // A sheet belongs to the screen on which it was opened.
+    addEventListener("popstate", () => this.element.close(), { signal });
+    document.addEventListener("store-navigate", () => this.element.close(), { signal });
+    for (const name of ["store-delayed", "store-connection"]) document.addEventListener(name, () => this.#stopWaiting?.(), { signal });
+    this.#guardAgainstScans(signal);
+    this.element.addEventListener("close", () => {
+      listeners.abort();
+      this.element.remove();
+      redraw();
+      this.#stopWaiting?.();
+    });
+    document.body.append(this.element);
+    this.element.showModal();
+  }
+
+  /** @param {Form} form */
+  show(form) {
+    this.#form = form;
+    this.fields.append(...form.body.filter((child) => child !== null && child !== false));
+    form.onInput?.();
+    this.submit.disabled = false;
+    this.say("", "wait");
+    const first = this.fields.querySelector("input");
+    // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
+    if (first && !this.#burst.text && (first.value === "" || !matchMedia("(pointer: coarse)").matches)) first.focus();
+  }
+
+  /** @type {(text: string, state: "wait" | "bad" | "ask") => void} */
+  say(text, state) {
+    this.status.textContent = text;
+    this.status.dataset.state = state;
+  }
+
+  /** @param {string | null} question Null withdraws the question. */
+  #ask(question) {
+    this.#isAsking = question !== null;
+    this.say(question === null ? "" : `${question} Is that right?`, "ask");
+    this.submit.textContent = question === null ? this.submitText : "Yes, save";
+  }
+
+  /**
+   * Undoes whatever a scan typed. Timing cannot reveal a very short code or a slow scanner, so Enter in a field never saves either:
+   * it only moves the focus on.
+   * @param {AbortSignal} signal
+   */
+  #guardAgainstScans(signal) {
+    const burst = this.#burst;
+    /** @type {[HTMLInputElement, string][]} */
+    let before = [];
+    let lastEnterAt = -Infinity;
+    const inputs = () => [...this.fields.querySelectorAll("input")];
+    /** @param {KeyboardEvent} event */
+    const onKey = (event) => {
+      if (!this.element.open) return;
+      const { target } = event;
+      const isInText = target instanceof HTMLInputElement && target.type === "text";
+      if (isCharacter(event)) {
+        if (event.key === " " && !isInText) {
+          if (!burst.isActive(event)) return;
+          event.preventDefault();
+        }
+        if (!burst.isActive(event)) before = inputs().map((input) => [input, input.value]);
+        return burst.add(event);
+      }
+      if (event.key === "Tab" && !burst.isScan(event)) burst.reset();
+      if (event.key !== "Enter") return;
+      // Some scanners end a code with a carriage return and a line feed, which is Enter twice.
+      const isEcho = event.repeat || (!burst.text && event.timeStamp - lastEnterAt < SCANNER_KEY_MS);
+      lastEnterAt = event.timeStamp;
+      if (isEcho) return event.preventDefault();
+      const isScan = burst.isScan(event) || (burst.isActive(event) && !isInText);
+      const code = burst.text.trim().normalize("NFC");
+      burst.reset();
+      if (isScan || target instanceof HTMLInputElement) event.preventDefault();
+      if (isScan && this.#isBusy) {
+        this.#nextScans.push(code);
+        this.#stopWaiting?.();
+      } else if (isScan) {
+        for (const [input, value] of before.filter(([field, old]) => field.value !== old)) {
+          input.value = value;
+          input.dispatchEvent(new Event("input", { bubbles: true }));
+        }
+        if (isInText) target.select();
+        this.#ask(null);
+        this.say("That was a scan, so it was ignored. Finish or cancel this before you scan again.", "bad");
+        beep("bad");
+      } else if (target instanceof HTMLInputElement) {
+        const visible = inputs().filter((input) => input.offsetParent !== null);
+        (visible[visible.indexOf(target) + 1] ?? this.submit).focus();
+      }
+    };
+    document.addEventListener("keydown", onKey, { signal });
+  }
+
+  async #save() {
+    const form = this.#form;
+    if (this.#isBusy || !form) return;
+    const write = this.#read(form);
+    if (write === null) this.element.close();
+    if (!write) return;
+    this.#setBusy(true);
+    try {
+      const question = this.#isAsking ? null : await form.question?.();
+      this.#ask(question ?? null);
+      if (!question) await this.#send(form, write);
+    } catch (error) {
+      this.say(`Nothing was saved. ${failureText(error)}`, "bad");
+      // The browser's Back button closes the sheet even while it is saving.
+      if (!this.element.open) notify(`Not saved: ${write.summary}. ${failureText(error)}`, "bad");
+    }
+    if (this.#nextScans.splice(0).length > 0) beep("bad");
+    this.#setBusy(false);
+  }
+
+  /**
+   * Waits for the outcome, so that a refusal can be corrected here, but only until the connection fails or the user moves on.
+   * @type {(form: Form, write: import("./store-write.js").Write) => Promise<void>}
+   */
+  async #send(form, write) {
+    this.say("Saving…", "wait");
+    if (await isOutdated(form)) throw new Error(CHANGED);
+    const ticket = enqueue(write);
+    await ticket.stored;
+    this.cancel.textContent = "Go on";
+    this.cancel.disabled = false;
+    /** @type {import("./store-outbox.js").Outcome | void} */
+    const outcome = await new Promise((resolve) => {
+      this.#stopWaiting = () => resolve(undefined);
+      ticket.outcome.then(resolve);
+      if (!isOnline() || !this.element.open || this.#nextScans.length > 0) resolve(undefined);
+    });
+    this.#stopWaiting = null;
+    if (outcome?.state === "refused") {
+      await discard([ticket.id]);
+      throw new Error(outcome.message);
+    }
+    this.#form = null;
+    this.element.close();
+    form.done?.();
+    const message = notify(`Waiting to be sent: ${write.summary}.`, "good", undoAction(write, ticket));
+    ticket.outcome.then((result) => {
+      if (result.state === "saved") message.textContent = `Saved: ${write.summary}. ${form.saved?.(result.response) ?? ""}`.trim();
+      else if (message.isConnected) notify(`Refused: ${write.summary}. ${result.message}`, "bad");
+    });
+    for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
+  }
+
+  /** @param {Form} form */
+  #read(form) {
+    try {
+      return form.write();
+    } catch (error) {
+      if (!(error instanceof InvalidInput)) throw error;
+      this.say(error.message, "bad");
+      error.input?.setAttribute("aria-invalid", "true");
+      error.input?.focus();
+      return undefined;
+    }
+  }
+
+  /** @param {boolean} isBusy */
+  #setBusy(isBusy) {
+    this.#isBusy = isBusy;
+    this.submit.focus();
+    this.submit.setAttribute("aria-disabled", String(isBusy));
+    this.fields.disabled = isBusy;
+    this.cancel.disabled = isBusy;
+    this.cancel.textContent = "Cancel";
+  }
+}
