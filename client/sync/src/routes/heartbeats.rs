@@ -2,12 +2,13 @@
 
 use axum::extract::{Path, Request, State};
 use axum::http::{HeaderMap, Uri};
-use holdfast_api::Heartbeat;
 use holdfast_api::routes::StoreRoute;
+use holdfast_api::{Heartbeat, Problem, header};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
+use holdfast_sdk::Client;
 use holdfast_service::of_cluster;
 
 use super::catalog::relay;
@@ -34,7 +35,7 @@ async fn heartbeat(State(app): State<App>, Path(store): Path<String>, request: R
     Params::of(&parts.uri, &[])?;
     let (body, _permit) = read_body(&app.bodies, body, MAX_BODY_BYTES, app.config.request_timeout).await?;
     let body: Heartbeat = json_object(&parts.headers, &body)?;
-    Ok(json(200, &app.client_for(&parts.headers).heartbeat(&store, body).await.map_err(of_cluster)?))
+    Ok(json(200, &keyed_client(&app, &parts.headers)?.heartbeat(&store, body).await.map_err(of_cluster)?))
 }
 
 async fn stop_monitoring(
@@ -44,5 +45,12 @@ async fn stop_monitoring(
     uri: Uri,
 ) -> HandlerResult {
     Params::of(&uri, &[])?;
-    Ok(json(200, &app.client_for(&headers).stop_monitoring(&id(&store)?).await.map_err(of_cluster)?))
+    Ok(json(200, &keyed_client(&app, &headers)?.stop_monitoring(&id(&store)?).await.map_err(of_cluster)?))
+}
+
+/// The client that relays a write with its caller's credentials and idempotency key.
+fn keyed_client(app: &App, headers: &HeaderMap) -> Result<Client, Problem> {
+    let client = app.client_for(headers);
+    let Some(key) = headers.get(header::IDEMPOTENCY_KEY) else { return Ok(client) };
+    client.with_key(&String::from_utf8_lossy(key.as_bytes())).map_err(of_cluster)
 }

@@ -2,7 +2,7 @@
 
 use futures_util::future::join_all;
 use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, Sync};
+use holdfast_e2e::{Cluster, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
@@ -95,6 +95,25 @@ async fn the_sync_service_relays_heartbeats_of_a_store_whose_id_needs_encoding()
 }
 
 #[tokio::test]
+async fn the_sync_service_relays_the_idempotency_key_of_a_heartbeat() {
+    let mut cluster = Cluster::start(1).await;
+    let node = cluster.leader_http().await;
+    let sync = Sync::start(&cluster, &[]).await;
+    let (relay, path) = (sync.http(), "/stores/S1/heartbeat");
+    let stop = |key| {
+        let relay = relay.clone();
+        async move { relay.send(Method::DELETE, path, &[("Idempotency-Key", key)], None).await }
+    };
+    stop("stop").await.expect(200);
+    relay.post_with_key(path, "beat", overdue()).await.expect(200);
+    stop("stop").await.expect(200);
+    assert_eq!(listed(&node, "").await, json!([["S1"], null]), "the retry has no effect");
+    relay.post_with_key(path, "beat", current(60)).await.expect_problem(422, "idempotency_key_reused");
+    relay.post_with_key(path, "", overdue()).await.expect_problem(400, "malformed");
+    stop("").await.expect_problem(400, "malformed");
+}
+
+#[tokio::test]
 async fn an_invalid_heartbeat_is_refused_with_its_cause_and_changes_nothing() {
     let mut cluster = Cluster::start(1).await;
     let node = cluster.leader_http().await;
@@ -143,7 +162,12 @@ async fn concurrent_background_batches_are_each_applied_once() {
     // Each batch is sent twice, once to each node.
     let responses = join_all((0..40_usize).map(|index| {
         let sale = json!({"itemId": "A", "qty": 1, "eventId": format!("sale-{}", index / 2), "occurredAt": occurred_at});
-        nodes[index % 2].post("/batch?background=true", batch_of("sale", "S1", sale))
+        let (node, batch) = (&nodes[index % 2], batch_of("sale", "S1", sale));
+        // A batch that waits too long for its turn is told to retry.
+        eventually("the batch gets its turn", move || {
+            let response = node.post("/batch?background=true", batch.clone());
+            async { Some(response.await).filter(|response| response.body["code"] != "overloaded") }
+        })
     }))
     .await;
     for response in responses {
