@@ -6,3 +6,4 @@ mod late_counts;
 mod limits;
 mod mixed;
 mod properties;
+mod stocktakes;
