@@ -281,7 +281,10 @@ fn invalid_line(error: &Error, batch: &[SheetLine]) -> Option<(usize, String)> {
     let problem = error.problem().filter(|problem| problem.code == ErrorCode::InvalidTally)?;
     let id = problem.more.get("tallyId")?.as_str()?;
     let position = batch.iter().position(|line| line.tally.tally_id.as_str() == id)?;
-    Some((position, format!("{}: {}", problem.code.as_str(), problem.detail)))
+    // The detail's remarks on the request would mislead here, because the other lines are sent again.
+    let cause = problem.detail.trim_start_matches(&format!("tally {id}: "));
+    let cause = cause.trim_end_matches("; no tally of the request was stored");
+    Some((position, format!("{}: {cause}", problem.code.as_str())))
 }
 
 /// Earlier batches may be stored, so an unreachable cluster does not mean that nothing was changed.

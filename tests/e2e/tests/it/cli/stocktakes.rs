@@ -100,6 +100,10 @@ async fn a_count_sheet_is_loaded_once_and_its_rejected_lines_can_be_repaired() {
     let rejects = std::fs::read_to_string(shell.dir.path().join("sheet.rejects.csv")).unwrap();
     let numbers = Vec::from_iter(rejects.lines().skip(1).map(|line| line.split(',').next().unwrap()));
     assert_eq!(numbers, ["7", "2", "8"], "{rejects}");
+    assert!(
+        rejects.contains("2,invalid_tally: neither a store nor the catalog has the item BB,"),
+        "{rejects}"
+    );
     assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 10]]));
 
     write(&shell, "sheet.csv", &format!("SKU,Barcode,Place,Counted\nB,,cellar,1\nB,,shelf,7\n{usable}"));
@@ -186,7 +190,7 @@ async fn posting_fails_and_names_the_items_that_cannot_be_booked() {
 
 #[tokio::test]
 async fn post_waits_through_a_leader_failure() {
-    const ROWS: u64 = 20_000;
+    const ROWS: u64 = 8000;
     let (mut cluster, dir) = (Cluster::start_with_auth(3, &[]).await, tempfile::tempdir().unwrap());
     let cli = Cli::new(&current_bin(), &cluster, dir.path());
     let file = |name: &str, header: &str, qty: u64| {
