@@ -31,9 +31,11 @@ const VARYING: &[&str] = &[
     "clusterId",
     "clusterTimeMs",
     "committedAt",
+    "countedAt",
     "createdAt",
     "deliveredSeq",
     "digest",
+    "endedAt",
     "epoch",
     "expiresAt",
     "expiresInMs",
@@ -49,6 +51,7 @@ const VARYING: &[&str] = &[
     "nodeId",
     "nodes",
     "now",
+    "openedAt",
     "paidAt",
     "purgedIndex",
     "readyAt",
@@ -364,7 +367,9 @@ fn json_matches(shown: &Value, real: &Value, exactly: bool) -> bool {
         (Value::Object(shown), Value::Object(real)) => {
             shown.len() == real.len()
                 && shown.iter().all(|(name, value)| {
-                    let exactly = exactly && !VARYING.contains(&name.as_str());
+                    // The examples' tallies state no time, so they occur on arrival.
+                    let is_tally_time = name == "occurredAt" && shown.contains_key("tallyId");
+                    let exactly = exactly && !is_tally_time && !VARYING.contains(&name.as_str());
                     real.get(name).is_some_and(|real| json_matches(value, real, exactly))
                 })
         }
