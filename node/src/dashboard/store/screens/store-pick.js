@@ -143,6 +143,7 @@ export const orderScreen = {
     setPicked(order, line, total);
     notify(`Picked ${number(total)} of ${number(line.reserved)}: ${name}.`, "good");
     beep("good");
+    document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" });
   },
 
   render({ caller, route }) {

@@ -44,6 +44,12 @@ export const picked = (order, line) => Math.min(line.reserved, Math.max(line.pic
 /** @type {(line: Line, qty: number) => { storeId: string, itemId: string, qty: number }} */
 const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
 
+/**
+ * A line for `hasOpenUnits`, which then asks for the goods of only `qty` units.
+ * @type {(line: Line, qty: number) => Line}
+ */
+const needing = (line, qty) => ({ ...line, backordered: line.reserved - qty });
+
 /** @param {Order} order */
 const unpaidNote = (order) => (isUnpaid(order) ? notice("This order is not paid yet. Check how it is to be paid before the goods leave.") : null);
 
@@ -152,7 +158,7 @@ export function handOver(order) {
       h("ul", { class: "s-lines" }, parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, `${number(qty)} ×`), itemName(line.itemId)))),
     ],
     write,
-    isCurrent: () => hasOpenUnits(`/orders/${orderId}`, lines),
+    isCurrent: () => hasOpenUnits(`/orders/${orderId}`, parts.map(({ line, qty }) => needing(line, qty))),
     done: () => forgetDraft(order),
   });
   openSheet({ title: isPart ? "Hand over part of the order" : "Hand over the order", subject: orderName(order), submit: "Hand over", form });
@@ -247,7 +253,7 @@ export function shortPick(caller, order) {
       onInput: () => entries.forEach(({ shelf, missing }) => shelf.update(mayCount && missing() > 0)),
       question: () => entries.map(({ shelf }) => shelf.question()).filter(Boolean).join(" ") || null,
       write,
-      isCurrent: () => hasOpenUnits(`/orders/${orderId}`, lines),
+      isCurrent: () => hasOpenUnits(`/orders/${orderId}`, lines.map((line) => needing(line, 0))),
       done: () => forgetDraft(order),
     };
   }
@@ -303,7 +309,7 @@ export function substitute(caller, order, line, itemId) {
       onInput: () => shelf.update(mayCount),
       question: () => [larger(), shelf.question()].filter(Boolean).join(" ") || null,
       write,
-      isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, openLines(order, storeId)),
+      isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, openLines(order, storeId).map((other) => needing(other, 0))),
       done,
     };
   }

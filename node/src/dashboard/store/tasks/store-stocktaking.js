@@ -27,7 +27,7 @@ const MAX_NAMED = 8;
 export const placeName = (place) => PLACES[/** @type {keyof typeof PLACES} */ (place)] ?? place;
 
 /** @param {Stocktake} stocktake */
-export const stocktakeName = ({ reference, openedAt }) => reference || `Stocktake of ${dateTime(openedAt)}`;
+export const stocktakeName = ({ reference, openedAt }) => reference || `Stocktake, ${dateTime(openedAt)}`;
 
 /** @param {StocktakeLine} line */
 export const total = (line) => line.tallies.reduce((sum, { qty }) => sum + qty, 0);
