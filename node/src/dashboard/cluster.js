@@ -3,6 +3,7 @@
 import { leadButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, bytes, count, failure, fill, h, note, number, s, short } from "./dom.js";
+import { openList } from "./operator-attention.js";
 
 /** Between two looks at the members, in milliseconds. */
 const EVERY_MS = 1000;
@@ -108,7 +109,7 @@ function figures(status, seq) {
     figure("Stock rows", short(status.rows)),
     figure("Open holds", short(status.holdsOpen)),
     figure("Orders to be paid", short(status.ordersPlaced)),
-    figure("Refunds due", short(status.refundsDue), worry(status.refundsDue)),
+    figure("Refunds due", h("button", { type: "button", class: "link", "data-key": "refunds", "aria-label": `${short(status.refundsDue)}: list the refunds due`, onclick: () => openList("refunds") }, short(status.refundsDue)), worry(status.refundsDue)),
     figure("Dead letters", short(status.deadLetters), worry(status.deadLetters)),
   );
 }

@@ -3,6 +3,8 @@
 import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
+import { startAttention } from "./operator-attention.js";
+import { startDevices } from "./operator-devices.js";
 import { STORES_PATH, storeLink, withAllStores } from "./operator-stores.js";
 
 /** Lines in a list. */
@@ -21,6 +23,8 @@ export function startLists() {
   const storesFailed = (error) => fill(byId("stores"), noStores(error));
   poll(STORES_PATH, 3000, (body) => withAllStores(body).then((all) => stores(byId("stores"), all), storesFailed), storesFailed, BEAR_MS);
   poll(`/dead-letters?limit=${LINES}&consistency=local`, 5000, ...into("letters", letters));
+  startAttention();
+  startDevices();
 }
 
 function tag(id, text, state) {

@@ -3,7 +3,9 @@
 
 import { poll } from "./api.js";
 import { byId, count, failure, fill, h, note, number } from "./dom.js";
+import { openList } from "./operator-attention.js";
 import { storeLink, withAllStores } from "./operator-stores.js";
+import { time } from "./operator-time.js";
 
 /**
  * @typedef {object} StoreStatus
@@ -24,8 +26,6 @@ const REFRESH_MS = 5000;
 const KEEP_MS = 15_000;
 /** The most stores that are listed, so that a large chain does not slow the page down. */
 const MAX_LISTED = 200;
-
-const TIME = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium", timeStyle: "medium" });
 
 export function startHeartbeats() {
   poll(PATH, REFRESH_MS, showAllPages, showFailure, KEEP_MS);
@@ -59,9 +59,10 @@ function show(stores) {
 function summary(stores) {
   const silent = stores.filter((store) => store.silent).length;
   const duplicated = stores.filter((store) => store.duplicateAgents).length;
+  const button = { type: "button", class: "tag", "data-state": silent > 0 ? "bad" : "good", "data-key": "silent", onclick: () => openList("silent") };
   return [
     duplicated > 0 ? tag("warn", `${number(duplicated)} with duplicate agents`) : null,
-    stores.length > 0 ? tag(silent > 0 ? "bad" : "good", `${number(silent)} of ${number(stores.length)} silent`) : null,
+    stores.length > 0 ? h("button", button, `${number(silent)} of ${number(stores.length)} silent`) : null,
   ];
 }
 
@@ -95,9 +96,4 @@ function entry(store) {
  */
 function tag(state, text) {
   return h("span", { class: "tag", "data-state": state }, text);
-}
-
-/** @param {string} at In RFC 3339. */
-function time(at) {
-  return h("time", { datetime: at, title: at }, TIME.format(new Date(at)));
 }

@@ -30,6 +30,16 @@ export function startLookup() {
   });
 }
 
+/**
+ * Shows a record that another panel links to.
+ * @param {string} id
+ */
+export function openRecord(id) {
+  lookUp(id);
+  input().focus({ preventScroll: true });
+  input().closest("section")?.scrollIntoView();
+}
+
 /** @param {string} text */
 function lookUp(text) {
   input().value = text;

@@ -3,16 +3,18 @@
 
 import { h, number, rowButton } from "./dom.js";
 import { kindLabel, quantityLabel } from "./operator-movements.js";
+import { itemName } from "./operator-names.js";
 
 /** @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
 /** @typedef {{ storeId: string, itemId: string, expectedAt?: string } & Partial<Record<Counter, number>>} Line */
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
+/** @typedef {{ amountMinor?: number | null, currency?: string | null }} Amount */
 /** @typedef {{ status: string, holdId: string, owner: string | null, expiresAt: string | null, lines: Line[] }} Reservation */
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: { paymentId: string, status: string, partial?: boolean }[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
- *   refunds?: { refundId: string, status: string }[], returns?: { returnId: string, lines: unknown[] }[], createdAt?: string,
+ *   payments: (Amount & { paymentId: string, status: string, partial?: boolean })[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
+ *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[], createdAt?: string,
  *   committedAt?: string, paidAt?: string, metadata?: Record<string, string>, ready?: { storeId: string, readyAt: string }[],
  *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[] }} Order
  */
@@ -141,7 +143,7 @@ function orderFacts(order) {
 function transferFacts(transfer) {
   return [
     ["From", transfer.fromStoreId ? rowButton(transfer.fromStoreId, transfer.itemId) : transfer.supplier],
-    ["To", rowButton(transfer.toStoreId, transfer.itemId)],
+    ["To", h("span", {}, rowButton(transfer.toStoreId, transfer.itemId), " ", itemName(transfer.itemId))],
     ["Expected", dateTime(transfer.expectedAt)],
     ["Quantity", number(transfer.qty)],
     ["In transit", number(transfer.inTransit)],
@@ -183,7 +185,7 @@ function lineTable(lines, id) {
   const head = columns.map(([, name]) => h("th", { scope: "col", class: "number" }, name));
   /** @param {Line} line */
   const row = (line) =>
-    h("tr", {}, h("td", {}, rowButton(line.storeId, line.itemId)), columns.map(([counter]) => h("td", { class: "number" }, number(line[counter] ?? 0))));
+    h("tr", {}, h("td", {}, rowButton(line.storeId, line.itemId), " ", itemName(line.itemId)), columns.map(([counter]) => h("td", { class: "number" }, number(line[counter] ?? 0))));
   const table = h("table", {}, h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Row"), head)), h("tbody", {}, lines.map(row)));
   return h("div", { class: "scroll", role: "group", "aria-label": `Lines of ${id}` }, table);
 }

@@ -1,0 +1,73 @@
+// @ts-check
+// A table that shows a list of records one page at a time.
+
+import { fill, h, number } from "./dom.js";
+
+const PAGE_SIZE = 25;
+
+/** @typedef {string | Node | null | undefined} Content */
+/**
+ * @template Item
+ * @typedef {{ title: string, cell: (item: Item) => Content | Content[], isNumber?: boolean }} Column
+ */
+
+/** @template Item */
+export class PagedTable {
+  /** @type {Item[]} */
+  #items = [];
+  #page = 0;
+  #columns;
+  #body = h("tbody");
+  #range = h("span", { role: "status" });
+  // The buttons are never replaced or disabled, so they keep the focus.
+  #previous = h("button", { type: "button", class: "quiet", "data-page": "previous", onclick: () => this.turnTo(this.#page - 1) }, "Previous");
+  #next = h("button", { type: "button", class: "quiet", "data-page": "next", onclick: () => this.turnTo(this.#page + 1) }, "Next");
+
+  /**
+   * @param {string} label
+   * @param {Column<Item>[]} columns
+   */
+  constructor(label, columns) {
+    this.#columns = columns;
+    const head = columns.map(({ title, isNumber }) => h("th", { scope: "col", class: isNumber && "number" }, title));
+    const table = h("table", {}, h("thead", {}, h("tr", {}, head)), this.#body);
+    /** @type {HTMLElement} */
+    this.element = h(
+      "div",
+      { class: "paged", hidden: true },
+      h("div", { class: "scroll", tabindex: 0, role: "group", "aria-label": label }, table),
+      h("p", { class: "more" }, this.#range, this.#previous, this.#next),
+    );
+  }
+
+  /**
+   * Replaces the records, and stays on the current page if it still exists.
+   * @param {Item[]} items
+   */
+  show(items) {
+    this.#items = items;
+    this.turnTo(this.#page);
+  }
+
+  /** @param {number} page */
+  turnTo(page) {
+    const total = this.#items.length;
+    const last = Math.max(0, Math.ceil(total / PAGE_SIZE) - 1);
+    this.#page = Math.min(Math.max(page, 0), last);
+    const start = this.#page * PAGE_SIZE;
+    const shown = this.#items.slice(start, start + PAGE_SIZE);
+    const row = (/** @type {Item} */ item) =>
+      h("tr", {}, this.#columns.map(({ title, cell, isNumber }) => h("td", { class: isNumber && "number", "data-title": title }, h("div", {}, cell(item)))));
+    const rows = shown.map(row);
+    // `fill` restores the focus by key, and several rows can link to one store.
+    for (const [index, one] of rows.entries()) for (const link of one.querySelectorAll("a")) link.dataset.key += `:${index}`;
+    fill(this.#body, rows);
+    const range = `${number(start + 1)}–${number(start + shown.length)} of ${number(total)}`;
+    // Unchanged text is not announced again.
+    if (this.#range.textContent !== range) this.#range.textContent = range;
+    this.#previous.setAttribute("aria-disabled", String(this.#page === 0));
+    this.#next.setAttribute("aria-disabled", String(this.#page === last));
+    this.#previous.hidden = this.#next.hidden = last === 0;
+    this.element.hidden = total === 0;
+  }
+}
