@@ -99,7 +99,7 @@ export class BaseClient {
       const id = own ?? (options.idempotencyKey === undefined ? generate() : undefined);
       if (id !== undefined) ids[name as keyof RequestIds] = id;
     }
-    const body = given.body === undefined ? undefined : { ...given.body, ...ids };
+    const body = given.body === undefined || Array.isArray(given.body) ? given.body : { ...given.body, ...ids };
     // An id is stored only if the write succeeds. The key stores a refusal too, so a delayed copy cannot succeed after it.
     const idempotencyKey = options.idempotencyKey ?? (idempotency === "inherent" ? undefined : randomUUID());
     return (await this.#send(route, { ...given, body }, "idempotent", { ...options, idempotencyKey }, ids)).body;

@@ -1,4 +1,5 @@
-// The typed methods for holds, orders, batches, the ledger and webhooks. Each write declares what makes it safe to retry.
+// The typed methods for holds, orders, batches, the ledger, webhooks and devices. Each write declares what makes it safe
+// to retry.
 import { type ListQuery, keyUnless } from "./base-client.js";
 import { type Outcomes, outcomesOf } from "./batch.js";
 import { buildPath } from "./encoding.js";
@@ -14,14 +15,14 @@ import {
 } from "./options.js";
 import type { Paginated } from "./pages.js";
 import { type Snapshot, type SnapshotQuery, openSnapshot } from "./snapshot.js";
-import { StockClient } from "./stock-client.js";
+import { StocktakeClient } from "./stocktake-client.js";
 import { type WithHoldOptions, withHold } from "./with-hold.js";
 
 /** A dead letter may have 256 KiB. */
 const DEAD_LETTER_PAGE_SIZE = 20;
 
 /** A client for one cluster. Create one and share it: it keeps the connections and knows the leader. */
-export class Client extends StockClient {
+export class Client extends StocktakeClient {
   /**
    * Creates a client from `HOLDFAST_ENDPOINTS`, `HOLDFAST_CA`, and `HOLDFAST_API_KEY` or else `HOLDFAST_API_KEY_FILE`.
    * `overrides` take precedence.
@@ -358,6 +359,32 @@ export class Client extends StockClient {
 
   removeDeadLetter(deadLetterId: string, options?: WriteOptions): Promise<api.DeadLetterRef> {
     return this.write("DELETE /dead-letters/{deadLetterId}", { path: { deadLetterId } }, "key", options);
+  }
+
+  // Devices and keys
+
+  /** Returns a code that one device can redeem within 15 minutes. It replaces an unredeemed one of that name. */
+  createEnrolment(body: api.NewEnrolment, options?: CallOptions): Promise<api.EnrolmentCode> {
+    // The cluster keeps only the code's hash, so a retry must create a code and not replay the response.
+    return this.write("POST /enrolments", { body }, "inherent", options);
+  }
+
+  /** The enrolments that are not redeemed, including expired ones. */
+  async enrolments(options?: ReadOptions): Promise<api.Enrolment[]> {
+    return (await this.read("GET /enrolments", {}, options)).enrolments;
+  }
+
+  /**
+   * Makes `secret` an API key with the `stock` role in the code's store. It needs no credentials. Get the secret from
+   * `newDeviceSecret`, and store it first. The same pair can be sent again.
+   */
+  redeemEnrolment(code: string, secret: string, options?: CallOptions): Promise<api.EnrolledDevice> {
+    return this.write("POST /enrolments/redeem", { body: { code, secret } }, "inherent", options);
+  }
+
+  /** Revokes an enrolment, an enrolled device or any other API key. */
+  revokeKey(name: string, options?: WriteOptions): Promise<api.MadeApiKey> {
+    return this.write("DELETE /keys/{name}", { path: { name } }, "key", options);
   }
 
   /** The name, roles and stores that the cluster grants to this client's key. */

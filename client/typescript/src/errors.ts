@@ -6,6 +6,7 @@ export interface RequestIds {
   holdId?: string;
   orderId?: string;
   transferId?: string;
+  stocktakeId?: string;
   refundId?: string;
   subscriptionId?: string;
   deadLetterId?: string;

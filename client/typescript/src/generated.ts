@@ -390,10 +390,44 @@ export interface components {
       /** The business document behind the change. */
       reference?: Reference | null;
     };
+    /** A device that has redeemed its enrolment. */
+    EnrolledDevice: {
+      /** The name of its key. */
+      name: Actor;
+      /** Its store. */
+      storeId: StoreId;
+    };
+    /** An enrolment that is not yet redeemed. */
+    Enrolment: {
+      /** Whether that time has passed. */
+      expired: boolean;
+      /** When its code expires, in RFC 3339. */
+      expiresAt: string;
+      /** The name of the device's key. */
+      name: Actor;
+      /** The device's store. */
+      storeId: StoreId;
+    };
+    /** The response to creating an enrolment. */
+    EnrolmentCode: {
+      /** The code, which works once. It is never returned again. */
+      code: string;
+      /** When the code expires, in RFC 3339. */
+      expiresAt: string;
+      /** The name of the device's key. */
+      name: Actor;
+      /** The device's store. */
+      storeId: StoreId;
+    };
+    /** All enrolments that are not yet redeemed. */
+    EnrolmentList: {
+      /** The enrolments, sorted by name. */
+      enrolments: Enrolment[];
+    };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
     /** Units of one item that the store handed over. */
@@ -656,6 +690,8 @@ export interface components {
       /** The store whose stock this line refers to. */
       storeId: StoreId;
     };
+    /** What posting did with an item. - `BOOKED`: Its count is in the ledger. - `SUPERSEDED`: Its row has a later count, which stands. - `FAILED`: The ledger no longer reaches back to its count, or it has become a kit. Count it again. */
+    LineResult: "BOOKED" | "SUPERSEDED" | "FAILED";
     /** The liveness response. */
     Live: {
       /** Always true: a process that can respond is alive. */
@@ -815,6 +851,13 @@ export interface components {
       /** The store that the message was addressed to or came from. */
       storeId: StoreId;
     };
+    /** Creates a code with which one device gets an API key that has the `stock` role in one store. */
+    NewEnrolment: {
+      /** The name of the device's key, which is recorded as the actor of its commands. */
+      name: Actor;
+      /** The device's store. */
+      storeId: StoreId;
+    };
     /** Requests a feed ticket. */
     NewFeedTicket: {
       /** Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope. */
@@ -896,6 +939,19 @@ export interface components {
       /** The store in which to create the row. */
       storeId: StoreId;
     };
+    /** Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store. */
+    NewStocktake: {
+      /** Covers only these items. */
+      itemIds?: ItemId[] | null;
+      /** Covers only the items whose id starts with this text. */
+      prefix?: string | null;
+      /** A label, such as the aisle. */
+      reference?: Reference | null;
+      /** The stocktake's id, which makes retries idempotent. Without it, the cluster generates one. */
+      stocktakeId?: StocktakeId | null;
+      /** The store that is counted. */
+      storeId: StoreId;
+    };
     /** Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret. */
     NewSubscription: {
       /** A human-readable description. */
@@ -910,6 +966,25 @@ export interface components {
       subscriptionId?: SubscriptionId | null;
       /** The URL that webhook messages are posted to. */
       url: WebhookUrl;
+    };
+    /** The units of one item that were found in one place. It names the item by `itemId` or by `code`. */
+    NewTally: {
+      /** A barcode of the item. */
+      code?: Code | null;
+      /** The item. */
+      itemId?: ItemId | null;
+      /** When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time. */
+      occurredAt?: string | null;
+      /** Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally. */
+      place?: Place | null;
+      /** How many were found. With the code of a case, it is the number of cases. */
+      qty: number;
+      /** Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction. Defaults to `0`. */
+      revision?: number;
+      /** The caller's id. Sending a known id again corrects that tally. */
+      tallyId: TallyId;
+      /** Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty. */
+      withdrawn?: boolean;
     };
     /** Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an `expectedAt` or a `supplier`. */
     NewTransfer: {
@@ -1143,6 +1218,8 @@ export interface components {
       /** The store that has picked them. */
       storeId: StoreId;
     };
+    /** Where in the store the units were found. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
+    Place: string;
     /** Places an order. Exactly one of `lines` and `fromHoldId` is required. */
     PlaceOrder: {
       /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
@@ -1277,7 +1354,7 @@ export interface components {
       seq?: number;
       /** The setting that is out of range. */
       setting?: string;
-      /** The status of the hold, order, payment or transfer. */
+      /** The status of the hold, order, payment, transfer or stocktake. */
       state?: string;
       /** The HTTP status. */
       status: number;
@@ -1285,6 +1362,8 @@ export interface components {
       storeId?: string;
       /** The highest supported model version. */
       supported?: number;
+      /** The tally that is invalid. */
+      tallyId?: string;
       /** A short human-readable summary of the code. */
       title: string;
       /** The problem type: `urn:holdfast:problem:` followed by the code. */
@@ -1340,6 +1419,13 @@ export interface components {
       occurredAt?: string | null;
       /** The quantity received. Defaults to everything still in transit. */
       qty?: Quantity | null;
+    };
+    /** Redeems an enrolment. A retry with the same secret succeeds. */
+    Redemption: {
+      /** The enrolment's code. */
+      code: string;
+      /** The device's API key from now on: `hfk_` and 64 hexadecimal digits, which the device draws at random and stores first. */
+      secret: string;
     };
     /** A reference to the business document behind a change. */
     Reference: string;
@@ -1535,7 +1621,7 @@ export interface components {
         response: Hold;
       };
       "GET /catalog": {
-        query?: { code?: Code; q?: ItemName; kits?: boolean; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { code?: Code; q?: ItemName; storeId?: StoreId; kits?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: CatalogPage;
       };
       "DELETE /catalog/{itemId}": {
@@ -1595,6 +1681,12 @@ export interface components {
         body?: Retire;
         response: DeadLetterRef;
       };
+      "GET /enrolments": {
+        query?: { consistency?: Consistency; };
+        response: EnrolmentList;
+      };
+      "POST /enrolments": { body: NewEnrolment; response: EnrolmentCode; };
+      "POST /enrolments/redeem": { body: Redemption; response: EnrolledDevice; };
       "GET /feed/ticket": {
         query: { ticket: string; };
         response: WhoAmI;
@@ -1807,6 +1899,10 @@ export interface components {
         body: NewReturn;
         response: Order;
       };
+      "GET /oversold": {
+        query?: { after?: number; limit?: number; consistency?: Consistency; };
+        response: RowPage;
+      };
       "GET /readyz": {
         query?: { verbose?: "" | "true"; };
         response: Ready;
@@ -1814,6 +1910,30 @@ export interface components {
       "GET /refusals": {
         query?: { limit?: number; };
         response: Refusals;
+      };
+      "GET /stocktakes": {
+        query?: { storeId?: StoreId; status?: "OPEN" | "POSTING" | "POSTED" | "CANCELLED"; after?: StocktakeId; limit?: number; consistency?: Consistency; };
+        response: StocktakePage;
+      };
+      "POST /stocktakes": { body: NewStocktake; response: Stocktake; };
+      "GET /stocktakes/{stocktakeId}": {
+        path: { stocktakeId: StocktakeId; };
+        query?: { filter?: "counted" | "uncounted" | "variance" | "moved" | "failed"; itemId?: ItemId; after?: string; limit?: number; consistency?: Consistency; };
+        response: StocktakeReport;
+      };
+      "POST /stocktakes/{stocktakeId}/cancel": {
+        path: { stocktakeId: StocktakeId; };
+        response: Stocktake;
+      };
+      "POST /stocktakes/{stocktakeId}/post": {
+        path: { stocktakeId: StocktakeId; };
+        body: StocktakePosting;
+        response: Stocktake;
+      };
+      "POST /stocktakes/{stocktakeId}/tallies": {
+        path: { stocktakeId: StocktakeId; };
+        body: NewTally[];
+        response: Stocktake;
       };
       "GET /stores": {
         query?: { after?: StoreId; limit?: number; };
@@ -1848,7 +1968,7 @@ export interface components {
         response: Subscription;
       };
       "GET /transfers": {
-        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED"; reference?: Reference; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; fromStoreId?: StoreId; toStoreId?: StoreId; itemId?: ItemId; status?: "SHIPPED" | "RECEIVED" | "CANCELLED"; reference?: Reference; expectedBefore?: string; withReference?: boolean; after?: number; limit?: number; consistency?: Consistency; };
         response: TransferPage;
       };
       "POST /transfers": { body: NewTransfer; response: Transfer; };
@@ -2269,6 +2389,117 @@ export interface components {
       /** The current Raft term. */
       term: number;
     };
+    /** A stocktake, without its lines. */
+    Stocktake: {
+      /** The number of counts in the ledger, those of zeroed rows included. */
+      bookedItems: number;
+      /** The number of items that have such a tally. */
+      countedItems: number;
+      /** When it was cancelled or its posting was complete, in RFC 3339. */
+      endedAt?: string | null;
+      /** The number of counts that could not be booked. */
+      failedItems: number;
+      /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
+      linesRemoved?: boolean;
+      /** When it was opened, in RFC 3339. */
+      openedAt: string;
+      /** Who opened it. */
+      openedBy?: Actor | null;
+      /** The prefix of the items that it covers, if it has one. */
+      prefix?: string | null;
+      /** Its label. */
+      reference?: Reference | null;
+      /** The number of items that it covers, if it lists them. */
+      scopeItems?: number | null;
+      /** Its progress. */
+      status: StocktakeStatus;
+      /** Its id. */
+      stocktakeId: StocktakeId;
+      /** The store that is counted. */
+      storeId: StoreId;
+      /** The number of tallies that are not withdrawn. */
+      tallies: number;
+      /** What posting does with uncounted rows. Absent before it is posted. */
+      uncounted?: Uncounted | null;
+    };
+    /** A stocktake. */
+    StocktakeId: string;
+    /** One item of a stocktake. */
+    StocktakeLine: {
+      /** The sum of its tallies, or null if it has none. */
+      counted: number | null;
+      /** When its count occurs, in RFC 3339. Absent if it has no tally. */
+      countedAt?: string | null;
+      /** What the books had at the time of the count. Absent if the count is superseded or has failed. */
+      expected?: number | null;
+      /** The item. */
+      itemId: ItemId;
+      /** The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice. */
+      moved: number;
+      /** Its name in the catalog. */
+      name?: ItemName | null;
+      /** The units on hand now. */
+      onHand: number;
+      /** What posting did. Before that, it is present only if posting would not book the count. */
+      result?: LineResult | null;
+      /** The sequence number of the booked count. */
+      seq?: number | null;
+      /** Its tallies that are not withdrawn, oldest first. */
+      tallies: Tally[];
+      /** What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does. */
+      variance?: number | null;
+    };
+    /** One page of stocktakes. */
+    StocktakePage: {
+      /** The value of `after` for the next page, or null on the last page. */
+      next: StocktakeId | null;
+      /** The stocktakes, ordered by id. */
+      stocktakes: Stocktake[];
+    };
+    /** Posts a stocktake. */
+    StocktakePosting: {
+      /** What happens to the rows that nobody has tallied. */
+      uncounted: Uncounted;
+    };
+    /** A stocktake with one page of its lines. */
+    StocktakeReport: {
+      /** The number of counts in the ledger, those of zeroed rows included. */
+      bookedItems: number;
+      /** The number of items that have such a tally. */
+      countedItems: number;
+      /** When it was cancelled or its posting was complete, in RFC 3339. */
+      endedAt?: string | null;
+      /** The number of counts that could not be booked. */
+      failedItems: number;
+      /** The counted items by id, and then the uncounted rows. */
+      lines: StocktakeLine[];
+      /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
+      linesRemoved?: boolean;
+      /** The value of `after` for the next page, or null on the last page. */
+      next: string | null;
+      /** When it was opened, in RFC 3339. */
+      openedAt: string;
+      /** Who opened it. */
+      openedBy?: Actor | null;
+      /** The prefix of the items that it covers, if it has one. */
+      prefix?: string | null;
+      /** Its label. */
+      reference?: Reference | null;
+      /** The number of items that it covers, if it lists them. */
+      scopeItems?: number | null;
+      /** Its progress. */
+      status: StocktakeStatus;
+      /** Its id. */
+      stocktakeId: StocktakeId;
+      /** The store that is counted. */
+      storeId: StoreId;
+      /** The number of tallies that are not withdrawn. */
+      tallies: number;
+      /** What posting does with uncounted rows. Absent before it is posted. */
+      uncounted?: Uncounted | null;
+    };
+    /** The progress of a stocktake. - `OPEN`: It takes tallies. - `POSTING`: The leader is booking its counts. - `POSTED`: Every item has its result. - `CANCELLED`: It ended without changing any stock. */
+    StocktakeStatus: "OPEN" | "POSTING" | "POSTED" | "CANCELLED";
     /** A process that has sent heartbeats for a store. */
     StoreAgent: {
       /** The id in its heartbeats. */
@@ -2402,6 +2633,23 @@ export interface components {
       /** All subscriptions of the store. */
       subscriptions: SubscriptionBody[];
     };
+    /** The units of an item that were found in one place. */
+    Tally: {
+      /** Who sent it. */
+      by?: Actor | null;
+      /** When they were counted, in RFC 3339. */
+      occurredAt: string;
+      /** Where they were found. */
+      place?: Place | null;
+      /** The units. */
+      qty: number;
+      /** The caller's revision. */
+      revision: number;
+      /** The caller's id. */
+      tallyId: TallyId;
+    };
+    /** The caller's id for a tally. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
+    TallyId: string;
     /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess. */
     Transfer: {
       /** For goods from a block, the `holdId` of the block that their latest arrival created. */
@@ -2424,6 +2672,8 @@ export interface components {
       qty: number;
       /** The quantity received so far. */
       received: number;
+      /** The reference with which it was created. Present only in a list with `withReference`, while the ledger has it. */
+      reference?: string | null;
       /** The quantity returned to the source store. */
       returned: number;
       /** The quantity written off because it will never arrive. */
@@ -2461,6 +2711,8 @@ export interface components {
       /** The oldest sequence number to keep. */
       before: number;
     };
+    /** What posting does with the rows that nobody has tallied. - `KEEP`: Their balances stay. - `ZERO`: They are counted as empty at the opening. Goods that have arrived since then stay. */
+    Uncounted: "KEEP" | "ZERO";
     /** An item that a store has no row for. */
     UnknownPair: {
       /** The item. */
@@ -2554,6 +2806,10 @@ export type Description = components['schemas']['Description'];
 export type Digest = components['schemas']['Digest'];
 export type EditId = components['schemas']['EditId'];
 export type EndBlock = components['schemas']['EndBlock'];
+export type EnrolledDevice = components['schemas']['EnrolledDevice'];
+export type Enrolment = components['schemas']['Enrolment'];
+export type EnrolmentCode = components['schemas']['EnrolmentCode'];
+export type EnrolmentList = components['schemas']['EnrolmentList'];
 export type Epoch = components['schemas']['Epoch'];
 export type ErrorCode = components['schemas']['ErrorCode'];
 export type EventId = components['schemas']['EventId'];
@@ -2589,6 +2845,7 @@ export type LedgerStart = components['schemas']['LedgerStart'];
 export type Letter = components['schemas']['Letter'];
 export type LetterPage = components['schemas']['LetterPage'];
 export type LineBody = components['schemas']['LineBody'];
+export type LineResult = components['schemas']['LineResult'];
 export type Live = components['schemas']['Live'];
 export type MadeApiKey = components['schemas']['MadeApiKey'];
 export type MemberState = components['schemas']['MemberState'];
@@ -2601,6 +2858,7 @@ export type NewApiKey = components['schemas']['NewApiKey'];
 export type NewBlock = components['schemas']['NewBlock'];
 export type NewCursor = components['schemas']['NewCursor'];
 export type NewDeadLetter = components['schemas']['NewDeadLetter'];
+export type NewEnrolment = components['schemas']['NewEnrolment'];
 export type NewFeedTicket = components['schemas']['NewFeedTicket'];
 export type NewFulfillment = components['schemas']['NewFulfillment'];
 export type NewHold = components['schemas']['NewHold'];
@@ -2608,7 +2866,9 @@ export type NewHoldLines = components['schemas']['NewHoldLines'];
 export type NewReturn = components['schemas']['NewReturn'];
 export type NewReversal = components['schemas']['NewReversal'];
 export type NewSku = components['schemas']['NewSku'];
+export type NewStocktake = components['schemas']['NewStocktake'];
 export type NewSubscription = components['schemas']['NewSubscription'];
+export type NewTally = components['schemas']['NewTally'];
 export type NewTransfer = components['schemas']['NewTransfer'];
 export type NodeState = components['schemas']['NodeState'];
 export type Nodes = components['schemas']['Nodes'];
@@ -2626,6 +2886,7 @@ export type PayOrder = components['schemas']['PayOrder'];
 export type Payment = components['schemas']['Payment'];
 export type PaymentId = components['schemas']['PaymentId'];
 export type PickLine = components['schemas']['PickLine'];
+export type Place = components['schemas']['Place'];
 export type PlaceOrder = components['schemas']['PlaceOrder'];
 export type Policy = components['schemas']['Policy'];
 export type Problem = components['schemas']['Problem'];
@@ -2636,6 +2897,7 @@ export type ReadyStore = components['schemas']['ReadyStore'];
 export type Reason = components['schemas']['Reason'];
 export type Receive = components['schemas']['Receive'];
 export type ReceiveTransfer = components['schemas']['ReceiveTransfer'];
+export type Redemption = components['schemas']['Redemption'];
 export type Reference = components['schemas']['Reference'];
 export type Refund = components['schemas']['Refund'];
 export type RefundId = components['schemas']['RefundId'];
@@ -2676,6 +2938,13 @@ export type SourcedLineBody = components['schemas']['SourcedLineBody'];
 export type StateBody = components['schemas']['StateBody'];
 export type StatePage = components['schemas']['StatePage'];
 export type Status = components['schemas']['Status'];
+export type Stocktake = components['schemas']['Stocktake'];
+export type StocktakeId = components['schemas']['StocktakeId'];
+export type StocktakeLine = components['schemas']['StocktakeLine'];
+export type StocktakePage = components['schemas']['StocktakePage'];
+export type StocktakePosting = components['schemas']['StocktakePosting'];
+export type StocktakeReport = components['schemas']['StocktakeReport'];
+export type StocktakeStatus = components['schemas']['StocktakeStatus'];
 export type StoreAgent = components['schemas']['StoreAgent'];
 export type StoreAvailability = components['schemas']['StoreAvailability'];
 export type StoreEvent = components['schemas']['StoreEvent'];
@@ -2688,12 +2957,15 @@ export type SubscriptionId = components['schemas']['SubscriptionId'];
 export type SubscriptionPage = components['schemas']['SubscriptionPage'];
 export type SubscriptionRef = components['schemas']['SubscriptionRef'];
 export type Subscriptions = components['schemas']['Subscriptions'];
+export type Tally = components['schemas']['Tally'];
+export type TallyId = components['schemas']['TallyId'];
 export type Transfer = components['schemas']['Transfer'];
 export type TransferChange = components['schemas']['TransferChange'];
 export type TransferId = components['schemas']['TransferId'];
 export type TransferLeadership = components['schemas']['TransferLeadership'];
 export type TransferPage = components['schemas']['TransferPage'];
 export type TrimLedger = components['schemas']['TrimLedger'];
+export type Uncounted = components['schemas']['Uncounted'];
 export type UnknownPair = components['schemas']['UnknownPair'];
 export type Violation = components['schemas']['Violation'];
 export type Wanted = components['schemas']['Wanted'];
@@ -2712,6 +2984,8 @@ export const WRITES_WITHOUT_IDEMPOTENCY_KEY: readonly (keyof Routes)[] = [
   "POST /cluster/members/{id}/promote",
   "POST /cluster/model-version",
   "POST /cluster/snapshot",
+  "POST /enrolments",
+  "POST /enrolments/redeem",
   "POST /feed/tickets",
   "DELETE /dlq/{letterId}",
   "POST /dlq/{letterId}/replay",

@@ -1,6 +1,7 @@
 export type { ListQuery, RequestOptions, Route, RouteArguments, RouteResponse } from "./base-client.js";
 export type { Applied, Outcomes, Refused } from "./batch.js";
 export { Client } from "./client.js";
+export { newDeviceSecret } from "./devices.js";
 export {
   AbortError,
   AuthError,
@@ -30,5 +31,6 @@ export type { Paginated } from "./pages.js";
 export type { ApiResponse } from "./response.js";
 export type { Snapshot, SnapshotQuery } from "./snapshot.js";
 export type { CodeMatch } from "./stock-client.js";
+export type { AwaitStocktakeOptions } from "./stocktake-client.js";
 export { type WebhookHeaders, newWebhookSecret, verifyWebhook } from "./webhooks.js";
 export type { WithHoldOptions } from "./with-hold.js";

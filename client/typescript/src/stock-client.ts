@@ -56,6 +56,11 @@ export class StockClient extends BaseClient {
     return this.list("GET /items/{itemId}", { path: { itemId }, query }, (page) => page.rows, options);
   }
 
+  /** The oversold rows in all of the caller's stores. */
+  oversoldRows(query: ListQuery<"GET /oversold"> = {}, options?: ReadOptions): Paginated<api.Row, api.RowPage> {
+    return this.list("GET /oversold", { query }, (page) => page.rows, options);
+  }
+
   /** Adds `delta` to a row's available quantity. */
   adjust(storeId: string, itemId: string, body: api.Adjust, options?: WriteOptions): Promise<api.Row> {
     return this.write(
@@ -175,7 +180,7 @@ export class StockClient extends BaseClient {
     return items[0] && { item: items[0], qty: codeQty ?? 1 };
   }
 
-  /** Catalog entries, in the order in which they were first put. `q` searches their names. */
+  /** Catalog entries, in the order in which they were first put. `q` searches their names. `storeId` lists a store's. */
   catalog(query: ListQuery<"GET /catalog"> = {}, options?: ReadOptions): Paginated<api.CatalogItem, api.CatalogPage> {
     // An empty search box matches everything, but the cluster refuses an empty `q`.
     const q = query.q === "" ? undefined : query.q;

@@ -34,7 +34,14 @@ from holdfast.errors import (
     WebhookVerificationError,
     refusal,
 )
-from holdfast.ids import new_hold_id, new_idempotency_key, new_order_id, new_transfer_id
+from holdfast.ids import (
+    new_device_secret,
+    new_hold_id,
+    new_idempotency_key,
+    new_order_id,
+    new_stocktake_id,
+    new_transfer_id,
+)
 from holdfast.webhooks import WebhookMessage, new_webhook_secret, verify_webhook
 
 __all__ = [
@@ -70,9 +77,11 @@ __all__ = [
     "VersionConflictError",
     "WebhookMessage",
     "WebhookVerificationError",
+    "new_device_secret",
     "new_hold_id",
     "new_idempotency_key",
     "new_order_id",
+    "new_stocktake_id",
     "new_transfer_id",
     "new_webhook_secret",
     "path_segment",

@@ -1,4 +1,4 @@
-"""Generates ids and idempotency keys, for callers that store one before they send the request."""
+"""Generates ids, secrets and idempotency keys, for callers that store one before they send the request."""
 
 import re
 import secrets
@@ -28,6 +28,15 @@ def new_order_id() -> str:
 
 def new_transfer_id() -> str:
     return f"T-{_uuid7()}"
+
+
+def new_stocktake_id() -> str:
+    return f"ST-{_uuid7()}"
+
+
+def new_device_secret() -> str:
+    """Returns a secret for `redeem_enrolment`, which makes it the device's API key."""
+    return f"hfk_{secrets.token_hex(32)}"
 
 
 def new_idempotency_key() -> str:

@@ -152,6 +152,12 @@ ErrorCode: TypeAlias = Literal[
     "store_silent",
     "monitoring_full",
     "outbox_unavailable",
+    "unknown_stocktake",
+    "stocktake_exists",
+    "stocktake_closed",
+    "stocktake_limit",
+    "invalid_tally",
+    "invalid_enrolment",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -268,6 +274,12 @@ request may have taken effect.
 - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent.
 - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached.
 - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
+- `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days.
+- `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference.
+- `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status.
+- `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value.
+- `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
+- `invalid_enrolment`: The enrolment code is unknown, used or expired.
 """
 
 
@@ -1037,13 +1049,15 @@ class Problem(TypedDict):
     setting: NotRequired[str]
     """The setting that is out of range."""
     state: NotRequired[str]
-    """The status of the hold, order, payment or transfer."""
+    """The status of the hold, order, payment, transfer or stocktake."""
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
     """The store that is silent, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
+    tallyId: NotRequired[str]
+    """The tally that is invalid."""
     title: str
     """A short human-readable summary of the code."""
     type: str

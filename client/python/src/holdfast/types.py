@@ -304,6 +304,12 @@ ErrorCode: TypeAlias = Literal[
     "store_silent",
     "monitoring_full",
     "outbox_unavailable",
+    "unknown_stocktake",
+    "stocktake_exists",
+    "stocktake_closed",
+    "stocktake_limit",
+    "invalid_tally",
+    "invalid_enrolment",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -420,6 +426,12 @@ request may have taken effect.
 - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent.
 - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached.
 - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again.
+- `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days.
+- `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference.
+- `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status.
+- `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value.
+- `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
+- `invalid_enrolment`: The enrolment code is unknown, used or expired.
 """
 
 
@@ -537,6 +549,16 @@ class LedgerStart(TypedDict):
 
     oldestSeq: int
     """The oldest retained sequence number."""
+
+
+LineResult: TypeAlias = Literal["BOOKED", "SUPERSEDED", "FAILED"]
+"""
+What posting did with an item.
+
+- `BOOKED`: Its count is in the ledger.
+- `SUPERSEDED`: Its row has a later count, which stands.
+- `FAILED`: The ledger no longer reaches back to its count, or it has become a kit. Count it again.
+"""
 
 
 @final
@@ -701,6 +723,10 @@ PaymentId: TypeAlias = str
 """The payment provider's id for a payment. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
 
 
+Place: TypeAlias = str
+"""Where in the store the units were found. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
 Quantity: TypeAlias = int
 """A quantity, in the item's own smallest unit."""
 
@@ -749,6 +775,16 @@ class ReceiveTransfer(TypedDict):
     """When the goods arrived, in RFC 3339."""
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
+
+
+@final
+class Redemption(TypedDict):
+    """Redeems an enrolment. A retry with the same secret succeeds."""
+
+    code: str
+    """The enrolment's code."""
+    secret: str
+    """The device's API key from now on: `hfk_` and 64 hexadecimal digits, which the device draws at random and stores first."""
 
 
 Redirect: TypeAlias = Literal["0", "1"]
@@ -1128,6 +1164,21 @@ class Status(TypedDict):
     """The current Raft term."""
 
 
+StocktakeId: TypeAlias = str
+"""A stocktake."""
+
+
+StocktakeStatus: TypeAlias = Literal["OPEN", "POSTING", "POSTED", "CANCELLED"]
+"""
+The progress of a stocktake.
+
+- `OPEN`: It takes tallies.
+- `POSTING`: The leader is booking its counts.
+- `POSTED`: Every item has its result.
+- `CANCELLED`: It ended without changing any stock.
+"""
+
+
 @final
 class StoreAgent(TypedDict):
     """A process that has sent heartbeats for a store."""
@@ -1182,6 +1233,10 @@ class SubscriptionRef(TypedDict):
     """The subscription's id."""
 
 
+TallyId: TypeAlias = str
+"""The caller's id for a tally. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
 @final
 class Transfer(TypedDict):
     """A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty + excess."""
@@ -1206,6 +1261,8 @@ class Transfer(TypedDict):
     """The quantity shipped."""
     received: int
     """The quantity received so far."""
+    reference: NotRequired[str | None]
+    """The reference with which it was created. Present only in a list with `withReference`, while the ledger has it."""
     returned: int
     """The quantity returned to the source store."""
     shortfall: int
@@ -1256,6 +1313,15 @@ class TrimLedger(TypedDict):
 
     before: int
     """The oldest sequence number to keep."""
+
+
+Uncounted: TypeAlias = Literal["KEEP", "ZERO"]
+"""
+What posting does with the rows that nobody has tallied.
+
+- `KEEP`: Their balances stay.
+- `ZERO`: They are counted as empty at the opening. Goods that have arrived since then stay.
+"""
 
 
 @final
@@ -1979,6 +2045,52 @@ class Count(TypedDict):
 
 
 @final
+class EnrolledDevice(TypedDict):
+    """A device that has redeemed its enrolment."""
+
+    name: Actor
+    """The name of its key."""
+    storeId: StoreId
+    """Its store."""
+
+
+@final
+class Enrolment(TypedDict):
+    """An enrolment that is not yet redeemed."""
+
+    expired: bool
+    """Whether that time has passed."""
+    expiresAt: str
+    """When its code expires, in RFC 3339."""
+    name: Actor
+    """The name of the device's key."""
+    storeId: StoreId
+    """The device's store."""
+
+
+@final
+class EnrolmentCode(TypedDict):
+    """The response to creating an enrolment."""
+
+    code: str
+    """The code, which works once. It is never returned again."""
+    expiresAt: str
+    """When the code expires, in RFC 3339."""
+    name: Actor
+    """The name of the device's key."""
+    storeId: StoreId
+    """The device's store."""
+
+
+@final
+class EnrolmentList(TypedDict):
+    """All enrolments that are not yet redeemed."""
+
+    enrolments: list[Enrolment]
+    """The enrolments, sorted by name."""
+
+
+@final
 class Fulfillment(TypedDict):
     """Units of an order that left their stores together."""
 
@@ -2138,6 +2250,16 @@ class NewDeadLetter(TypedDict):
 
 
 @final
+class NewEnrolment(TypedDict):
+    """Creates a code with which one device gets an API key that has the `stock` role in one store."""
+
+    name: Actor
+    """The name of the device's key, which is recorded as the actor of its commands."""
+    storeId: StoreId
+    """The device's store."""
+
+
+@final
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
@@ -2204,6 +2326,22 @@ class NewSku(TypedDict):
 
 
 @final
+class NewStocktake(TypedDict):
+    """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
+
+    itemIds: NotRequired[list[ItemId] | None]
+    """Covers only these items."""
+    prefix: NotRequired[str | None]
+    """Covers only the items whose id starts with this text."""
+    reference: NotRequired[Reference | None]
+    """A label, such as the aisle."""
+    stocktakeId: NotRequired[StocktakeId | None]
+    """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
+    storeId: StoreId
+    """The store that is counted."""
+
+
+@final
 class NewSubscription(TypedDict):
     """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
 
@@ -2219,6 +2357,28 @@ class NewSubscription(TypedDict):
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
     """The URL that webhook messages are posted to."""
+
+
+@final
+class NewTally(TypedDict):
+    """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
+
+    code: NotRequired[Code | None]
+    """A barcode of the item."""
+    itemId: NotRequired[ItemId | None]
+    """The item."""
+    occurredAt: NotRequired[str | None]
+    """When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time."""
+    place: NotRequired[Place | None]
+    """Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally."""
+    qty: int
+    """How many were found. With the code of a case, it is the number of cases."""
+    revision: NotRequired[int]
+    """Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction. Defaults to `0`."""
+    tallyId: TallyId
+    """The caller's id. Sending a known id again corrects that tally."""
+    withdrawn: NotRequired[bool]
+    """Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty."""
 
 
 @final
@@ -2503,13 +2663,15 @@ class Problem(TypedDict):
     setting: NotRequired[str]
     """The setting that is out of range."""
     state: NotRequired[str]
-    """The status of the hold, order, payment or transfer."""
+    """The status of the hold, order, payment, transfer or stocktake."""
     status: int
     """The HTTP status."""
     storeId: NotRequired[str]
     """The store that is silent, or that the caller has no access to."""
     supported: NotRequired[int]
     """The highest supported model version."""
+    tallyId: NotRequired[str]
+    """The tally that is invalid."""
     title: str
     """A short human-readable summary of the code."""
     type: str
@@ -2625,6 +2787,60 @@ class SourcedLineBody(TypedDict):
 
 
 @final
+class Stocktake(TypedDict):
+    """A stocktake, without its lines."""
+
+    bookedItems: int
+    """The number of counts in the ledger, those of zeroed rows included."""
+    countedItems: int
+    """The number of items that have such a tally."""
+    endedAt: NotRequired[str | None]
+    """When it was cancelled or its posting was complete, in RFC 3339."""
+    failedItems: int
+    """The number of counts that could not be booked."""
+    linesRemoved: NotRequired[bool]
+    """Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not."""
+    openedAt: str
+    """When it was opened, in RFC 3339."""
+    openedBy: NotRequired[Actor | None]
+    """Who opened it."""
+    prefix: NotRequired[str | None]
+    """The prefix of the items that it covers, if it has one."""
+    reference: NotRequired[Reference | None]
+    """Its label."""
+    scopeItems: NotRequired[int | None]
+    """The number of items that it covers, if it lists them."""
+    status: StocktakeStatus
+    """Its progress."""
+    stocktakeId: StocktakeId
+    """Its id."""
+    storeId: StoreId
+    """The store that is counted."""
+    tallies: int
+    """The number of tallies that are not withdrawn."""
+    uncounted: NotRequired[Uncounted | None]
+    """What posting does with uncounted rows. Absent before it is posted."""
+
+
+@final
+class StocktakePage(TypedDict):
+    """One page of stocktakes."""
+
+    next: StocktakeId | None
+    """The value of `after` for the next page, or null on the last page."""
+    stocktakes: list[Stocktake]
+    """The stocktakes, ordered by id."""
+
+
+@final
+class StocktakePosting(TypedDict):
+    """Posts a stocktake."""
+
+    uncounted: Uncounted
+    """What happens to the rows that nobody has tallied."""
+
+
+@final
 class StoreAvailability(TypedDict):
     """The availability of an item in one store."""
 
@@ -2678,6 +2894,24 @@ class StoreStatusPage(TypedDict):
     """The value of `after` for the next page, or null on the last page."""
     stores: list[StoreStatus]
     """The stores, ordered by id."""
+
+
+@final
+class Tally(TypedDict):
+    """The units of an item that were found in one place."""
+
+    by: NotRequired[Actor | None]
+    """Who sent it."""
+    occurredAt: str
+    """When they were counted, in RFC 3339."""
+    place: NotRequired[Place | None]
+    """Where they were found."""
+    qty: int
+    """The units."""
+    revision: int
+    """The caller's revision."""
+    tallyId: TallyId
+    """The caller's id."""
 
 
 @final
@@ -3322,6 +3556,74 @@ class ReplaceOrderLines(TypedDict):
     """Whether to take no stock from a store that is silent."""
     reason: NotRequired[Reason | None]
     """Why the order was edited. It requires `editId`."""
+
+
+@final
+class StocktakeLine(TypedDict):
+    """One item of a stocktake."""
+
+    counted: int | None
+    """The sum of its tallies, or null if it has none."""
+    countedAt: NotRequired[str | None]
+    """When its count occurs, in RFC 3339. Absent if it has no tally."""
+    expected: NotRequired[int | None]
+    """What the books had at the time of the count. Absent if the count is superseded or has failed."""
+    itemId: ItemId
+    """The item."""
+    moved: int
+    """The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice."""
+    name: NotRequired[ItemName | None]
+    """Its name in the catalog."""
+    onHand: int
+    """The units on hand now."""
+    result: NotRequired[LineResult | None]
+    """What posting did. Before that, it is present only if posting would not book the count."""
+    seq: NotRequired[int | None]
+    """The sequence number of the booked count."""
+    tallies: list[Tally]
+    """Its tallies that are not withdrawn, oldest first."""
+    variance: NotRequired[int | None]
+    """What posting adds or has added to the units on hand. For an uncounted row, it is what `ZERO` does."""
+
+
+@final
+class StocktakeReport(TypedDict):
+    """A stocktake with one page of its lines."""
+
+    bookedItems: int
+    """The number of counts in the ledger, those of zeroed rows included."""
+    countedItems: int
+    """The number of items that have such a tally."""
+    endedAt: NotRequired[str | None]
+    """When it was cancelled or its posting was complete, in RFC 3339."""
+    failedItems: int
+    """The number of counts that could not be booked."""
+    lines: list[StocktakeLine]
+    """The counted items by id, and then the uncounted rows."""
+    linesRemoved: NotRequired[bool]
+    """Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not."""
+    next: str | None
+    """The value of `after` for the next page, or null on the last page."""
+    openedAt: str
+    """When it was opened, in RFC 3339."""
+    openedBy: NotRequired[Actor | None]
+    """Who opened it."""
+    prefix: NotRequired[str | None]
+    """The prefix of the items that it covers, if it has one."""
+    reference: NotRequired[Reference | None]
+    """Its label."""
+    scopeItems: NotRequired[int | None]
+    """The number of items that it covers, if it lists them."""
+    status: StocktakeStatus
+    """Its progress."""
+    stocktakeId: StocktakeId
+    """Its id."""
+    storeId: StoreId
+    """The store that is counted."""
+    tallies: int
+    """The number of tallies that are not withdrawn."""
+    uncounted: NotRequired[Uncounted | None]
+    """What posting does with uncounted rows. Absent before it is posted."""
 
 
 @final

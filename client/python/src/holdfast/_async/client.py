@@ -7,10 +7,12 @@ from typing import Any, Self
 
 from holdfast import types
 from holdfast._async.catalog import AsyncCatalog
+from holdfast._async.devices import AsyncDevices
 from holdfast._async.holds import AsyncHolds
 from holdfast._async.ledger import AsyncLedger
 from holdfast._async.orders import AsyncOrders
 from holdfast._async.stock import AsyncStock
+from holdfast._async.stocktakes import AsyncStocktakes
 from holdfast._async.stores import AsyncStores
 from holdfast._async.subscriptions import AsyncSubscriptions
 from holdfast._async.transfers import AsyncTransfers
@@ -22,7 +24,9 @@ from holdfast._io.backends import AsyncBackend
 class AsyncClient(
     AsyncStock,
     AsyncCatalog,
+    AsyncStocktakes,
     AsyncStores,
+    AsyncDevices,
     AsyncHolds,
     AsyncOrders,
     AsyncTransfers,

@@ -41,6 +41,10 @@ class AsyncStock(AsyncBase):
         """Iterates over an item's rows in all stores."""
         return self._pages(route("/items/{}", item_id), "rows", {}, page_size)
 
+    def oversold_rows(self, *, page_size: int = PAGE_SIZE) -> AsyncIterator[types.Row]:
+        """Iterates over the oversold rows in all of the caller's stores."""
+        return self._pages("/oversold", "rows", {}, page_size)
+
     async def adjust(
         self, store_id: str, item_id: str, body: types.Adjust, *, idempotency_key: str | None = None
     ) -> types.Row:

@@ -97,8 +97,12 @@ class Session:
             raise retries.final(TlsError(mismatch))
         if delay is None:
             raise retries.exhausted()
+        await self.pause(delay)
+
+    async def pause(self, seconds: float) -> None:
+        """Sleeps for `seconds`, or until the session is closed."""
         with suppress(TimeoutError):
-            async with asyncio.timeout(delay):
+            async with asyncio.timeout(seconds):
                 await self._closed.wait()
 
     def record_unreachable(self, node: str, failure: Failed) -> None:

@@ -31,16 +31,23 @@ class Catalog(Base):
         return CodeMatch(page["items"][0], page.get("codeQty") or 1) if page["items"] else None
 
     def catalog(
-        self, *, q: str | None = None, kits: bool = False, page_size: int = PAGE_SIZE
+        self,
+        *,
+        q: str | None = None,
+        kits: bool = False,
+        store_id: str | None = None,
+        page_size: int = PAGE_SIZE,
     ) -> Iterator[types.CatalogItem]:
-        """Iterates over catalog entries in the order in which they were first put.
+        """Iterates over catalog entries in the order in which they were first put, or over a store's.
 
         Args:
             q: Only items with a word in their name that starts with each of these words.
             kits: Only kits.
+            store_id: Only items that this store has a row for. It excludes `q` and `kits`.
             page_size: The number of entries in one response.
         """
-        return self._pages("/catalog", "items", {"q": q or None, "kits": kits or None}, page_size)
+        query = {"q": q or None, "kits": kits or None, "storeId": store_id}
+        return self._pages("/catalog", "items", query, page_size)
 
     def delete_catalog_item(
         self, item_id: str, *, idempotency_key: str | None = None

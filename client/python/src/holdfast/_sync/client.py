@@ -11,10 +11,12 @@ from holdfast._core import settings
 from holdfast._core.calls import Call, CallOptions, Consistency, Query, header_value, untyped
 from holdfast._io.backends import SyncBackend
 from holdfast._sync.catalog import Catalog
+from holdfast._sync.devices import Devices
 from holdfast._sync.holds import Holds
 from holdfast._sync.ledger import Ledger
 from holdfast._sync.orders import Orders
 from holdfast._sync.stock import Stock
+from holdfast._sync.stocktakes import Stocktakes
 from holdfast._sync.stores import Stores
 from holdfast._sync.subscriptions import Subscriptions
 from holdfast._sync.transfers import Transfers
@@ -23,7 +25,9 @@ from holdfast._sync.transfers import Transfers
 class Client(
     Stock,
     Catalog,
+    Stocktakes,
     Stores,
+    Devices,
     Holds,
     Orders,
     Transfers,

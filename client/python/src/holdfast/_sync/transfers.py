@@ -27,9 +27,15 @@ class Transfers(Base):
         item_id: str | None = None,
         status: str | None = None,
         reference: str | None = None,
+        expected_before: str | None = None,
+        with_reference: bool = False,
         page_size: int = PAGE_SIZE,
     ) -> Iterator[types.Transfer]:
-        """Iterates over the matching transfers, oldest first. `store_id` matches either side."""
+        """Iterates over the matching transfers, oldest first. `store_id` matches either side.
+
+        With `status="SHIPPED"`, `expected_before` (RFC 3339) selects overdue deliveries. `with_reference`
+        adds `reference` to each transfer that has one.
+        """
         query = {
             "storeId": store_id,
             "fromStoreId": from_store_id,
@@ -37,6 +43,8 @@ class Transfers(Base):
             "itemId": item_id,
             "status": status,
             "reference": reference,
+            "expectedBefore": expected_before,
+            "withReference": with_reference or None,
         }
         return self._pages("/transfers", "transfers", query, page_size)
 

@@ -1,0 +1,42 @@
+// Oversold rows, a store's catalog and overdue deliveries, against the real cluster.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { test } from "node:test";
+import { clientOf, newStore } from "./support/cluster.js";
+
+test("oversold rows are listed across stores", async (t) => {
+  const client = clientOf(t);
+  const stores = [await newStore(client), await newStore(client), await newStore(client)];
+  for (const [i, storeId] of stores.entries()) await client.sale(storeId, "A", { qty: 10 + i });
+  const rows = (await client.oversoldRows({ limit: 1 }).toArray()).filter(({ storeId }) => stores.includes(storeId));
+  assert.deepEqual(
+    rows.map(({ onHand }) => onHand),
+    [-1, -2],
+  );
+});
+
+test("a store's catalog has only the items that it has rows for", async (t) => {
+  const client = clientOf(t);
+  const storeId = randomUUID();
+  const put = () => client.putCatalogItem(randomUUID(), { name: "Mug" });
+  const [stocked] = [[await put(), await put()], await put()];
+  for (const { itemId } of stocked) await client.createSku({ storeId, itemId, available: 1 });
+  assert.deepEqual(await client.catalog({ storeId, limit: 1 }).toArray(), stocked);
+});
+
+test("overdue deliveries are listed with their references", async (t) => {
+  const client = clientOf(t);
+  const toStoreId = await newStore(client);
+  for (const year of [2020, 2999]) {
+    const expectedAt = `${year}-01-01T00:00:00Z`;
+    await client.transfer({ toStoreId, itemId: "A", qty: 1, reference: `PO-${year}`, expectedAt });
+  }
+  const expectedBefore = new Date().toISOString();
+  const overdue = await client
+    .transfers({ toStoreId, status: "SHIPPED", expectedBefore, withReference: true })
+    .toArray();
+  assert.deepEqual(
+    overdue.map(({ reference }) => reference),
+    ["PO-2020"],
+  );
+});
