@@ -23,7 +23,7 @@ const NAVIGATION_ERRORS: [&str; 3] = ["document unloaded", "aborted by navigatio
 /// The timeout for closing the WebDriver session.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// A browser with one page.
+/// A browser, and the tab that it controls.
 pub struct Browser {
     driver: Child,
     address: String,
@@ -40,6 +40,14 @@ impl Browser {
     /// # Panics
     /// If chromedriver is installed but cannot create a session.
     pub async fn start() -> Option<Self> {
+        Self::start_with(&[]).await
+    }
+
+    /// Like [`Self::start`], with more command-line flags for Chromium.
+    ///
+    /// # Panics
+    /// If chromedriver is installed but cannot create a session.
+    pub async fn start_with(more: &[String]) -> Option<Self> {
         let started =
             Command::new(DRIVER).arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
         let Ok(mut driver) = started else {
@@ -58,6 +66,7 @@ impl Browser {
         let profile = format!("--user-data-dir={}", browser._profile.path().display());
         // Chromium's sandbox does not work as root, and containers often have a small /dev/shm.
         let flags = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", &profile];
+        let flags: Vec<&str> = flags.into_iter().chain(more.iter().map(String::as_str)).collect();
         let millis = (4 * WAIT_LIMIT).as_millis();
         let capabilities = json!({"capabilities": {"alwaysMatch": {
             "goog:chromeOptions": {"args": flags},
@@ -72,6 +81,18 @@ impl Browser {
     /// Navigates to `url`.
     pub async fn open(&self, url: &str) {
         self.session_post("url", json!({"url": url})).await;
+    }
+
+    /// Opens `url` in a new tab, to which all later calls go. The other tabs keep running.
+    pub async fn open_tab(&self, url: &str) {
+        let tab = self.session_post("window/new", json!({"type": "tab"})).await;
+        self.session_post("window", json!({"handle": tab["handle"]})).await;
+        self.open(url).await;
+    }
+
+    /// Runs a script in every page that this tab loads from now on, before the page's own scripts.
+    pub async fn run_in_every_page(&self, script: &str) {
+        self.command("Page.addScriptToEvaluateOnNewDocument", json!({"source": script})).await;
     }
 
     /// Reloads the page.
@@ -132,7 +153,16 @@ impl Browser {
     pub async fn screenshot(&self, name: &str) -> PathBuf {
         // The page header is sticky, and would cover the middle of the screenshot on a scrolled page.
         self.run("scrollTo(0, 0);").await;
-        let options = json!({"format": "png", "captureBeyondViewport": true});
+        self.capture(name, true).await
+    }
+
+    /// Like [`Self::screenshot`], but only of what is on the screen.
+    pub async fn screenshot_of_viewport(&self, name: &str) -> PathBuf {
+        self.capture(name, false).await
+    }
+
+    async fn capture(&self, name: &str, is_whole_page: bool) -> PathBuf {
+        let options = json!({"format": "png", "captureBeyondViewport": is_whole_page});
         let screenshot = self.command("Page.captureScreenshot", options).await;
         let bytes = STANDARD.decode(screenshot["data"].as_str().expect("image data")).expect("base64");
         let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/screenshots");
@@ -143,7 +173,7 @@ impl Browser {
     }
 
     /// Sends a Chrome DevTools Protocol command, for features that WebDriver lacks.
-    async fn command(&self, name: &str, parameters: Value) -> Value {
+    pub async fn command(&self, name: &str, parameters: Value) -> Value {
         self.session_post("goog/cdp/execute", json!({"cmd": name, "params": parameters})).await
     }
 

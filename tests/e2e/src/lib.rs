@@ -5,6 +5,7 @@
 
 pub mod agent;
 mod axe;
+mod barcode_video;
 mod broker;
 mod browser;
 mod bucket;
@@ -41,6 +42,7 @@ mod sync;
 
 pub use agent::Agent;
 pub use axe::axe_findings;
+pub use barcode_video::{camera_showing, ean13};
 pub use broker::{Broker, KafkaMock, NatsServer, Published, RabbitMqServer};
 pub use browser::Browser;
 pub use bucket::Bucket;

@@ -3,9 +3,15 @@
 pub mod cluster_view;
 pub mod heartbeats;
 pub mod lookup;
+pub mod operator_devices;
+pub mod operator_lists;
 pub mod pick_list;
 pub mod session;
+pub mod store_day;
+pub mod store_device;
+pub mod store_mistakes;
 pub mod store_page;
+pub mod store_phone;
 pub mod store_tasks;
 pub mod store_view;
 pub mod unicode_ids;

@@ -51,28 +51,33 @@ async fn backordered_units_show_their_date_and_cannot_be_fulfilled() {
     for text in ["Waiting for goods", "Waiting for 3, expected", "Jun 2999", MARKUP] {
         page.shows(&card(&early), text).await;
     }
-    page.has(&format!("{} button", card(&early)), 0).await;
+    page.has(&format!("{} [data-action=fulfil]", card(&early)), 0).await;
     page.has("#store-screen img", 0).await;
     assert_eq!(axe_findings(&page.browser).await, Vec::<Value>::new());
 
     page.shows(&card(&tea), "Waiting for 1, no delivery date").await;
-    page.click("[aria-label='Fulfil part tea']").await;
-    page.save("fulfilled part of tea").await;
+    page.click("[aria-label='Hand over part tea']").await;
+    page.save("handed over part of tea").await;
     assert_eq!(units(&page, &tea).await, json!([1, 2, 0]));
-    page.has(&format!("{} button", card(&tea)), 0).await;
+    page.has(&format!("{} [data-action=fulfil]", card(&tea)), 0).await;
 
     // The backordered mug is not missing, so it stays on the order.
-    page.click("[aria-label='Short pick mugs']").await;
+    page.short_pick("mugs").await;
     page.shows("dialog", "Units found, of 2").await;
     page.fill("[name=found-0]", "1").await;
+    page.click("[name=empty-0]").await;
     page.click("[name=cancel]").await;
     page.save("missing 1 × MUG").await;
+    assert_eq!(units(&page, &mugs).await, json!([2, 0, 1]));
+    page.click("[aria-label='Hand over part mugs']").await;
+    page.save("handed over part of mugs").await;
     assert_eq!(units(&page, &mugs).await, json!([1, 1, 1]));
+    page.tab("pick").await;
 
     let receive = format!("/transfers/{}/receive", delivery["transferId"].as_str().expect("an id"));
     page.admin.post(&receive, json!({})).await.expect(200);
-    page.click("[aria-label='Fulfil early']").await;
-    page.save("fulfilled early").await;
+    page.click("[aria-label='Hand over early']").await;
+    page.save("handed over early").await;
     assert_eq!(units(&page, &early).await, json!([0, 3, 0]));
     page.assert_nothing_was_forbidden().await;
     page.cluster.audit().await;
@@ -85,7 +90,7 @@ async fn a_fulfillment_is_not_sent_if_its_goods_were_sold_while_the_dialog_was_o
     page.paid_order("second", &[line("S1", "TEA", 1)]).await;
     page.admin.post("/inventory/S1/items/TEA/sale", json!({"qty": 1})).await.expect(200);
     page.open(&page.create_key("floor", &["stock"], &["S1"]).await, PICK).await;
-    page.click("[aria-label='Fulfil first']").await;
+    page.click("[aria-label='Hand over first']").await;
     page.shows("dialog .aside", "short of TEA").await;
     page.has("[data-action=fulfil]", 1).await;
 
@@ -117,8 +122,8 @@ async fn unpaid_picked_and_ready_orders_are_marked() {
     }
     page.has(&format!("{} .tag", card(&elsewhere)), 0).await;
 
-    page.click("[aria-label='Fulfil cash']").await;
+    page.click("[aria-label='Hand over cash']").await;
     page.shows("dialog .aside", "not paid yet").await;
-    page.save("fulfilled cash").await;
+    page.save("handed over cash").await;
     assert_eq!(page.fields(&unpaid, &["status"]).await, json!(["FULFILLED"]));
 }

@@ -23,6 +23,23 @@ pub fn line(store: &str, item: &str, qty: u64) -> Value {
     json!({"storeId": store, "itemId": item, "qty": qty})
 }
 
+/// A script that simulates a barcode scan. The page recognises a scanner by its typing speed, which WebDriver cannot reach under load.
+pub fn scan_script(code: &str) -> String {
+    format!(
+        "const keys = [...{}, 'Enter'].map((key) => new KeyboardEvent('keydown', {{key, bubbles: true, cancelable: true}}));
+        for (const event of keys) {{
+            if (!document.activeElement.dispatchEvent(event)) continue;
+            const field = document.activeElement;
+            if (event.key === 'Enter') field.form?.requestSubmit();
+            else if (typeof field.selectionStart === 'number') {{
+                field.setRangeText(event.key, field.selectionStart, field.selectionEnd, 'end');
+                field.dispatchEvent(new Event('input', {{bubbles: true}}));
+            }}
+        }}",
+        json!(code)
+    )
+}
+
 impl StorePage {
     /// Returns `None` if this machine has no browser. Each row is a store, an item and its opening stock.
     pub async fn start(rows: &[(&str, &str, u64)]) -> Option<Self> {
@@ -105,19 +122,8 @@ impl StorePage {
         self.shows_item(code).await;
     }
 
-    /// Simulates a barcode scan from a script. The page recognises a scanner by its typing speed, which WebDriver cannot reach under
-    /// load.
     pub async fn scan_at_full_speed(&self, code: &str) {
-        let script = format!(
-            "const keys = [...{}, 'Enter'].map((key) => new KeyboardEvent('keydown', {{key, bubbles: true, cancelable: true}}));
-            for (const event of keys) {{
-                if (!document.activeElement.dispatchEvent(event)) continue;
-                if (event.key === 'Enter') document.activeElement.form?.requestSubmit();
-                else document.execCommand('insertText', false, event.key);
-            }}",
-            json!(code)
-        );
-        self.browser.run(&script).await;
+        self.browser.run(&scan_script(code)).await;
     }
 
     pub async fn shows_item(&self, item: &str) {
@@ -126,7 +132,7 @@ impl StorePage {
     }
 
     pub async fn submit(&self) {
-        self.click("dialog [type=submit]").await;
+        self.click("dialog [type=submit]:not([aria-disabled=true])").await;
     }
 
     /// Submits the open dialog, and waits until it has closed with a confirmation that contains `text`.
@@ -134,6 +140,17 @@ impl StorePage {
         self.submit().await;
         self.has("dialog", 0).await;
         self.shows("#store-toast", text).await;
+        self.browser
+            .until("the change is sent", &format!("{}.textContent === 'Live'", element("#store-live")))
+            .await;
+        assert_eq!(self.browser.text("[data-key=refused]").await, "");
+    }
+
+    /// Opens the short pick of the order with this reference.
+    pub async fn short_pick(&self, reference: &str) {
+        self.scan_at_full_speed(reference).await;
+        self.shows(".s-heading h2", reference).await;
+        self.click("[data-action=short-pick]").await;
     }
 
     pub async fn cancel(&self) {

@@ -61,27 +61,32 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     page.open(&key, "#view=store&store=S1&tab=pick").await;
     page.has(".s-cards > li", 4).await;
     assert!(!page.browser.text("#store-screen").await.contains("JAM"));
-    page.click("[aria-label='Fulfil shared']").await;
-    page.save("fulfilled shared").await;
+    page.click("[aria-label='Hand over shared']").await;
+    page.save("handed over shared").await;
     assert_eq!(units(&page, &shared, "S1", "TEA").await, json!([0, 2, 0]));
     assert_eq!(units(&page, &shared, "S2", "JAM").await, json!([1, 0, 0]));
     page.has(".s-cards > li", 3).await;
 
-    page.click("[aria-label='Short pick short']").await;
+    page.short_pick("short").await;
     page.fill("[name=found-0]", "4").await;
     page.submit().await;
     page.shows("dialog .said", "from 0 to 3").await;
     page.fill("[name=found-0]", "1").await;
+    page.click("[name=empty-0]").await;
     page.browser.run(LOSE_NEXT_RESPONSE).await;
-    page.submit().await;
-    page.shows("dialog .said", "not known whether this was saved").await;
-    page.save("missing 2 × MUG").await;
+    page.save("missing 2 × MUG; counted 2 × MUG in place of 10").await;
+    assert_eq!(units(&page, &short, "S1", "MUG").await, json!([3, 0, 0]));
+    page.click("[aria-label='Hand over part short']").await;
+    page.save("handed over part of short").await;
     assert_eq!(units(&page, &short, "S1", "MUG").await, json!([2, 1, 0]));
     assert_eq!(page.fields(MUG, &["onHand", "blocked", "sellable"]).await, json!([1, 1, -2]));
 
-    page.click("[aria-label='Short pick refunded']").await;
+    page.short_pick("refunded").await;
     page.fill("[name=found-0]", "0").await;
     page.click("[name=cancel]").await;
+    page.submit().await;
+    page.shows("dialog .said", "or the cancelled units go back on sale").await;
+    page.click("[name=empty-0]").await;
     page.save("missing 2 × TEA").await;
     assert_eq!(page.fields(&refunded, &["status", "refundDue"]).await, json!(["CANCELLED", true]));
     assert_eq!(page.fields(TEA, &["onHand", "sellable"]).await, json!([0, 0]));
@@ -90,17 +95,20 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     // Without a corrected count, cancelling would put those missing units back on sale.
     let till = page.create_key("till", &["sell"], &["S1"]).await;
     page.open(&till, "#view=store&store=S1&tab=pick").await;
-    page.click("[aria-label='Short pick uncounted']").await;
+    page.short_pick("uncounted").await;
     page.fill("[name=found-0]", "1").await;
     page.shows("dialog .aside", "cannot correct the stock").await;
-    page.has("[name=cancel]", 0).await;
+    page.has("[name=cancel], .s-stack:not([hidden])", 0).await;
     page.save("missing 2 × POT").await;
+    page.click("[aria-label='Hand over part uncounted']").await;
+    page.save("handed over part of uncounted").await;
     assert_eq!(units(&page, &uncounted, "S1", "POT").await, json!([2, 1, 0]));
     assert_eq!(page.fields("/inventory/S1/items/POT", &["sellable"]).await, json!([7]));
 
     // Another client fulfils the order while the dialog is open.
-    page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 fulfilled").await;
-    page.click("[aria-label='Fulfil uncounted']").await;
+    page.tab("pick").await;
+    page.shows(&format!("[data-key='{}']", uncounted.trim_start_matches("/orders/")), "1 handed over").await;
+    page.click("[aria-label='Hand over uncounted']").await;
     page.admin
         .post(&format!("{uncounted}/fulfillments"), json!({"fulfillmentId": "other"}))
         .await
@@ -113,9 +121,11 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     // aside for that order. Before the picker submits, a colleague records the same partial fulfillment.
     let twice = page.paid_order("twice", &[line("S1", "POT", 3)]).await;
     page.paid_order("waiting", &[line("S1", "POT", 2)]).await;
-    page.open(&key, "#view=store&store=S1&tab=pick").await;
-    page.click("[aria-label='Short pick twice']").await;
+    page.open(&key, "#view=store&store=S1&item=POT").await;
+    page.shows("#store-balance [data-key=committed] dd", "5").await;
+    page.short_pick("twice").await;
     page.fill("[name=found-0]", "1").await;
+    page.click("[name=empty-0]").await;
     page.shows("dialog", "Other paid orders have 2").await;
     page.submit().await;
     page.shows("dialog .said", "Enter a whole number").await;
@@ -128,9 +138,10 @@ async fn orders_are_picked_in_full_or_short_and_missing_units_stay_off_sale() {
     page.cancel().await;
 
     // The only mug left is blocked, so the rest of the short order cannot be handed over.
+    page.tab("pick").await;
     let card = format!("[data-key='{}']", short.trim_start_matches("/orders/"));
     page.shows(&card, "Waiting for 2, no delivery date").await;
-    page.has(&format!("{card} button"), 0).await;
+    page.has(&format!("{card} [data-action=fulfil]"), 0).await;
     page.assert_nothing_was_forbidden().await;
     page.cluster.audit().await;
 }
@@ -218,18 +229,11 @@ async fn receive(page: &StorePage) {
     page.save("received 10 × TEA").await;
     assert_eq!(page.fields(TEA, &["onHand", "incoming"]).await, json!([19, 6]));
 
-    // The response to a receipt is lost and the page is reloaded. Opening the same delivery again must offer to retry that request
-    // instead of recording a second receipt.
+    // The response to a partial receipt is lost. The page's retry must not record a second one.
     let from_store = "[aria-label='Receive TEA from S2']";
     page.browser.run(LOSE_NEXT_RESPONSE).await;
     page.click(from_store).await;
     page.fill("[name=qty]", "2").await;
-    page.submit().await;
-    page.shows("dialog .said", "not known whether this was saved").await;
-    page.browser.reload().await;
-    page.shows(".s-banner", "Not confirmed: received 2 × TEA").await;
-    page.click(from_store).await;
-    page.shows("dialog h2", "Was this saved?").await;
     page.save("received 2 × TEA").await;
     page.has(".s-banner", 0).await;
     assert_eq!(page.fields(&transfer, &["received", "inTransit"]).await, json!([2, 4]));
@@ -293,14 +297,19 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
 
     // Each write below would still be valid after the other user's concurrent write. It is refused only because the page sends a
     // precondition on the state that it read.
-    page.click("[data-action=short-pick]").await;
+    page.short_pick("WEB-1").await;
     page.fill("[name=found-0]", "1").await;
+    page.click("[name=empty-0]").await;
+    page.click("[name=cancel]").await;
+    page.submit().await;
+    page.shows("dialog .said", "This removes 19 units").await;
     let first = json!({"fulfillmentId": "first", "lines": [line("S1", "TEA", 1)]});
     lose_race(&page, &format!("{order}/fulfillments"), first).await;
     assert_eq!(units(&page, &order, "S1", "TEA").await, json!([3, 1, 0]));
     assert_eq!(page.fields(TEA, &["onHand"]).await, json!([19]), "the count is refused too");
 
     // Another user moves the order to store S2 and back. Its lines end up the same, and only its hold id changes.
+    page.tab("pick").await;
     page.shows(".s-qty", "3 ×").await;
     page.click("[data-action=fulfil]").await;
     let elsewhere = json!({"storeId": "S2", "itemId": "TEA", "available": 3});
@@ -347,13 +356,13 @@ async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
     page.open(&key, "#view=store&store=S1&tab=pick").await;
     page.click("[data-action=fulfil]").await;
     page.submit().await;
-    page.shows("dialog .said", "Nothing was saved. This would take blocked units of TEA").await;
+    page.shows("dialog .said", "This would take blocked units of TEA").await;
     page.cancel().await;
 
     page.tab("blocked").await;
     page.click("[data-action=write-off]").await;
     page.submit().await;
-    page.shows("dialog .said", "Nothing was saved. The records have fewer units").await;
+    page.shows("dialog .said", "The records have fewer units").await;
     page.cancel().await;
 
     page.click("[data-action=send]").await;
@@ -367,8 +376,6 @@ async fn blocked_units_are_not_fulfilled_and_are_sent_blocked() {
     }
     page.fill("[name=to]", "S2").await;
     page.browser.run(LOSE_NEXT_RESPONSE).await;
-    page.submit().await;
-    page.shows("dialog .said", "not known whether this was saved").await;
     page.save("sent 3 × TEA to S2").await;
     assert_eq!(page.fields(TEA, &["onHand", "blocked"]).await, json!([1, 2]));
 
@@ -397,21 +404,21 @@ async fn a_mistake_is_undone_and_both_views_show_the_reversal_with_its_sign() {
 
     let key = page.create_key("floor", &["stock"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&item=TEA").await;
-    page.has("[data-action=undo]", 2).await;
+    page.has("[data-action=undo]", 3).await;
     page.click("[aria-label^='Undo: Sold']").await;
     page.submit().await;
     page.shows("dialog .said", "Say what the mistake was").await;
     page.fill("[name=reason]", "wrong order").await;
-    page.save("Undone: 20 on hand").await;
+    page.save("20 on hand").await;
     page.shows(".s-movements li", "Sale undone").await;
     page.shows(".s-movements li .s-figure b", "+2").await;
-    page.has("[data-action=undo]", 1).await;
+    page.has("[data-action=undo]", 2).await;
     assert_eq!(units(&page, &order, "S1", "TEA").await, json!([2, 0, 0]));
 
     // A later stock count has already corrected the mistaken receipt, so undoing the receipt must not change the stock on hand.
     page.click("[aria-label^='Undo: Delivery received']").await;
     page.fill("[name=reason]", "never came").await;
-    page.save("Undone: 20 on hand").await;
+    page.save("20 on hand").await;
     page.shows(".s-movements li", "Already in the last count").await;
     page.shows(".s-movements li:nth-child(2)", "Receipt undone").await;
     page.shows(".s-movements li:nth-child(2) .s-figure b", "−5").await;
@@ -440,8 +447,8 @@ async fn below_model_version_7_conflicts_are_detected_by_rereading_and_the_versi
     announce_delivery(&page, "TEA", 6).await;
 
     page.open(ADMIN_KEY, "#view=store&store=S1&tab=pick").await;
-    page.click("[aria-label='Fulfil WEB-1']").await;
-    page.save("fulfilled WEB-1").await;
+    page.click("[aria-label='Hand over WEB-1']").await;
+    page.save("handed over WEB-1").await;
     page.scan("TEA").await;
     page.click("[data-action=receive]").await;
     page.save("received 6 × TEA").await;
@@ -455,7 +462,15 @@ async fn below_model_version_7_conflicts_are_detected_by_rereading_and_the_versi
     page.shows("[data-key=blocks] .s-qty", "2 ×").await;
     page.click("[data-action=write-off]").await;
     page.save("wrote off 2 × TEA").await;
-    page.has("[data-action=undo], [data-action=send]", 0).await;
+    page.has("[data-action=undo], [data-action=undo-last], [data-action=send]", 0).await;
+    for (action, message) in [("waste", "waste of 1"), ("return", "took back 1"), ("delivery", "received 1")]
+    {
+        page.click(&format!("[data-action={action}]")).await;
+        page.save(message).await;
+    }
+    page.click("[data-action=count]").await;
+    page.fill("[name=counted]", "20").await;
+    page.save("20 on hand").await;
     assert_eq!(page.fields("/cluster", &["modelVersion"]).await, json!([6]));
 
     page.admin.post("/cluster/model-version", json!({"to": 7})).await.expect(200);

@@ -30,6 +30,7 @@ async fn the_view_follows_the_key_scope_and_the_url_keeps_the_current_screen() {
     let tabs = [
         ("pick", "WEB-1"),
         ("receive", "Nothing is on"),
+        ("count", "No stocktakes"),
         ("blocked", "Nothing is blocked"),
         ("activity", "TEA"),
     ];
@@ -120,32 +121,31 @@ async fn search_pages_and_filters_and_a_scan_opens_its_item() {
     page.scan_at_full_speed("TEAPOT").await;
     page.shows_item("TEAPOT").await;
     page.scan_at_full_speed("NOTHING").await;
-    page.shows("#store-screen", "No item starts with “NOTHING”").await;
+    page.shows("#store-screen", "No item has a name or code like “NOTHING”").await;
     page.scan_at_full_speed("WEB-7").await;
-    page.shows(".s-cards h3", "WEB-7").await;
+    page.shows(".s-heading h2", "WEB-7").await;
+    page.tab("stock").await;
 
     late_responses_are_dropped(&page).await;
     page.assert_nothing_was_forbidden().await;
 }
 
-/// Holds back the responses to a search and to a scan until a later scan has opened its item.
+/// Holds back the look-up of a code that the page does not know, until a later scan has opened its item.
 async fn late_responses_are_dropped(page: &StorePage) {
     let hold_back = "
         const send = window.fetch;
         window.held = [];
         window.fetch = async (path, options) => {
             const response = await send(path, options);
-            if (!path.includes('5012345')) return response;
+            if (!path.includes('UNKNOWN') || !response.ok) return response;
             const body = await response.json();
             await new Promise((release) => window.held.push(release));
             return {ok: true, json: async () => body};
         };";
     page.browser.run(hold_back).await;
-    page.fill("#store-search", "5012345").await;
-    page.browser.until("the search is held back", "window.held.length > 0").await;
-    let held = page.browser.run("document.activeElement.blur(); return window.held.length;").await;
-    page.scan_at_full_speed("5012345000007").await;
-    page.browser.until("the scan is held back", &format!("window.held.length > {held}")).await;
+    page.scan_at_full_speed("UNKNOWN").await;
+    page.browser.until("the look-up is held back", "window.held.length > 0").await;
+    page.shows("#store-screen", "Looking up UNKNOWN").await;
     page.scan_at_full_speed("TEA").await;
     page.shows_item("TEA").await;
     // The page handles the delayed responses in microtasks, so it has processed all of them by the time the timer fires.
@@ -196,7 +196,7 @@ async fn the_item_screen_shows_a_consistent_balance_and_stays_live_across_a_rest
     page.tab("activity").await;
     page.shows(".s-movements li", "Sold at the till").await;
     page.cluster.nodes[0].kill().await;
-    page.shows("#store-live", "Reconnecting").await;
+    page.shows("#store-live", "Offline").await;
     page.cluster.start_node(0);
     let admin = page.cluster.leader_http().await;
     admin.post("/inventory/S2/items/TEA/sale", json!({"qty": 1, "reference": "elsewhere"})).await.expect(200);
@@ -258,7 +258,9 @@ async fn every_screen_is_accessible_on_a_phone_with_any_id() {
     page.browser.reload().await;
     page.shows("[data-key=elsewhere]", other).await;
     audit(&page, "item").await;
-    for action in ["count", "block", "release", "write-off", "send", "receive", "undo"] {
+    for action in
+        ["count", "block", "release", "write-off", "send", "receive", "undo", "delivery", "waste", "transfer"]
+    {
         audit_sheet(&page, action).await;
     }
     for tab in ["receive", "blocked", "activity", "pick"] {
@@ -266,9 +268,21 @@ async fn every_screen_is_accessible_on_a_phone_with_any_id() {
         page.shows("#store-screen", MARKUP).await;
         audit(&page, tab).await;
     }
+    page.click("[data-action=pick]").await;
+    audit(&page, "order").await;
     for action in ["fulfil", "short-pick"] {
         audit_sheet(&page, action).await;
     }
+    page.tab("count").await;
+    page.click("[data-action=start]").await;
+    page.fill("[name=reference]", MARKUP).await;
+    page.save(MARKUP).await;
+    page.scan_at_full_speed(&item).await;
+    page.shows("#store-tally", &item).await;
+    audit(&page, "counting").await;
+    page.click("[data-open=review]").await;
+    page.shows("#store-lines", "floor").await;
+    audit(&page, "review").await;
     page.click(".s-menu-button").await;
     audit(&page, "menu").await;
     assert_eq!(page.browser.run("return window.hasRun === undefined;").await, true);
@@ -280,6 +294,7 @@ async fn audit_sheet(page: &StorePage, action: &str) {
     page.has("dialog [type=submit]:enabled", 1).await;
     if action == "short-pick" {
         page.fill("[name=found-0]", "1").await;
+        page.click("[name=empty-0]").await;
     }
     audit(page, &format!("{action}-sheet")).await;
     page.cancel().await;
