@@ -82,6 +82,11 @@ fn explain(fault: &TallyFault) -> String {
         }
         TallyFault::Kit(item) => format!("{item} is a kit, so count its components"),
         TallyFault::OutsideScope(item) => format!("the stocktake does not cover {item}"),
+        TallyFault::OtherItem(item) => {
+            format!(
+                "this id belongs to a tally of {item}, so use another id, or a higher revision to correct that tally"
+            )
+        }
         TallyFault::Quantity => format!("it has more than {MAX_TALLY_QTY} units"),
         TallyFault::TooOld => format!(
             "occurredAt is more than {} days before the opening, so check the sender's clock",

@@ -160,7 +160,8 @@ impl Place {
     pub fn is_sales_floor(&self) -> bool {
         let mut name = self.as_str().to_ascii_lowercase();
         name.retain(|c| !matches!(c, ' ' | '-' | '_'));
-        matches!(name.as_str(), "salesfloor" | "shopfloor" | "floor" | "shelf")
+        name == "floor"
+            || ["salesfloor", "shopfloor", "shelf", "aisle"].iter().any(|start| name.starts_with(start))
     }
 }
 
@@ -345,6 +346,8 @@ pub enum TallyFault {
     Kit(ItemId),
     /// The stocktake does not cover the item.
     OutsideScope(ItemId),
+    /// The id belongs to a tally of this other item, and the revision is no higher. Two counters have probably chosen the same id.
+    OtherItem(ItemId),
     /// The tally has more than [`MAX_TALLY_QTY`] units.
     Quantity,
     /// It occurred more than [`STOCKTAKE_RETENTION_MS`] before the opening, so the sender's clock is probably wrong.
@@ -354,6 +357,13 @@ pub enum TallyFault {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn aisles_and_shelves_are_on_the_sales_floor() {
+        let is_on_floor = |name| Place::new(name).unwrap().is_sales_floor();
+        assert!(["SALES_FLOOR", "floor", "Shop floor 2", "Aisle 4", "shelf-B"].into_iter().all(is_on_floor));
+        assert!(!["BACK_ROOM", "Floor 2 stockroom", "back shelf"].into_iter().any(is_on_floor));
+    }
 
     #[test]
     fn a_cursor_survives_its_text_form() {

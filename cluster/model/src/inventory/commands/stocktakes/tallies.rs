@@ -74,6 +74,11 @@ impl Inventory {
             return Ok(None);
         }
         let (item, qty) = self.tallied_units(stocktake, request)?;
+        if let Some((other, _)) =
+            old.filter(|(other, old)| **other != item && old.revision == request.revision)
+        {
+            return Err(TallyFault::OtherItem(other.clone()));
+        }
         let now = self.this_moment();
         let (stated, occurred) = match (old, request.occurred_at) {
             (Some((_, old)), stated) if stated.is_none() || stated == old.stated => {
