@@ -166,7 +166,7 @@ impl Shop {
                 }
             }
             Step::Restart => {
-                self.books.inventory = Inventory::restore(self.books.inventory.freeze().chunks()).unwrap()
+                self.books.inventory = Inventory::restore(self.books.inventory.freeze().chunks()).unwrap();
             }
         }
     }
