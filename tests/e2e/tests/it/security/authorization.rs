@@ -17,6 +17,8 @@ const TRANSFER: [&str; 2] =
 const SUBSCRIPTION: [&str; 2] =
     ["W-01981c50-0000-7000-8000-000000000001", "W-01981c50-0000-7000-8000-000000000002"];
 const GROUP: [&str; 2] = ["first", "second"];
+const STOCKTAKE: [&str; 2] =
+    ["ST-01981c50-0000-7000-8000-000000000001", "ST-01981c50-0000-7000-8000-000000000002"];
 /// The ledger sequence numbers of the receipts that `seed_records` posts in S1 and S2, after it has created three rows.
 const RECEIPT_SEQ: [&str; 2] = ["4", "5"];
 
@@ -43,7 +45,7 @@ fn audit_log_lines(cluster: &Cluster, parts: &[&str]) -> Vec<String> {
     lines.filter(|line| parts.iter().all(|part| line.contains(part))).map(str::to_owned).collect()
 }
 
-/// Creates a row in each of S1, S2 and S3, and a receipt, hold, order, transfer, subscription and group in each of S1 and S2.
+/// Creates a row in each of S1, S2 and S3, and a receipt, hold, order, transfer, stocktake, subscription and group in each of S1 and S2.
 async fn seed_records(admin: &Http) {
     for store in ["S1", "S2", "S3"] {
         let new = json!({"storeId": store, "itemId": "A", "available": 100});
@@ -58,6 +60,10 @@ async fn seed_records(admin: &Http) {
         admin.post("/orders", json!({"orderId": ORDER[store_index], "lines": lines})).await.expect(201);
         let sent = json!({"transferId": TRANSFER[store_index], "itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1});
         admin.post("/transfers", sent).await.expect(201);
+        admin
+            .post("/stocktakes", json!({"stocktakeId": STOCKTAKE[store_index], "storeId": store}))
+            .await
+            .expect(201);
         let mut webhook = body_of("POST", "/subscriptions", store_index);
         webhook["subscriptionId"] = SUBSCRIPTION[store_index].into();
         admin.post("/subscriptions", webhook).await.expect(201);
@@ -76,6 +82,7 @@ fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{holdId}", HOLD[store_index])
         .replace("{orderId}", ORDER[store_index])
         .replace("{transferId}", TRANSFER[store_index])
+        .replace("{stocktakeId}", STOCKTAKE[store_index])
         .replace("{groupId}", GROUP[store_index])
         .replace("{name}", "nobody")
         .replace("{sinkId}", "nothing")
@@ -85,7 +92,8 @@ fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
     // Without a `storeId` parameter, these lists are filtered to the caller's stores instead of returning 403.
-    let is_list = access.method == "GET" && ["/holds", "/orders", "/transfers"].contains(&access.path);
+    let is_list =
+        access.method == "GET" && ["/holds", "/orders", "/transfers", "/stocktakes"].contains(&access.path);
     let names_store = is_list || access.scope == Scope::Parameter;
     let of_store = if names_store { format!("storeId={store}") } else { String::new() };
     // An authorized feed request would stream forever, so it gets an invalid cursor, which is refused only after authorization.
@@ -115,6 +123,9 @@ fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/stores/{storeId}/heartbeat" if method == "POST" => {
             json!({"completeThrough": "2099-01-05T08:00:00Z"})
         }
+        "/stocktakes" => json!({"storeId": store}),
+        "/stocktakes/{stocktakeId}/tallies" => json!([{"tallyId": "t1", "itemId": "A", "qty": 100}]),
+        "/stocktakes/{stocktakeId}/post" => json!({"uncounted": "KEEP"}),
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),
@@ -263,6 +274,23 @@ impl AccessTable<'_> {
                 let scoped = self.http.with_key(Some(&callers.for_role(role).only_s1));
                 let page = scoped.get(access.path).await.expect(200).body;
                 assert_contains(&route, &json!([{"storeId": "S1"}]), &page["stores"]);
+                "–".to_owned()
+            }
+            // So is this one.
+            _ if access.path == "/oversold" => {
+                for store in ["S1", "S2"] {
+                    self.http
+                        .post("/admin/newSKU", json!({"storeId": store, "itemId": "O", "available": 0}))
+                        .await
+                        .expect(201);
+                    self.http
+                        .post(&format!("/inventory/{store}/items/O/sale"), json!({"qty": 1}))
+                        .await
+                        .expect(200);
+                }
+                let scoped = self.http.with_key(Some(&callers.for_role(role).only_s1));
+                let page = scoped.get(access.path).await.expect(200).body;
+                assert_contains(&route, &json!([{"storeId": "S1"}]), &page["rows"]);
                 "–".to_owned()
             }
             _ => self.call(access, Some(&callers.for_role(role).only_s1), 1).await,
