@@ -41,12 +41,14 @@ const QUANTITY: Names = Names {
     tiers: &[
         &[
             "counted count countedqty countedquantity qtycounted quantitycounted countqty physicalcount actual",
-            "actualqty actualquantity tally gezählt",
+            "actualqty actualquantity tally gezählt physical physicalqty physicalquantity found stocktake recount",
         ],
         &["quantity qty menge"],
         &["units"],
     ],
 };
+/// With one of these columns, the quantity may not be the number of single units.
+const PACKAGING: &str = "cases cartons packs uom unitofmeasure";
 const PLACE: Names = Names {
     field: Field::Place,
     exact: "place",
@@ -89,6 +91,8 @@ pub struct CountLine {
     pub qty: u64,
     /// Where they were found, if the line says so.
     pub place: Option<Place>,
+    /// The barcode of a line that also names its item. The caller must check that it stands for one unit of that item.
+    pub other_code: Option<Code>,
 }
 
 /// The result of parsing one record of a count sheet.
@@ -217,8 +221,10 @@ impl CountReader {
             }
             (None, None) => return Err("the line has a quantity, but no item and no barcode".to_owned()),
         };
+        let other_code =
+            code.filter(|_| item.is_some()).and_then(|column| Code::new(source.text(column).trim()).ok());
         let place = place.map(|column| Place::new(source.unescaped(column))).transpose();
-        Ok(CountLine { goods, qty, place: place.map_err(|error| error.to_string())? })
+        Ok(CountLine { goods, qty, other_code, place: place.map_err(|error| error.to_string())? })
     }
 }
 
@@ -249,5 +255,12 @@ fn find_columns(header: &Header) -> Result<CountColumns, String> {
         (item, _) => item,
     };
     let quantity = header.require(&QUANTITY, "counted")?;
+    if let Some(column) = header.position(PACKAGING).filter(|_| !header.is_chosen(Field::Quantity)) {
+        return Err(format!(
+            "the column {} is not read, so cases would be lost or counted as single units; if one column has the whole \
+             quantity, name it with --column quantity=HEADER",
+            quoted(header.name(column))
+        ));
+    }
     Ok(CountColumns { store: header.find(&STORE)?, item, code, quantity, place: header.find(&PLACE)? })
 }

@@ -9,13 +9,15 @@ use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
 use clap::Args;
+use futures_util::TryStreamExt;
 use holdfast_files::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
-use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake};
+use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake, Tally};
 use holdfast_sdk::model::{
-    MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, TallyId, UtcMillis,
+    Code, ItemId, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, StoreId, TallyId,
+    UtcMillis,
 };
-use holdfast_sdk::{Client, Error};
+use holdfast_sdk::{CatalogQuery, Client, Error};
 use serde::Serialize;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -57,6 +59,8 @@ struct SheetLine {
     /// The line as it is written, for the reject file.
     text: String,
     tally: NewTally,
+    /// The barcode beside the line's item.
+    other_code: Option<Code>,
 }
 
 /// The result of loading a sheet, in the shape of `-o json`.
@@ -125,12 +129,12 @@ impl SheetArgs {
         report.reject_file = reject_path.display().to_string();
         let mut ids = TallyIds::new(&report.sheet);
         let (store, bar) = (client.stocktake(id).await?.store_id, out.byte_progress(0, "read"));
-        let mut reader = CountReader::open(file, &self.reading, store, &bar)?;
+        let mut reader = CountReader::open(file, &self.reading, store.clone(), &bar)?;
         let mut rejects = Rejects::create(&reject_path, self.reading.raw)?;
         let lines = read(&mut reader, &mut ids, place, &mut rejects, &mut report);
         bar.finish_and_clear();
         rejects.flush()?;
-        let mut lines = lines?;
+        let mut lines = reject_contradictions(client, store, lines?, &mut rejects).await?;
         out.note(&reader.describe());
         report.detected = reader.detected();
         report.warnings.extend_from_slice(reader.warnings());
@@ -157,6 +161,16 @@ impl SheetArgs {
                 report.sheet,
                 stale.len()
             )));
+        }
+
+        if !stale.is_empty() && rejects.count() > 0 {
+            return Err(Failure::Check(format!(
+                "nothing was changed, because a rejected line may be the replacement of a tally; repair the lines in {}",
+                report.reject_file
+            )));
+        }
+        if occurred_at.is_none() {
+            keep_times(&mut lines, &stale);
         }
 
         let withdrawals = Vec::from_iter(stale.into_values().map(|(item, tally)| {
@@ -221,11 +235,11 @@ fn read(
     let mut lines = Vec::new();
     while let Some((number, outcome)) = reader.next()? {
         match outcome {
-            CountOutcome::Counted(CountLine { goods, qty, place }) => {
+            CountOutcome::Counted(CountLine { goods, qty, place, other_code }) => {
                 let place = place.or_else(|| default_place.cloned());
                 let mut tally = new_tally(ids.assign(&goods, qty, place.as_ref()), goods, qty);
                 (tally.place, tally.occurred_at) = (place, Some(report.occurred_at.clone()));
-                lines.push(SheetLine { number, text: reader.record_text(), tally });
+                lines.push(SheetLine { number, text: reader.record_text(), tally, other_code });
             }
             CountOutcome::Skipped(label) => {
                 report.skipped += 1;
@@ -240,6 +254,52 @@ fn read(
         }
     }
     Ok(lines)
+}
+
+/// Rejects the lines whose barcode is that of a case or of another item, because it is not clear what they count.
+async fn reject_contradictions(
+    client: &Client,
+    store: StoreId,
+    lines: Vec<SheetLine>,
+    rejects: &mut Rejects,
+) -> Result<Vec<SheetLine>, Failure> {
+    if lines.iter().all(|line| line.other_code.is_none()) {
+        return Ok(lines);
+    }
+    let (mut query, mut meanings) = (CatalogQuery::default(), HashMap::new());
+    query.store_id = Some(store);
+    let mut entries = client.catalog_items(&query);
+    while let Some(entry) = entries.try_next().await? {
+        for code in entry.codes {
+            meanings.insert(code.code.key().into_owned(), (entry.item_id.clone(), code.qty.get()));
+        }
+    }
+    let mut usable = Vec::new();
+    for line in lines {
+        match line.other_code.as_ref().and_then(|code| meanings.get(&*code.key())) {
+            Some((item, units)) if *units != 1 || line.tally.item_id.as_ref() != Some(item) => {
+                let reason =
+                    format!("the barcode stands for {units} of {item}; clear either the item or the barcode");
+                rejects.add(line.number, &reason, &line.text)?;
+            }
+            _ => usable.push(line),
+        }
+    }
+    rejects.flush()?;
+    Ok(usable)
+}
+
+/// Gives each new line the time of the tally that it replaces. The file was edited later, and that time would lose the sales in between.
+fn keep_times(lines: &mut [SheetLine], replaced: &BTreeMap<TallyId, (ItemId, Tally)>) {
+    let of_item: HashMap<&ItemId, &String> =
+        replaced.values().map(|(item, tally)| (item, &tally.occurred_at)).collect();
+    let latest = of_item.values().copied().max();
+    for SheetLine { tally, .. } in lines {
+        // Only the cluster knows the item of a barcode.
+        if let Some(time) = tally.item_id.as_ref().map_or(latest, |item| of_item.get(item).copied()) {
+            tally.occurred_at = Some(time.clone());
+        }
+    }
 }
 
 /// Sends the tallies of `lines`, adds those that the cluster refuses to `rejects`, and returns their number.

@@ -90,6 +90,12 @@ impl TallyArgs {
         };
         let stocktake =
             client.add_tallies(self.stocktake, vec![tally]).await.map_err(|error| error.about(&advice))?;
+        // The cluster ignores a tally whose ID has a higher revision, which a generated ID cannot have.
+        if self.id.is_some() && self.stored(client, &tally_id).await?.1.revision > 0 {
+            return Err(Failure::Check(format!(
+                "tally {tally_id} has been corrected, so this one was ignored; use --correct or another --id"
+            )));
+        }
         let tallied = Tallied { tally_id, stocktake };
         out.line(&format!("tally {} is {verb}", tallied.tally_id))?;
         out.print(&tallied, |tallied| review::summary_table(&tallied.stocktake))

@@ -22,7 +22,7 @@ fn read(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
     let mut outcomes = Vec::new();
     while let Some((_, outcome)) = reader.next().unwrap() {
         outcomes.push(match outcome {
-            CountOutcome::Counted(CountLine { goods, qty, place }) => {
+            CountOutcome::Counted(CountLine { goods, qty, place, .. }) => {
                 let place = place.map(|place| place.to_string()).unwrap_or_default();
                 match goods {
                     CountedGoods::Item(item) => format!("item {item}|{qty}|{place}"),

@@ -146,6 +146,44 @@ async fn another_sheet_of_the_same_name_replaces_the_first_only_on_request() {
 }
 
 #[tokio::test]
+async fn a_sheet_is_not_guessed_at_and_a_replaced_line_keeps_its_time() {
+    let shell = shell_with_stocktake().await;
+    let load = format!("stocktake tally {ID} --file sheet.csv");
+    for sheet in ["SKU,Count,Recount\nA,1,2\n", "SKU,Cases,Units\nA,1,2\n", "SKU,Counted,UoM\nA,2,case\n"] {
+        write(&shell, "sheet.csv", sheet);
+        shell.shows(&load, 2, &["--column quantity="]).await;
+    }
+    write(
+        &shell,
+        "sheet.csv",
+        "SKU,Barcode,Qty,Physical Qty\nA,CASE-A,10,2\nB,4006381333931,10,3\nA,4006381333931,10,4\n",
+    );
+    let earlier = minutes_ago(30);
+    shell.shows(&format!("{load} --occurred-at {earlier}"), 1, &["2 lines were rejected"]).await;
+    assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 4]]));
+
+    write(&shell, "sheet.csv", "SKU,Counted\nA,1O\n");
+    shell.shows(&format!("{load} --replace"), 1, &["nothing was changed"]).await;
+    assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 4]]));
+    write(&shell, "sheet.csv", "SKU,Counted\nA,10\n");
+    shell.json(&format!("{load} --replace")).await;
+    let line = shell.json(&format!("stocktake show {ID} --item A")).await["lines"][0].take();
+    assert_eq!((&line["counted"], &line["countedAt"]), (&json!(10), &json!(earlier)));
+}
+
+#[tokio::test]
+async fn a_reused_tally_id_neither_erases_a_tally_nor_is_reported_as_recorded() {
+    let shell = shell_with_stocktake().await;
+    let tally = format!("stocktake tally {ID}");
+    shell.json(&format!("{tally} A 5 --id t1")).await;
+    shell.shows(&format!("{tally} B 7 --id t1"), 1, &["belongs to a tally of A"]).await;
+    shell.json(&format!("{tally} A 4 --correct t1")).await;
+    shell.shows(&format!("{tally} A 9 --id t1"), 1, &["was ignored"]).await;
+    shell.json(&format!("{tally} --withdraw t1")).await;
+    shell.shows(&format!("{tally} A 9 --id t1"), 1, &["withdrawn"]).await;
+}
+
+#[tokio::test]
 async fn zeroing_and_cancelling_say_what_is_lost_and_need_consent() {
     let shell = shell_with_stocktake().await;
     shell.json(&format!("stocktake tally {ID} A 9")).await;
