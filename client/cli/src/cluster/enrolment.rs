@@ -1,5 +1,7 @@
 //! `holdfast key enrol` and `key enrolments`: give a store's device its API key through a link and a QR code.
 
+#![allow(rustdoc::bare_urls, reason = "the doc comments are the help text, which has no links")]
+
 use std::io::{IsTerminal, stdout};
 use std::net::IpAddr;
 

@@ -1,5 +1,7 @@
 //! `holdfast key`: creates, lists and revokes API keys.
 
+#![allow(rustdoc::bare_urls, reason = "the doc comments are the help text, which has no links")]
+
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
