@@ -101,10 +101,10 @@ export function dateTime(timestamp) {
 }
 
 /** @param {Node} node */
-const keyOf = (node) => `${node.nodeName} ${node instanceof Element ? (node.getAttribute("data-key") ?? "") : ""}`;
+const keyOf = (node) => `${node.nodeName} ${node instanceof Element ? (node.getAttribute("data-key") ?? node.getAttribute("data-action") ?? "") : ""}`;
 
 /**
- * Makes the children of `parent` equal to `children`, reusing each node that has the same name and `data-key`.
+ * Makes the children of `parent` equal to `children`, reusing each node that has the same name and `data-key`, or else `data-action`.
  * @param {Element} parent
  * @param {Child[]} children
  */

@@ -16,6 +16,7 @@
  * @property {(context: Context) => Promise<unknown>} [refresh] Reads what the screen shows from the cluster.
  * @property {(movement: import("./store-api.js").Movement, route: Route) => boolean} [follows] Whether a movement calls for a refresh.
  * @property {(context: Context, scan: Scan) => void} [scan] Takes scans of items, which otherwise open the item.
+ * @property {(context: Context, text: string) => boolean} [enter] Is offered typed text that ends with Enter, and tells whether it took it.
  * @property {() => void} [deselect] Forgets the item that input applies to, once the user has turned to something else.
  */
 

@@ -23,6 +23,7 @@ import { Scans } from "./store-scans.js";
 import { searchForm } from "./store-search.js";
 import { reviewScreen, stocktakesScreen } from "./store-stocktakes.js";
 import { POLL_MS, startFailure, startSync } from "./store-sync.js";
+import { guardTaps, trackShifts } from "./store-taps.js";
 import { hideToast, notify, toast } from "./store-toast.js";
 
 /**
@@ -118,6 +119,7 @@ class StoreView {
   }
 
   #listen() {
+    guardTaps();
     /** @type {(name: string, handler: (detail: any) => void) => void} */
     const on = (name, handler) => document.addEventListener(name, (event) => handler(/** @type {CustomEvent} */ (event).detail));
     on("store-navigate", (detail) => this.#arrive(detail));
@@ -140,6 +142,8 @@ class StoreView {
   #onCode(code, isScan) {
     this.#suggestFor = "";
     if (screenOf(this.#route).scan) this.search.reset("");
+    const { screen, context } = this.#current();
+    if (!isScan && this.scans.lookingUp === null && screen.enter?.(context, code)) return this.#drawSoon();
     this.scans.add(code, isScan);
     if (!screenOf(this.#route).scan) this.camera.close();
   }
@@ -186,10 +190,12 @@ class StoreView {
   #draw() {
     const code = this.scans.lookingUp;
     const subject = JSON.stringify([this.#route.tab, subjectOf(this.#route), code, this.#suggestFor !== ""]);
-    if (subject !== this.#drawnFor) this.#screen.replaceChildren();
-    this.#drawnFor = subject;
-    patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, "Looking up ", userText(code), "…")]);
-    this.#drawStatus();
+    trackShifts(() => {
+      if (subject !== this.#drawnFor) this.#screen.replaceChildren();
+      this.#drawnFor = subject;
+      patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, "Looking up ", userText(code), "…")]);
+      this.#drawStatus();
+    });
   }
 
   #content() {

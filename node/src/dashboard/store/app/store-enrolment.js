@@ -96,14 +96,19 @@ function codeForm() {
   return form;
 }
 
+/** Follows an enrolment in another tab. */
+const reloadOnceEnrolled = () => addEventListener("storage", () => device() && !device()?.isRevoked && location.reload());
+
 /** What an installed page without a key shows. */
 export function showWelcome() {
+  reloadOnceEnrolled();
   const signIn = /** @type {HTMLElement} */ (document.getElementById("sign"));
   document.querySelector("dialog")?.close();
   show("Enrol this device", h("p", {}, "Ask an administrator for this device's QR code."), codeForm(), button("Sign in with a key", () => signIn.click(), { class: "s-secondary" }));
 }
 
 export async function showRevoked() {
+  reloadOnceEnrolled();
   const enrolled = /** @type {import("./key.js").Device} */ (device());
   const unsent = (await storedEntries()).filter((entry) => entry.isFromDevice && !entry.refusal).length;
   function signIn() {

@@ -20,12 +20,12 @@ import { request } from "./store-connection.js";
  * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
- *   alreadyCounted?: boolean }} Movement
+ *   alreadyCounted?: boolean, holdId?: string }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
- * @typedef {{ itemId: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
+ * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
  *   tallies: Tally[] }} StocktakeLine
  */
 

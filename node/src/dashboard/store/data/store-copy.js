@@ -34,6 +34,8 @@ export const copy = {
   lists: {},
   /** @type {Record<string, Map<string, StocktakeLine>>} By stocktake and item. */
   tallies: {},
+  /** @type {Record<string, Map<string, string>>} For each stocktake that was opened with a list of items, their names by id. */
+  scopes: {},
   /** What the user has entered, and the cluster does not keep. */
   notes: { place: "SALES_FLOOR", destinations: /** @type {string[]} */ ([]), picks: /** @type {Record<string, Map<string, number>>} */ ({}) },
 };
@@ -62,7 +64,7 @@ export const redraw = () => void document.dispatchEvent(new CustomEvent("store-c
 export async function openCopy(caller, store) {
   copy.store = store;
   scope = JSON.stringify([caller.name, store]);
-  const parts = ["rows", "catalog", "status", "lists", "tallies", "notes"];
+  const parts = ["rows", "catalog", "status", "lists", "tallies", "scopes", "notes"];
   const values = await Promise.all(parts.map((part) => load("copy", scope + part).catch(() => undefined)));
   const { status, ...stored } = Object.fromEntries(parts.map((part, index) => [part, values[index]]).filter(([, value]) => value));
   Object.assign(copy, stored);

@@ -8,14 +8,16 @@ import { isDevice } from "./key.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { connectionChange, isOnline, isOutage, isTransient, request, sleep } from "./store-connection.js";
 import { absorb, copy, putRows, redraw } from "./store-copy.js";
+import { inverseOf } from "./store-inverse.js";
 import { load, update } from "./store-storage.js";
-import { randomId, refusalText } from "./store-write.js";
+import { randomId, refusalText, replacingBody } from "./store-write.js";
 
 /**
- * `attempts` counts those that may have been applied, of which `sentBy` made the first at `sentAt`.
+ * `attempts` counts those that may have been applied, of which `sentBy` made the first at `sentAt`. An entry with `isUndone` is
+ * replaced by its inverse once the cluster has confirmed it.
  * @typedef {import("./store-write.js").Write} Write
  * @typedef {Write & { id: string, store: string, owner: string | null, isFromDevice: boolean, createdAt: number, attempts: number,
- *   sentAt?: number, sentBy?: string | null, refusal?: string }} Entry
+ *   sentAt?: number, sentBy?: string | null, refusal?: string, isUndone?: boolean }} Entry
  * @typedef {{ state: "saved", response: any } | { state: "refused", message: string }} Outcome
  * @typedef {{ id: string, stored: Promise<unknown>, outcome: Promise<Outcome> }} Ticket
  */
@@ -102,7 +104,7 @@ export function enqueue(write) {
   function append(entries) {
     const last = entries.at(-1);
     const isReplaced = write.slot && last?.slot === write.slot && last.attempts === 0 && !last.refusal && isOwn(last);
-    return [...(isReplaced ? entries.slice(0, -1) : entries), entry];
+    return isReplaced ? [...entries.slice(0, -1), { ...entry, body: replacingBody(last, write) }] : [...entries, entry];
   }
   async function keep() {
     if (stored.length >= MAX_ENTRIES) throw new Error(`This device already holds ${MAX_ENTRIES} changes. Connect it, and dismiss the refused ones.`);
@@ -127,17 +129,31 @@ export const discard = (ids) => changeEach(ids, () => null).then(publish);
 export const adopt = (ids) => changeEach(ids, (entry) => ({ ...entry, owner: caller.name })).then(publish);
 
 /**
- * Removes a write unless it may have been applied, and tells whether it did.
+ * Removes a write that cannot have been applied, and marks one whose outcome is unknown to be undone.
  * @param {string} id
  */
 export async function withdraw(id) {
-  let isRemoved = false;
+  let state = /** @type {"removed" | "marked" | "settled"} */ ("settled");
   await changeEach([id], (entry) => {
-    isRemoved = entry.attempts === 0;
-    return isRemoved ? null : entry;
+    if (entry.refusal) return entry;
+    state = entry.attempts === 0 ? "removed" : "marked";
+    return state === "removed" ? null : { ...entry, isUndone: true };
   });
+  if (state !== "marked") listeners.delete(undoId(id));
   publish();
-  return isRemoved;
+  return state;
+}
+
+/** @param {string} id */
+const undoId = (id) => `${id}-undo`;
+
+/** @type {(id: string) => Promise<Outcome>} The outcome of a write's inverse, if `withdraw` then marks the write. */
+export const undoOutcome = (id) => new Promise((resolve) => listeners.set(undoId(id), resolve));
+
+/** @type {(entry: Entry, response: any) => Entry} */
+function undoEntry(entry, response) {
+  const { id, store, owner, isFromDevice } = entry;
+  return { ...inverseOf(entry, response), id: undoId(id), store, owner, isFromDevice, createdAt: nodeTimeMs(), attempts: 0 };
 }
 
 /** A page that is about to unload waits for this. An attempt whose result is not stored counts as one that may have been applied. */
@@ -189,7 +205,7 @@ async function sendOldest() {
   // Only the last revision of a tally is sent.
   const content = head.effects?.tally
     ? { body: [...new Map(group.map(({ body }) => [body.tallyId, body])).values()] }
-    : { body: head.body, headers: { "idempotency-key": head.key ?? head.id } };
+    : { body: head.body, headers: { "idempotency-key": head.id } };
   let response;
   try {
     response = await request(head.path, { method: "POST", patienceMs: TIMEOUT_MS, ...content });
@@ -221,7 +237,8 @@ async function settle(entries, outcome) {
   const settled = [];
   await changeEach(entries.map(({ id }) => id), (entry) => {
     settled.push(entry);
-    return outcome.state === "saved" ? null : { ...entry, refusal: outcome.message };
+    if (outcome.state === "refused") return { ...entry, refusal: outcome.message };
+    return entry.isUndone ? undoEntry(entry, outcome.response) : null;
   });
   announce(settled, outcome);
   otherTabs.postMessage({ entries: settled, outcome });

@@ -51,11 +51,15 @@ export async function readList(name) {
   if (startedAt < (readAt.get(name) ?? 0)) return;
   readAt.set(name, startedAt);
   putList(name, items, startedAt);
-  if (name === "stocktakes") prune("tallies", copy.tallies, copy.lists.stocktakes?.map(({ stocktakeId }) => stocktakeId));
+  if (name === "stocktakes") {
+    const ids = copy.lists.stocktakes?.map(({ stocktakeId }) => stocktakeId);
+    prune("tallies", copy.tallies, ids);
+    prune("scopes", copy.scopes, ids);
+  }
   if (name === "orders") prune("notes", copy.notes.picks, copy.lists.orders?.map(({ orderId }) => orderId));
 }
 
-/** @type {(part: "tallies" | "notes", byId: Record<string, unknown>, ids?: string[]) => void} */
+/** @type {(part: "tallies" | "scopes" | "notes", byId: Record<string, unknown>, ids?: string[]) => void} */
 function prune(part, byId, ids = []) {
   for (const id of Object.keys(byId).filter((known) => !ids.includes(known))) {
     delete byId[id];

@@ -15,15 +15,15 @@ import { hasShopFloorFeatures } from "./store-copy.js";
  * @property {Record<string, string>} [refusals] Words for the error codes that have a particular meaning for this write.
  * @property {boolean} [hasOwnIds] Whether its ids make a retry safe after the idempotency key has expired, or with another API key.
  * @property {string} [slot] A write replaces the one before it if that has the same slot and was never sent.
- * @property {object[]} [picksBefore] The lines of the pick that undoes this write's.
- * @property {string} [key] The idempotency key, if it is not random.
+ * @property {boolean} [isPacked] Whether the units that it hands over were picked, as they are again after an undo.
+ * @property {boolean} [isByLine] Whether it has one command for each of `items`, so that a refusal can name its lines.
  */
 
-/** @typedef {{ code: string, detail: string, tallyId?: string, lines?: { itemId: string }[], failures?: Refusal[] }} Refusal */
+/** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
+/** @typedef {{ code: string, detail: string, index?: number, tallyId?: string, lines?: { itemId: string }[], failures?: Refusal[] }} Refusal */
 
 export const CHANGED = "Somebody has changed this in the meantime. Look at it again.";
 export const FEWER_IN_RECORDS = "The records have fewer units in the store. Write off fewer, or release the units if they were already gone at the last count.";
-const UNDONE = "Somebody has already undone this.";
 /** @type {Record<string, string>} */
 const REFUSALS = {
   record_changed: CHANGED,
@@ -39,8 +39,7 @@ const REFUSALS = {
   cursor_compacted: "The count was made too long ago. Count again.",
   below_zero: FEWER_IN_RECORDS,
   sku_exists: "Somebody has added this item to the store in the meantime. Enter this again.",
-  already_reversed: UNDONE,
-  idempotency_key_reused: UNDONE,
+  already_reversed: "Somebody has already undone this.",
   stocktake_closed: "The stocktake has already been posted or cancelled.",
   stocktake_limit: "The store has too many open stocktakes, or this one is full. Post or cancel one first.",
 };
@@ -74,14 +73,29 @@ export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {})
 /** Makes a command a fact of this moment, which is booked correctly however late it arrives. An older cluster cannot date commands. */
 export const dated = () => (hasShopFloorFeatures() ? { occurredAt: now() } : {});
 
+/**
+ * The body of a write that replaces an unsent one in its slot. The cluster never sees the earlier pick, so its conditions carry over.
+ * @type {(earlier: Write, later: Write) => any}
+ */
+export function replacingBody(earlier, { body }) {
+  const pick = body.commands?.[0];
+  if (pick?.op !== "pickOrder") return body;
+  const [{ lines: before, ifHoldId }] = earlier.body.commands;
+  const lines = pick.lines.map((/** @type {Units} */ line, /** @type {number} */ at) => ({ ...line, ifPicked: before[at].ifPicked }));
+  return batch({ ...pick, lines, ifHoldId }).body;
+}
+
 /** @param {string[]} items */
 export const takesBlockedUnits = (items) =>
   `This would take blocked units of ${items.map(nameOf).join(", ") || "an item"}, which must not be sold. If they are fine, release them first. If you have others, count the shelf.`;
 
 /** @type {(error: import("./api.js").Failed & { problem?: Refusal }, write: Write) => string} */
-export function refusalText({ code, message, problem }, { refusals }) {
+export function refusalText({ code, message, problem }, { refusals, isByLine, items = [] }) {
   const cause = problem?.failures?.[0];
   const refusal = cause ?? problem;
   if (refusal?.code === "stock_blocked") return takesBlockedUnits(refusal.lines?.map((line) => line.itemId) ?? []);
-  return { ...REFUSALS, ...refusals }[cause?.code ?? code] ?? cause?.detail ?? message;
+  const text = { ...REFUSALS, ...refusals }[cause?.code ?? code] ?? cause?.detail ?? message;
+  const names = isByLine ? (problem?.failures ?? []).map(({ index = 0 }) => nameOf(items[index])) : [];
+  if (names.length === 0) return text;
+  return `${text} This concerns ${names.join("; ")}.${names.length < items.length ? " The other lines were not booked either: open the delivery and enter them again." : ""}`;
 }

@@ -5,8 +5,7 @@ import { h, number } from "./dom.js";
 import { badge, button, dateTime, emptyState, heading, itemLink, loading, signed, userText } from "./store-dom.js";
 import { readBacklog, recentMovements } from "./store-feed.js";
 import { WASTE } from "./store-outgoing.js";
-import { undoMovement } from "./store-tasks.js";
-import { COUNT_UNDO, undoReference } from "./store-undo.js";
+import { undoMovement } from "./store-reversal.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
 
@@ -53,11 +52,11 @@ const REVERSALS = {
 };
 
 /** @param {Movement} movement */
-function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason, reference }) {
+function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
   if (alreadyCounted) return { label: "Already in the last count", factor };
   if (kind === "ADJUSTED" && reason?.startsWith(WASTE)) return { label: "Waste", factor };
-  if (kind === "ADJUSTED" && reference?.startsWith(COUNT_UNDO)) return { label: "Count undone", factor };
+  if (reversedKind === "COUNTED") return { label: "Count undone", factor };
   if (reversedKind === "RECEIVED" && orderId) return { label: "Return undone", factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
   if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: "Returned by a customer", factor };
@@ -70,20 +69,19 @@ function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounte
  */
 export function movementList(movements, { store, mayUndo }) {
   const reversed = new Set(movements.map((movement) => movement.reversesSeq));
-  const references = new Set(movements.map((movement) => movement.reference));
-  // A count replaces all earlier ones, so only the latest can be undone.
-  const lastCount = movements.find(({ kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted);
+  // A count replaces all earlier ones, so only the latest that stands can be undone.
+  const lastCount = movements.find(({ seq, kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted && !reversed.has(seq));
   /** @param {Movement} movement */
   function entry(movement) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
     const amount = factor === 0 ? (movement.qty === 0 ? "" : number(Math.abs(movement.qty))) : signed(change || 0);
     const details = [movement.actor && `by ${movement.actor}`, movement.reason?.replace(WASTE, ""), movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
-    const isReversed = reversed.has(movement.seq) || references.has(undoReference(movement));
+    const isReversed = reversed.has(movement.seq);
     const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
     const undo =
-      mayUndo && !isReversed && (movement.kind in REVERSALS || (movement === lastCount && change !== 0))
-        ? button("Undo", () => undoMovement(movement, description), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
+      mayUndo && !isReversed && (movement.kind in REVERSALS || movement === lastCount)
+        ? button("Undo", () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
         : null;
     return h(
       "li",

@@ -29,7 +29,7 @@ export const pendingScreen = {
     function section(key, title, intro, entries, control, all = false) {
       /** @param {Entry} entry */
       function item(entry) {
-        const details = [dateTime(entry.createdAt), entry.store !== route.store && entry.store, key === "foreign" && entry.owner].filter(Boolean).join(" · ");
+        const details = [dateTime(entry.createdAt), entry.isUndone && "to be undone", entry.store !== route.store && entry.store, key === "foreign" && entry.owner].filter(Boolean).join(" · ");
         const text = h("div", {}, h("span", { class: "s-label" }, userText(sentence(entry))), entry.refusal && h("p", { class: "s-refusal" }, entry.refusal), h("small", {}, userText(details)));
         return h("li", { class: "s-row", "data-key": entry.id }, text, control(entry));
       }

@@ -5,7 +5,7 @@ import { count, h, number } from "./dom.js";
 import { openLines, unitsInStore } from "./store-api.js";
 import { isKit, nameOf } from "./store-catalog.js";
 import { copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
-import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, userText } from "./store-dom.js";
+import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
 import { handOver, isUnpaid, markReady, mayPick, openUnits, orderName, picked, readySince, setPicked, shortPick, substitute, unitsToHandOver } from "./store-picking.js";
 import { orders } from "./store-records.js";
 import { address, navigate } from "./store-route.js";
@@ -162,6 +162,7 @@ export const orderScreen = {
       heading(userText(orderName(order)), `${number(have)} of ${count(openUnits(lines), "unit", "units")} picked`),
       h("div", { class: "s-progress", "data-key": "progress" }, badges(order), mayScan && have === 0 && h("p", { class: "s-hint" }, "Scan each unit as you pick it.")),
       h("ul", { class: "s-cards", id: "store-lines" }, lines.map((line) => checkedLine(order, line, mayScan))),
+      mayScan && isComplete && !readySince(order) && notice("Press Mark ready. Until then, other phones show the last unit as not picked."),
       mayPick(caller) && h("div", { class: "s-dock", "data-key": "dock" }, actions(handOverButton(order), first)),
     ];
   },

@@ -4,8 +4,9 @@
 import { count, h, number } from "./dom.js";
 import { hasRole, listStocktakeLines, recover } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
+import { isOnline } from "./store-connection.js";
 import { copy, hasShopFloorFeatures, putStocktakeLines } from "./store-copy.js";
-import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, signed, userText } from "./store-dom.js";
+import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, signed, userText } from "./store-dom.js";
 import { stocktakeLines, stocktakes } from "./store-records.js";
 import { cancelStocktake, difference, placeName, postStocktake, saveTally, startStocktake, stocktakeName, total } from "./store-stocktaking.js";
 import { readList } from "./store-sync.js";
@@ -77,7 +78,7 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
     return h("li", { "data-key": tally.tallyId }, h("small", {}, userText(text), tally.by ? [" · ", userText(tally.by)] : null), mayChange && button("Remove", remove, attributes));
   }
   const marks = [
-    isLarge && badge("Large difference", "bad"),
+    isLarge && (mayChange && change < 0 && !isOnline() ? badge("May be incomplete", "warn") : badge("Large difference", "bad")),
     moved ? badge(`${signed(moved)} moved while counting`, "warn") : null,
     result === "SUPERSEDED" && badge("Counted again since"),
     result === "FAILED" && badge("Not booked: count it again", "bad"),
@@ -93,7 +94,7 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
 
 /** @type {import("./store-route.js").Screen} */
 export const reviewScreen = {
-  follows: ({ kind }) => kind === "COUNTED",
+  follows: ({ kind, reversedKind }) => (reversedKind ?? kind) === "COUNTED",
 
   /** Reads every line that needs attention, and as many of the others as are shown. */
   async refresh({ route: { stocktake: stocktakeId, shown } }) {
@@ -122,6 +123,7 @@ export const reviewScreen = {
       back,
       heading(userText(stocktakeName(stocktake)), statusBadge(stocktake)),
       h("p", { class: "s-hint", id: "store-totals" }, `${countedText(stocktake)}, of which ${number(differing)} ${differing === 1 ? "differs" : "differ"} from the records. The largest differences come first.`),
+      stocktake.status === "OPEN" && !isOnline() && notice("Without a connection, tallies from other phones may be missing. Do not count an item again because it looks short: tallies add up."),
       mayChange &&
         actions(
           linkButton("Count more", { store, tab: "count", stocktake: stocktakeId }, { class: "s-secondary", "data-action": "join" }),

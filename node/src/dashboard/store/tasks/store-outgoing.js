@@ -32,7 +32,7 @@ const SHIPMENT_REFUSALS = {
 };
 
 /** @type {(row: Row, qty: number) => string | null} */
-const beyondAvailable = ({ available, itemId }, qty) =>
+export const beyondAvailable = ({ available, itemId }, qty) =>
   qty > available ? `The records have only ${units(Math.max(0, available), itemId)} that are not ordered or blocked, and this takes ${number(qty)}.` : null;
 
 /** @type {(row: Row, scanned: number) => void} */

@@ -9,6 +9,7 @@ import { changed, copy, hasShopFloorFeatures } from "./store-copy.js";
 import { itemName, notice, userText } from "./store-dom.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
 import { enqueue, waiting } from "./store-outbox.js";
+import { beyondAvailable } from "./store-outgoing.js";
 import { openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
 import { notify, rejectScan } from "./store-toast.js";
@@ -19,6 +20,8 @@ import { batch, conditions, dated, randomId, recordId, takesBlockedUnits } from 
  * @typedef {import("./store-api.js").Line} Line
  * @typedef {import("./store-api.js").Caller} Caller
  */
+
+const PICK_REFUSALS = { record_changed: "Somebody else has picked or changed this order in the meantime. Compare what is packed with the order, and scan what is not recorded." };
 
 /** @param {Order} order */
 export const orderName = (order) => order.reference || `Order ${tail(order.orderId)}`;
@@ -36,13 +39,24 @@ export const readySince = (order) => order.ready?.find(({ storeId }) => storeId 
 export const mayPick = (caller) => hasRole(caller, "stock") || hasRole(caller, "sell");
 
 /**
- * The picked units of a line, including those that only this device knows of: see `setPicked`.
+ * The picked units of a line, including the last one, which only this device knows of: see `setPicked`. That unit lapses if the picks
+ * before it are refused or changed.
  * @type {(order: Order, line: Line) => number}
  */
-export const picked = (order, line) => Math.min(line.reserved, Math.max(line.picked ?? 0, copy.notes.picks[order.orderId]?.get(line.itemId) ?? 0));
+export function picked(order, line) {
+  const recorded = line.picked ?? 0;
+  const hasDraft = copy.notes.picks[order.orderId]?.get(line.itemId) === recorded + 1;
+  return Math.min(line.reserved, recorded + Number(hasDraft));
+}
 
 /** @type {(line: Line, qty: number) => { storeId: string, itemId: string, qty: number }} */
 const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
+
+/**
+ * A pick states a total, so it must be refused if another phone has changed the total that it builds on.
+ * @type {(line: Line, qty: number) => import("./store-write.js").Units & { ifPicked: number }}
+ */
+const pickLine = (line, qty) => ({ ...part(line, qty), ifPicked: line.picked ?? 0 });
 
 /**
  * A line for `hasOpenUnits`, which then asks for the goods of only `qty` units.
@@ -74,7 +88,24 @@ function forgetDraft(order) {
 }
 
 /**
- * Records the total that is picked of a line. The cluster announces an order as ready once all of it is picked, so the pick that would
+ * Resolves to whether the pick is stored. A picker looks at the goods, so a refusal also sounds.
+ * @type {(order: Order, write: import("./store-write.js").Write) => Promise<boolean>}
+ */
+async function savePick(order, write) {
+  forgetDraft(order);
+  const { stored, outcome } = enqueue({ ...write, refusals: PICK_REFUSALS });
+  outcome.then((result) => result.state === "refused" && rejectScan(`Refused: ${write.summary}. ${result.message}`));
+  try {
+    await stored;
+    return true;
+  } catch (error) {
+    rejectScan(`Nothing was saved. ${/** @type {Error} */ (error).message}`);
+    return false;
+  }
+}
+
+/**
+ * Records the total that is picked of a line. The cluster announces an order as ready once all of it is picked, so the unit that would
  * complete it stays on the device until `markReady`.
  * @type {(order: Order, line: Line, qty: number) => void}
  */
@@ -82,30 +113,27 @@ export function setPicked(order, line, qty) {
   const own = openLines(order, copy.store);
   const total = (/** @type {Line} */ other) => (other === line ? qty : picked(order, other));
   if (own.every((other) => total(other) === other.reserved)) {
+    if (qty - 1 > (line.picked ?? 0)) setPicked(order, line, qty - 1);
     (copy.notes.picks[order.orderId] ??= new Map()).set(line.itemId, qty);
     return changed("notes");
   }
-  const lines = own.filter((other) => other === line || total(other) !== (other.picked ?? 0)).map((other) => part(other, total(other)));
+  const lines = own.filter((other) => other === line || total(other) !== (other.picked ?? 0)).map((other) => pickLine(other, total(other)));
   const write = {
     ...batch(pickCommand(order, lines)),
     effects: { orders: [withLines(order, (other) => ({ picked: total(other) }))] },
     summary: `picked ${units(qty, line.itemId)} for ${orderName(order)}`,
     slot: `${order.orderId} ${JSON.stringify(lines.map(({ itemId }) => itemId))}`,
   };
-  forgetDraft(order);
-  enqueue(write).stored.catch((error) => rejectScan(`Nothing was saved. ${error.message}`));
+  savePick(order, write);
 }
 
 /** @param {Order} order */
-export function markReady(order) {
-  const lines = openLines(order, copy.store).map((line) => part(line, line.reserved));
+export async function markReady(order) {
+  const lines = openLines(order, copy.store).map((line) => pickLine(line, line.reserved));
   const effects = { orders: [withLines(order, (line) => ({ picked: line.reserved }))] };
   const summary = `marked ${orderName(order)} as ready`;
-  forgetDraft(order);
-  enqueue({ ...batch(pickCommand(order, lines)), effects, summary }).stored.then(
-    () => notify(`Marked ${orderName(order)} as ready. Hand it over when it is collected.`, "good"),
-    (error) => notify(`Nothing was saved. ${error.message}`, "bad"),
-  );
+  const isStored = await savePick(order, { ...batch(pickCommand(order, lines)), effects, summary });
+  if (isStored) notify(`Marked ${orderName(order)} as ready. Hand it over when it is collected.`, "good");
 }
 
 /**
@@ -148,6 +176,7 @@ export function handOver(order) {
       summary: `handed over ${isPart ? "part of " : ""}${orderName(order)}`,
       items,
       hasOwnIds: true,
+      isPacked: isPicked,
     };
   }
   const form = () => ({
@@ -165,6 +194,16 @@ export function handOver(order) {
 }
 
 /**
+ * The units of an item that this device has handed over, and that its row still includes.
+ * @param {string} item
+ */
+function unsentHandOvers(item) {
+  const commands = waiting().flatMap(({ body, isUndone }) => (isUndone ? [] : (body.commands ?? [])));
+  const lines = commands.flatMap((command) => (command.op === "fulfilOrder" ? command.lines : []));
+  return lines.reduce((sum, { storeId, itemId, qty }) => sum + (storeId === copy.store && itemId === item ? qty : 0), 0);
+}
+
+/**
  * The offer to count an item of which a picker found too few. It is off until the picker says that the store has no more.
  * @param {Line} line
  * @param {number} index
@@ -172,7 +211,9 @@ export function handOver(order) {
  */
 function emptyShelfFields({ itemId, reserved }, index, found) {
   const startedAt = now();
-  const { onHand = 0, committed = 0, blocked = 0 } = copy.rows.get(itemId) ?? {};
+  const row = copy.rows.get(itemId) ?? { onHand: 0, committed: 0, blocked: 0 };
+  const gone = unsentHandOvers(itemId);
+  const [onHand, committed, blocked] = [row.onHand - gone, row.committed - gone, row.blocked];
   const isEmpty = checkboxField(`empty-${index}`, `There are no more to sell. Correct the stock, which shows ${number(onHand)}.`);
   // The picker may have some of these at hand, so no default is safe.
   const forOthers = committed - reserved;
@@ -219,7 +260,7 @@ export function shortPick(caller, order) {
     const cancel = checkboxField("cancel", isUnpaid(order) ? "Cancel the missing units" : "Cancel the missing units and refund the customer");
 
     function write() {
-      const picks = entries.map(({ line, found }) => part(line, found.read()));
+      const picks = entries.map(({ line, found }) => pickLine(line, found.read()));
       const short = entries.filter((entry) => entry.missing() > 0);
       const firstInput = entries[0].found.input;
       if (short.length === 0) throw new InvalidInput("Lower the number for each item that is short.", firstInput);
@@ -241,7 +282,6 @@ export function shortPick(caller, order) {
         effects: { orders: [withLines(order, after)] },
         summary: [missingText, ...short.map(({ shelf }) => shelf.summary())].filter(Boolean).join("; "),
         items: short.map(({ line }) => line.itemId),
-        picksBefore: lines.map((line) => part(line, line.picked ?? 0)),
       };
     }
 
@@ -283,15 +323,15 @@ export function substitute(caller, order, line, itemId) {
       });
       const edited = { ...order, holdId, lines, ready: [] };
       const own = openLines(edited, storeId);
-      // As in `setPicked`, the pick that completes the order waits for the picker to mark it as ready.
+      // As in `setPicked`, the unit that completes the order waits for the picker to mark it as ready.
       const draft = own.every((other) => other.picked === other.reserved) ? own.find((other) => other.itemId === itemId) : undefined;
       pendingDraft = draft?.picked;
-      if (draft) draft.picked = draft.reserved - qty.read();
+      if (draft) draft.picked = draft.reserved - 1;
       // The goods are in the picker's hands, whatever the records say.
       const restated = lines.filter(({ reserved }) => reserved > 0).map((other) => ({ ...part(other, other.reserved), force: (mayCount && other.storeId === storeId) || undefined }));
       const edit = { op: "replaceOrderLines", orderId: order.orderId, editId: randomId(), holdId, lines: restated, reason: "substitute", ifHoldId: order.holdId };
       // An edit restates the open units and takes no `ifOpenQty`. This pick refuses it if picked units have been handed over since.
-      const stillOpen = pickCommand(order, openLines(order, storeId).map((other) => part(other, picked(order, other))));
+      const stillOpen = pickCommand(order, openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)));
       return {
         ...batch(stillOpen, edit, shelf.command(), pickCommand(edited, own.map((other) => part(other, other.picked ?? 0)))),
         effects: { orders: [edited] },
@@ -303,11 +343,16 @@ export function substitute(caller, order, line, itemId) {
       copy.notes.picks[order.orderId] = new Map(pendingDraft ? [[itemId, pendingDraft]] : []);
       changed("notes");
     }
+    function unavailable() {
+      const row = copy.rows.get(itemId);
+      const shortage = row && beyondAvailable(row, qty.read());
+      return shortage && `${shortage} Do not take units that are set aside. If the records are wrong, count the item first.`;
+    }
     const larger = () => (qty.read() > 2 * missing + 2 ? `This gives ${units(qty.read(), itemId)} for ${units(missing, line.itemId)}.` : null);
     return {
       body: [qty.element, h("div", { class: "s-group" }, h("strong", {}, itemName(line.itemId)), shelf.element), h("p", { class: "s-hint" }, "The customer's payment does not change.")],
       onInput: () => shelf.update(mayCount),
-      question: () => [larger(), shelf.question()].filter(Boolean).join(" ") || null,
+      question: () => [unavailable(), larger(), shelf.question()].filter(Boolean).join(" ") || null,
       write,
       isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, openLines(order, storeId).map((other) => needing(other, 0))),
       done,

@@ -45,6 +45,10 @@ const closure = ({ transferId }, missing) => ({ op: "closeTransfer", transferId,
 const areCurrent = (lines) => async () =>
   hasShopFloorFeatures() || (await Promise.all(lines.map(async ({ transferId, inTransit }) => (await request(`/transfers/${transferId}`)).inTransit === inTransit))).every(Boolean);
 
+/** @param {Transfer} line */
+const hasOtherLine = ({ transferId, itemId, reference }) =>
+  Boolean(reference) && transfers().some((other) => other.transferId !== transferId && other.itemId === itemId && other.reference === reference);
+
 const damagedField = () => quantityField({ name: "damaged", label: "Of these, damaged", hint: "They are blocked, and cannot be sold.", value: 0, min: 0 });
 
 /** @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) => (ReturnType<typeof newBlock> & { text: string }) | null} */
@@ -73,7 +77,9 @@ export function receiveGoods(transfer) {
       const arrived = qty.read();
       const missing = close.input.checked ? Math.max(0, -excess()) : 0;
       if (arrived === 0 && missing === 0) throw new InvalidInput("Enter how many arrived, or record them all as missing.", qty.input);
-      const damage = readDamage(damaged, itemId, arrived, "Damaged on delivery");
+      // Receive all would book the same units again.
+      if (excess() > 0 && hasOtherLine(transfer)) throw new InvalidInput(`This delivery has another line of this item. Receive ${number(inTransit)} here, and the rest there.`, qty.input);
+      const damage = readDamage(damaged, itemId, arrived, ARRIVALS.DELIVERY.damage);
       const after = { ...transfer, received: transfer.received + arrived, inTransit: Math.max(0, inTransit - arrived - missing) };
       const remarks = [excess() > 0 && `${number(excess())} more than expected`, missing > 0 && `${number(missing)} missing`, damage?.text];
       return {
@@ -91,27 +97,40 @@ export function receiveGoods(transfer) {
 }
 
 /**
- * Receives every open line of a delivery in full, or records them all as missing.
+ * Receives the open lines of a delivery in full, or records them all as missing. A line that was received in part has been found short,
+ * so its rest is received only on request.
  * @type {(reference: string, lines: Transfer[], ending: "received" | "missing") => void}
  */
 export function endDelivery(reference, lines, ending) {
   const isReceived = ending === "received";
-  const total = `${count(lines.length, "line", "lines")} with ${count(unitsInTransit(lines), "unit", "units")}`;
-  const form = () => ({
-    body: [
-      h("p", {}, "Confirm that ", h("strong", {}, total), isReceived ? " arrived, complete and undamaged." : " will never arrive."),
-      isReceived && lines.some(({ received }) => received > 0) && notice("This includes the rest of lines that were received in part."),
+  const short = lines.filter(({ received }) => isReceived && received > 0);
+  function form() {
+    const rest = checkboxField("rest", `The rest of what was short has arrived too: ${short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ")}`);
+    const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
+    const total = () => `${count(chosen().length, "line", "lines")} with ${count(unitsInTransit(chosen()), "unit", "units")}`;
+    const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
+    function onInput() {
+      totalText.textContent = total();
+      list.replaceChildren(...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemName(itemId))));
+    }
+    function write() {
+      if (chosen().length === 0) throw new InvalidInput("Only lines that were short are left. Tick the box if their rest has arrived.", rest.input);
+      return {
+        ...batch(...chosen().map((line) => (isReceived ? receipt : closure)(line, line.inTransit))),
+        effects: { transfers: chosen().map((line) => ({ ...line, inTransit: 0 })) },
+        summary: isReceived ? `received ${reference}, ${total()}` : `missing from ${reference}, ${total()}`,
+        items: chosen().map(({ itemId }) => itemId),
+        isByLine: true,
+      };
+    }
+    const body = [
+      h("p", {}, "Confirm that ", totalText, isReceived ? " arrived, complete and undamaged." : " will never arrive."),
       isReceived && lines.some(({ fromBlockId }) => fromBlockId) && notice("Some units are blocked. Keep them off the shelf."),
-      h("ul", { class: "s-lines" }, lines.map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemName(itemId)))),
-    ],
-    write: () => ({
-      ...batch(...lines.map((line) => (isReceived ? receipt : closure)(line, line.inTransit))),
-      effects: { transfers: lines.map((line) => ({ ...line, inTransit: 0 })) },
-      summary: isReceived ? `received ${reference}, ${total}` : `missing from ${reference}, ${total}`,
-      items: lines.map(({ itemId }) => itemId),
-    }),
-    isCurrent: areCurrent(lines),
-  });
+      list,
+      short.length > 0 && rest.element,
+    ];
+    return { body, onInput, write, isCurrent: areCurrent(lines) };
+  }
   openSheet({ title: isReceived ? "Receive all" : "Record as missing", subject: reference, submit: isReceived ? "Receive all" : "Record as missing", isDestructive: !isReceived, form });
 }
 
@@ -119,6 +138,9 @@ const ARRIVALS = {
   DELIVERY: { title: "Unannounced delivery", submit: "Receive", label: "Units that arrived", paper: "Delivery note (optional)", done: "received", damage: "Damaged on delivery" },
   RETURN: { title: "Customer return", submit: "Take back", label: "Units returned", paper: "Receipt number (optional)", done: "took back", damage: "Returned damaged" },
 };
+
+/** The reasons of the blocks that are booked together with a receipt. */
+export const DAMAGE_REASONS = Object.values(ARRIVALS).map(({ damage }) => damage);
 
 /** @type {(match: import("./store-catalog.js").Match, kind: keyof typeof ARRIVALS, reference?: string) => void} */
 export function receiveUnannounced({ itemId, qty: scanned }, kind, reference) {

@@ -8,6 +8,7 @@ import { button, userText } from "./store-dom.js";
 import { InvalidInput } from "./store-fields.js";
 import { discard, enqueue, waiting } from "./store-outbox.js";
 import { Burst, SCANNER_KEY_MS, isCharacter } from "./store-scanner.js";
+import { claimArea } from "./store-taps.js";
 import { beep, hideToast, notify } from "./store-toast.js";
 import { undoAction } from "./store-undo.js";
 import { CHANGED } from "./store-write.js";
@@ -228,6 +229,8 @@ class SheetDialog {
       throw new Error(outcome.message);
     }
     this.#form = null;
+    // An impatient tap on the button must not reach what the sheet has covered.
+    if (this.element.open) claimArea(this.submit);
     this.element.close();
     form.done?.();
     const message = notify(`Waiting to be sent: ${write.summary}.`, "good", undoAction(write, ticket));

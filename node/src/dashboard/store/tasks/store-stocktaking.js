@@ -2,15 +2,17 @@
 // The writes of a stocktake: open it, add and correct tallies, and post or cancel it.
 
 import { count, h, number } from "./dom.js";
-import { MAX_ID_BYTES, listStocktakeLines, stocktakePath } from "./store-api.js";
+import { MAX_ID_BYTES, listStocktakeLines, recover, stocktakePath } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { copy } from "./store-copy.js";
 import { dateTime, itemName, notice } from "./store-dom.js";
 import { changeText, checkboxField, isLarge, textField } from "./store-fields.js";
 import { enqueue, waiting } from "./store-outbox.js";
+import { stocktakes } from "./store-records.js";
 import { address, navigate } from "./store-route.js";
 import { openSheet } from "./store-sheet.js";
+import { readList } from "./store-sync.js";
 import { rejectScan } from "./store-toast.js";
 import { recordId } from "./store-write.js";
 
@@ -95,7 +97,11 @@ export function postStocktake(stocktake) {
   const { stocktakeId, prefix, scopeItems } = stocktake;
   async function form() {
     if (waiting().some(({ effects }) => effects?.tally?.stocktakeId === stocktakeId)) throw new Error("This phone has tallies that are not sent yet. Try again once they are.");
-    const lines = await readCorrections(stocktakeId);
+    // During an upgrade, a node may not know this filter yet.
+    const readSuperseded = listStocktakeLines(stocktakeId, { filter: "superseded" }, Infinity).catch(recover([400], { items: [] }));
+    const [lines, { items: superseded }] = await Promise.all([readCorrections(stocktakeId), readSuperseded, readList("stocktakes")]);
+    const others = stocktakes().filter((other) => other.status === "OPEN" && other.stocktakeId !== stocktakeId);
+    const unchanged = superseded.length > 0 ? "This corrects no counted item." : "Every count agrees with the records.";
     const large = lines.filter((line) => difference(line).isLarge).toSorted((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
     const { added, removed } = sums(lines);
     const scope = prefix || scopeItems ? "of this stocktake" : "of the whole store";
@@ -113,9 +119,11 @@ export function postStocktake(stocktake) {
     }
     return {
       body: [
-        h("p", {}, lines.length === 0 ? "Every count agrees with the records." : h("strong", {}, `This corrects ${count(lines.length, "item", "items")}: it adds ${count(added, "unit", "units")} and removes ${number(removed)}.`)),
+        h("p", {}, lines.length === 0 ? unchanged : h("strong", {}, `This corrects ${count(lines.length, "item", "items")}: it adds ${count(added, "unit", "units")} and removes ${number(removed)}.`)),
         large.length > 0 && h("ul", { class: "s-lines s-large", "aria-label": "Large corrections" }, large.slice(0, MAX_NAMED).map(entry)),
         large.length > MAX_NAMED && h("p", { class: "s-hint" }, `The review has ${number(large.length - MAX_NAMED)} more large corrections.`),
+        superseded.length > 0 && notice(`${count(superseded.length, "item is", "items are")} superseded by a later count, which stands.`),
+        others.length > 0 && notice(`Also open in this store: ${others.map(stocktakeName).join("; ")}. Tallies of different stocktakes do not add up: an item's later count stands.`),
         notice("Check that every phone has finished and shows Live. Tallies that arrive later are refused."),
         zero.element,
       ],

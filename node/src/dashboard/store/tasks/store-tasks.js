@@ -1,16 +1,14 @@
 // @ts-check
-// The sheets that correct an item's stock: count, block, release, write off and undo.
+// The sheets that correct an item's stock: count, block, release and write off.
 
 import { count, h, number } from "./dom.js";
-import { hasOpenUnits, listHistory } from "./store-api.js";
+import { hasOpenUnits } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { copy } from "./store-copy.js";
 import { notice } from "./store-dom.js";
 import { InvalidInput, quantityField, stockPreview, textField } from "./store-fields.js";
-import { PAGE_SIZE } from "./store-route.js";
 import { openSheet } from "./store-sheet.js";
-import { countUndo, undoReference } from "./store-undo.js";
 import { FEWER_IN_RECORDS, batch, conditions, dated, randomId, recordId } from "./store-write.js";
 
 /**
@@ -20,7 +18,7 @@ import { FEWER_IN_RECORDS, batch, conditions, dated, randomId, recordId } from "
  */
 
 /** @type {(value: string, ifEmpty: string) => ReturnType<typeof textField>} */
-const reasonField = (value, ifEmpty) => textField({ name: "reason", label: "Reason", value, ifEmpty, ifTooLong: "The reason is too long. Shorten it." });
+export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: "Reason", value, ifEmpty, ifTooLong: "The reason is too long. Shorten it." });
 
 /** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
 export const blockedUnitsField = ({ reason }, { reserved }) =>
@@ -121,29 +119,4 @@ export function endBlock(block, line, ending) {
     return { body: [h("p", {}, text), qty.element, isLoss && preview.element], onInput: preview.update, write, isCurrent };
   }
   openSheet({ title, subject: nameOf(itemId), submit, isDestructive: isLoss, form });
-}
-
-/**
- * @param {import("./store-api.js").Movement} movement
- * @param {string} description The movement as the history shows it.
- */
-export function undoMovement(movement, description) {
-  const { seq, storeId, itemId } = movement;
-  const isCount = movement.kind === "COUNTED";
-  function form() {
-    const reason = reasonField("", "Say what the mistake was.");
-    const effects = isCount
-      ? "Undo this only if the count was wrong. The change that it made is taken back, and sales and deliveries since then stay."
-      : "Undo this only if it never happened. The stock is corrected, unless a later count has already done that. An order, delivery or block is open again.";
-    const write = () => ({
-      ...batch(isCount ? countUndo(movement, reason.read()) : { op: "reverse", seq, reason: reason.read() }),
-      summary: `undid “${description}” for ${nameOf(itemId)}`,
-      items: [itemId],
-      key: isCount ? `undo-count-${seq}-${Date.parse(movement.at)}` : undefined,
-    });
-    // The cluster reverses a movement at most once, but cannot tell that two adjustments undo the same count.
-    const isNotUndone = async () => !(await listHistory(storeId, itemId, PAGE_SIZE)).items.some(({ reference }) => reference === undoReference(movement));
-    return { body: [h("p", {}, h("strong", {}, description)), h("p", {}, effects), reason.element], write, saved: onHandAfter, isCurrent: isCount ? isNotUndone : undefined };
-  }
-  openSheet({ title: "Undo a mistake", subject: nameOf(itemId), submit: "Undo", isDestructive: true, form });
 }

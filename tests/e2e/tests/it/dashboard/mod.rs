@@ -7,6 +7,7 @@ pub mod operator_devices;
 pub mod operator_lists;
 pub mod pick_list;
 pub mod session;
+pub mod store_corrections;
 pub mod store_day;
 pub mod store_device;
 pub mod store_mistakes;

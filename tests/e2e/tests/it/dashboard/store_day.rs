@@ -425,6 +425,7 @@ async fn outage(day: &Day) {
     day.report("send the offline work once the network is back", 0);
     bob.shows("[data-key=refused]", "Received DN-4713").await;
     bob.shows("[data-key=refused]", "Somebody has changed this").await;
+    bob.shows("[data-key=refused]", &format!("This concerns {}", Item(59).name())).await;
     bob.audit("refused").await;
     bob.act("dismiss").await;
     bob.shows("#store-screen", "Everything is saved").await;

@@ -1,0 +1,115 @@
+// @ts-check
+// The sheet that undoes a movement from an item's history, together with what was booked with it.
+
+import { count, h } from "./dom.js";
+import { listHistory, openLines, recover } from "./store-api.js";
+import { nameOf } from "./store-catalog.js";
+import { request } from "./store-connection.js";
+import { notice } from "./store-dom.js";
+import { checkboxField } from "./store-fields.js";
+import { repickCommand } from "./store-inverse.js";
+import { DAMAGE_REASONS } from "./store-receipts.js";
+import { openSheet } from "./store-sheet.js";
+import { onHandAfter, reasonField } from "./store-tasks.js";
+import { batch, recordId } from "./store-write.js";
+
+/**
+ * @typedef {import("./store-api.js").Movement} Movement
+ * @typedef {{ element: HTMLElement, command?: (reason: string) => object | false }} FollowUp What else an undo does, or cannot do.
+ */
+
+/** How many of an item's movements are searched for a delivery's announcement, which has its reference. */
+const MAX_SEARCHED_MOVEMENTS = 5000;
+
+/** @param {Movement} movement */
+const isReceipt = ({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN";
+
+/** @param {string} path */
+const findRecord = (path) => request(path).catch(recover([403, 404, 410], null));
+
+/**
+ * The movements that follow a receipt in its batch. The ledger has no id for a batch, but its movements share their time and actor.
+ * @type {(receipt: Movement, history: Movement[]) => Movement[]}
+ */
+function bookedWith(receipt, history) {
+  const later = history.filter(({ seq, at, actor }) => seq > receipt.seq && at === receipt.at && actor === receipt.actor).reverse();
+  const end = later.findIndex(isReceipt);
+  return end < 0 ? later : later.slice(0, end);
+}
+
+/** @type {(blocked: Movement) => Promise<FollowUp>} */
+async function releaseDamaged({ holdId, storeId, itemId, qty: damaged }) {
+  const block = await findRecord(`/holds/${holdId}`);
+  const qty = block ? (openLines(block, storeId).find((line) => line.itemId === itemId)?.reserved ?? 0) : 0;
+  return {
+    element: notice(
+      qty > 0 && `This also removes the block of ${count(qty, "damaged unit", "damaged units")}. `,
+      qty < damaged && `${count(damaged - qty, "damaged unit is", "damaged units are")} no longer blocked. Undo any write-off or shipment of them first.`,
+    ),
+    command: (reason) => qty > 0 && { op: "releaseBlock", holdId, lines: [{ storeId, itemId, qty }], ifOpenQty: qty, reason },
+  };
+}
+
+/**
+ * A shortfall cannot be reversed, but a supplier's units can be announced again.
+ * @type {(shortfall: Movement, history: Movement[]) => Promise<FollowUp>}
+ */
+async function expectMissing({ transferId, storeId, itemId, qty }, history) {
+  const transfer = await findRecord(`/transfers/${transferId}`);
+  const missing = count(Math.abs(qty), "unit", "units");
+  if (!transfer || transfer.fromStoreId) return { element: notice(`The shortfall of ${missing} stays. When you receive this again, enter all that arrived, even if fewer are expected.`) };
+  const { supplier, expectedAt } = transfer;
+  /** @param {Movement} movement */
+  const isAnnouncement = (movement) => movement.transferId === transferId && movement.kind === "EXPECTED" && movement.qty > 0;
+  const { reference } = history.findLast(isAnnouncement) ?? (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ?? {};
+  return {
+    element: notice(`The ${missing} recorded as missing will be expected again too, as a separate line.`),
+    command: () => ({ op: "transfer", transferId: recordId("T"), itemId, toStoreId: storeId, qty: Math.abs(qty), supplier, expectedAt, reference }),
+  };
+}
+
+/**
+ * An order does not record whether its fulfilled units had been picked, so the user is asked.
+ * @type {(sale: Movement) => Promise<FollowUp | null>}
+ */
+async function keepPicked({ orderId, storeId, itemId, qty }) {
+  const order = await findRecord(`/orders/${orderId}`);
+  if (order?.fulfillment !== "DEFERRED") return null;
+  const { element, input } = checkboxField("packed", "These units are still packed: keep them as picked");
+  return { element, command: () => input.checked && repickCommand(order, [{ storeId, itemId, qty }]) };
+}
+
+/** @type {(movement: Movement, history: Movement[]) => Promise<FollowUp[]>} */
+async function readFollowUps(movement, history) {
+  // The cluster itself releases the block of an order's return.
+  const others = isReceipt(movement) && !movement.orderId ? bookedWith(movement, history) : [];
+  const blocked = others.find(({ kind, reason }) => kind === "BLOCKED" && DAMAGE_REASONS.includes(reason ?? ""));
+  const shortfall = others.find(({ kind, qty, transferId }) => (kind === "SHORTFALL" || (kind === "EXPECTED" && qty < 0)) && transferId === movement.transferId);
+  const isHandOver = movement.kind === "CONFIRMED" && movement.orderId !== undefined;
+  const found = await Promise.all([blocked && releaseDamaged(blocked), shortfall && expectMissing(shortfall, history), isHandOver && keepPicked(movement)]);
+  return found.flatMap((followUp) => followUp || []);
+}
+
+/**
+ * @param {Movement} movement
+ * @param {string} description The movement as the history shows it.
+ * @param {Movement[]} history The item's movements, newest first.
+ */
+export function undoMovement(movement, description, history) {
+  const { seq, itemId } = movement;
+  const isCount = movement.kind === "COUNTED";
+  async function form() {
+    const followUps = await readFollowUps(movement, history);
+    const reason = reasonField("", "Say what the mistake was.");
+    const effects = isCount
+      ? "Undo this only if the count was wrong. The stock becomes what it would be without the count, and sales and deliveries stay."
+      : "Undo this only if it never happened. The stock is corrected, unless a later count has already done that. An order, delivery or block is open again.";
+    const write = () => ({
+      ...batch({ op: "reverse", seq, reason: reason.read(), withdrawCount: isCount || undefined }, ...followUps.map(({ command }) => command?.(reason.read()))),
+      summary: `undid “${description}” for ${nameOf(itemId)}`,
+      items: [itemId],
+    });
+    return { body: [h("p", {}, h("strong", {}, description)), h("p", {}, effects), reason.element, ...followUps.map(({ element }) => element)], write, saved: onHandAfter };
+  }
+  openSheet({ title: "Undo a mistake", subject: nameOf(itemId), submit: "Undo", isDestructive: true, form });
+}
