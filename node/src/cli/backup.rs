@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use holdfast_api::time;
 use holdfast_model::Seq;
+use holdfast_model::{StocktakeStatus, StocktakeView};
 use holdfast_replica::Member;
 use holdfast_replica::backup::{Chain, Checked, Restored, Target, check_file, restore};
 use serde_json::{Value, json};
@@ -99,6 +100,7 @@ impl Restore {
         let warnings: Vec<String> = early_stop_warning(target, &restored)
             .into_iter()
             .chain(trimmed_archive_warning(&restored))
+            .chain(restored.stocktakes.iter().filter_map(stocktake_warning))
             .chain([revoked_keys_warning(&restored)])
             .collect();
         if self.json {
@@ -136,6 +138,17 @@ fn early_stop_warning(target: Target, restored: &Restored) -> Option<String> {
         )),
         Target::Seq(_) | Target::Time(_) | Target::End => None,
     }
+}
+
+fn stocktake_warning(stocktake: &StocktakeView) -> Option<String> {
+    let consequence = match stocktake.status {
+        StocktakeStatus::Open => "is open, and lacks any later tallies: review it before posting",
+        StocktakeStatus::Posting => {
+            "is being posted, which the restored cluster will finish: restore an earlier point to avoid that"
+        }
+        StocktakeStatus::Posted | StocktakeStatus::Cancelled => return None,
+    };
+    Some(format!("the stocktake {} in {} {consequence}", stocktake.id, stocktake.store))
 }
 
 fn trimmed_archive_warning(restored: &Restored) -> Option<String> {

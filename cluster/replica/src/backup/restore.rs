@@ -36,6 +36,8 @@ pub struct Restored {
     pub dirs: Vec<PathBuf>,
     /// The names of the API keys that are valid in the restored state.
     pub api_keys: Vec<String>,
+    /// The stocktakes in the restored state.
+    pub stocktakes: Vec<holdfast_model::StocktakeView>,
     /// The number of archived records that the restored state retains, but that were trimmed before the full backup was taken.
     pub trimmed_archived_records: u64,
 }
@@ -92,6 +94,7 @@ pub fn restore(
         at: at_utc(&state.inventory),
         dirs,
         api_keys,
+        stocktakes: state.inventory.stocktakes(None).cloned().collect(),
         trimmed_archived_records,
     })
 }

@@ -4,7 +4,9 @@
 use std::io;
 use std::iter;
 
-use holdfast_model::{Entry, Frozen, Inventory, Replay, Seq, UtcMillis, codec};
+use holdfast_model::{
+    Command, Entry, Frozen, Inventory, Replay, Request, Seq, StocktakeAction, UtcMillis, codec,
+};
 
 use super::archive_check::ArchiveChecksum;
 use super::chain::{BackupFile, Chain, RestorableRange};
@@ -70,6 +72,11 @@ pub(super) fn at_utc(inventory: &Inventory) -> UtcMillis {
     inventory.now().to_utc(inventory.utc_offset_ms().unwrap_or_default())
 }
 
+/// Posting writes no record itself, but the restored cluster would go on to book the counts that follow the target.
+fn posts_stocktake(request: &Request) -> bool {
+    matches!(request.command.plain(), Command::Stocktake { action: StocktakeAction::Post(_), .. })
+}
+
 fn invalid_target(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidInput, text)
 }
@@ -83,12 +90,17 @@ impl Chain {
         let (start, mut state) = self.begin(target)?;
         let (is_late, is_over): (StopBefore, StopAfter) = match target {
             Target::End => (&|_, _| false, &|_| false),
-            Target::Seq(seq) => (&|_, _| false, &move |inventory| inventory.last_seq() > seq),
+            Target::Seq(seq) => (
+                &move |inventory, entry| {
+                    inventory.last_seq() == seq && entry.requests.iter().any(posts_stocktake)
+                },
+                &move |inventory| inventory.last_seq() > seq,
+            ),
             Target::Time(at) => (&move |inventory, entry| time_of(inventory, entry) > at, &|_| false),
         };
         let stopped = self.replay_log(start, &mut state, u64::MAX, is_late, is_over)?;
         match (target, stopped) {
-            (Target::Seq(seq), Some(StopPoint { index, entry })) => {
+            (Target::Seq(seq), Some(StopPoint { index, entry })) if state.inventory.last_seq() > seq => {
                 let mut state = self.load(start)?;
                 self.replay_log(start, &mut state, index, &|_, _| false, &|_| false)?;
                 if let Some(inventory) = apply_prefix(&state.inventory, &entry, seq) {
