@@ -6,11 +6,13 @@
 
 mod api_key;
 mod backup;
+mod clock;
 mod cluster;
 mod dev;
 mod duration;
 mod files;
 mod load;
+mod open_stocktakes;
 mod output;
 mod retail;
 

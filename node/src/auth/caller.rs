@@ -12,7 +12,7 @@ use holdfast_model::{Actor, ApiKeyView, Role, Roles, SecretHash, StoreId};
 use serde::{Deserialize, Serialize};
 
 /// The actor name of requests that use the key in `--admin-key-file`.
-const ADMINISTRATOR: &str = "administrator";
+pub const ADMINISTRATOR: &str = "administrator";
 
 /// The SHA-256 of the key that signed a JWT.
 pub type Fingerprint = [u8; 32];

@@ -31,7 +31,7 @@ use sha2::{Digest, Sha256};
 
 pub use self::audited::{Audited, AuditedByLeader, SecretReadLog};
 use self::caller::Credential;
-pub use self::caller::{Caller, Principal};
+pub use self::caller::{ADMINISTRATOR, Caller, Principal};
 pub use self::commands::{check_commands, needs_admin};
 pub use self::jwt::{ClaimSettings, KeySource, TokenSettings, Tokens, jwks_url};
 use self::ticket::{TicketKey, revoked};

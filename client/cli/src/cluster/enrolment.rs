@@ -79,6 +79,13 @@ impl EnrolArgs {
         out.note(&format!(
             "Open this on the device to enrol it as {name} in {store_id}. It works once, until {expires_at}."
         ));
+        if client
+            .find_rows(store_id, &holdfast_sdk::RowQuery::default())
+            .await
+            .is_ok_and(|page| page.rows.is_empty())
+        {
+            out.note(&format!("warning: the store {store_id} has no rows; check its spelling"));
+        }
         if is_loopback(&url) {
             out.note("warning: only this machine can open that address; pass the one that the device reaches as --url");
         } else if url.scheme() == "http" {

@@ -5,8 +5,8 @@ use std::io::{IsTerminal, stderr, stdin};
 use clap::Args;
 use serde_json::json;
 
-use crate::output::Output;
 use crate::output::failure::Failure;
+use crate::output::{Output, quantity};
 
 /// The options of a command that deletes something permanently.
 #[derive(Debug, Args)]
@@ -55,12 +55,12 @@ impl Zeroing {
         self.corrections.sort_unstable();
         let units: i128 =
             self.corrections.iter().map(|(correction, _)| -i128::from(*correction.min(&0))).sum();
-        let mut sentences =
-            vec![format!("{count} rows {which} will be counted as 0, which erases {units} units:")];
+        let (rows, units) = (quantity(count, "row", "rows"), quantity(units, "unit", "units"));
+        let mut sentences = vec![format!("{rows} {which} will be counted as 0, which erases {units}:")];
         let named = self.corrections.iter().take(MAX_NAMED_ROWS);
         sentences.extend(named.map(|(correction, name)| format!("  {name}: {correction:+}")));
         if count > MAX_NAMED_ROWS {
-            sentences.push(format!("  and {} more rows", count - MAX_NAMED_ROWS));
+            sentences.push(format!("  and {}", quantity(count - MAX_NAMED_ROWS, "more row", "more rows")));
         }
         Loss { sentences, needs_consent: true }
     }

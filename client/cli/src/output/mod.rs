@@ -112,6 +112,12 @@ impl Output {
     }
 }
 
+/// Writes a number with its noun, as in "1 row" and "2 rows".
+pub fn quantity(count: impl ToString, singular: &str, plural: &str) -> String {
+    let count = count.to_string();
+    format!("{count} {}", if count == "1" { singular } else { plural })
+}
+
 /// Makes every control character visible, except for line feeds.
 fn printable_lines(text: &str) -> String {
     text.split('\n').map(printable).collect::<Vec<_>>().join("\n")

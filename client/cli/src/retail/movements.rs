@@ -72,11 +72,16 @@ pub struct Reverse {
     /// Reason to record in the ledger. Repeat it to retry safely
     #[arg(long)]
     reason: Reason,
+    /// Allow the movement to be its row's last count, which is taken back as if it had never been taken
+    #[arg(long)]
+    withdraw_count: bool,
 }
 
 impl Reverse {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let row = client.reverse_movement(self.seq, &NewReversal::new(self.reason)).await?;
+        let mut body = NewReversal::new(self.reason);
+        body.withdraw_count = self.withdraw_count;
+        let row = client.reverse_movement(self.seq, &body).await?;
         out.print(&row, |row| tables::rows(std::slice::from_ref(row)))
     }
 }

@@ -110,11 +110,32 @@ pub fn list(orders: &[Order]) -> Table {
             unless_zero(total(|line| line.picked.unwrap_or(0))),
             or_blank(order.ready.iter().map(|store| &store.ready_at).min()),
             or_blank(order.created_at.as_ref()),
+            Vec::from_iter(order.ready.iter().map(|store| store.store_id.as_str())).join(", "),
+            amounts_due(order),
         ]
     };
     let always = ["order", "status", "refund due", "owner", "reference", "units", "payments"];
-    let optional = ["backordered", "expected at", "picked", "ready since", "placed at"];
+    let optional = [
+        "backordered",
+        "expected at",
+        "picked",
+        "ready since",
+        "placed at",
+        "ready in",
+        "due, in minor units",
+    ];
     numbers(sparse_table(&always, &optional, orders.iter().map(line).collect()), 5)
+}
+
+fn amounts_due(order: &Order) -> String {
+    let payments = order.payments.iter().map(|it| (&it.status, it.amount_minor, &it.currency));
+    let refunds = order.refunds.iter().map(|it| (&it.status, it.amount_minor, &it.currency));
+    let due = payments.chain(refunds).filter(|(status, ..)| *status == "REFUND_DUE");
+    let text = due.map(|(_, amount, currency)| match amount.zip(currency.as_ref()) {
+        Some((amount, currency)) => format!("{amount} {currency}"),
+        None => "unpriced".to_owned(),
+    });
+    Vec::from_iter(text).join(" + ")
 }
 
 /// When an order's last backordered unit is expected, if all of them have a date. The cluster's times are in UTC, so they sort as text.

@@ -346,6 +346,9 @@ async fn open_work(client: &Client, store: &StoreId) -> Result<Vec<String>, Erro
             transfer.transfer_id
         ));
     }
+    for stocktake in crate::open_stocktakes::unfinished(client, Some(store)).await? {
+        open.push(format!("stocktake {}: run holdfast stocktake post or cancel", stocktake.stocktake_id));
+    }
     if holds.next.is_some() || transfers.next.is_some() {
         open.push("and more: see holdfast hold list and holdfast transfer list".to_owned());
     }

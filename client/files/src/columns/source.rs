@@ -359,6 +359,10 @@ impl Source {
         value
     }
 
+    pub fn multiline_records(&self) -> u64 {
+        self.table.detected().multiline_records
+    }
+
     fn ignored(&self) -> Vec<usize> {
         let is_used = |column: usize| self.mapping.columns.iter().any(|(_, used, _)| *used == column);
         (0..self.header.width()).filter(|at| !is_used(*at) && !self.header.name(*at).is_empty()).collect()

@@ -119,6 +119,11 @@ impl StockReader {
         self.source.record.text()
     }
 
+    /// Returns how many of the records read so far span several lines.
+    pub fn multiline_records(&self) -> u64 {
+        self.source.multiline_records()
+    }
+
     /// Describes the format, the layout and the use of each column, in one line.
     pub fn describe(&self) -> String {
         self.source.describe()

@@ -1797,6 +1797,8 @@ class BatchCommandReverse(TypedDict):
     reason: Reason
     """Why the movement is reversed. A request that repeats the reason is a retry."""
     seq: int
+    withdrawCount: NotRequired[bool]
+    """Whether the movement may be its row's last count. The row is then as if that count had never been taken."""
 
 
 @final
@@ -2311,6 +2313,8 @@ class NewReversal(TypedDict):
 
     reason: Reason
     """Why the movement is reversed. A request that repeats the reason is a retry."""
+    withdrawCount: NotRequired[bool]
+    """Whether the movement may be its row's last count. The row is then as if that count had never been taken."""
 
 
 @final
@@ -2542,6 +2546,8 @@ class PayOrder(TypedDict):
 class PickLine(TypedDict):
     """The picked units of one row."""
 
+    ifPicked: NotRequired[int | None]
+    """If given, the request is refused unless this many units of the row are picked so far."""
     itemId: ItemId
     """The item. For a kit, name each component."""
     qty: int

@@ -183,6 +183,24 @@ impl From<&model::Movement> for Movement {
     }
 }
 
+impl Movement {
+    /// Whether this is the reversal of a count.
+    #[must_use]
+    pub fn withdraws_count(&self) -> bool {
+        self.reversed_kind.as_deref() == Some("COUNTED")
+    }
+
+    /// The change in physical stock that the movement records. It is 0 for opening stock and for the corrections of counts.
+    #[must_use]
+    pub fn goods_moved(&self) -> i64 {
+        match self.kind.as_str() {
+            "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" | "REVERSED" if !self.withdraws_count() => self.qty,
+            "SOLD" | "CONFIRMED" | "TRANSFER_OUT" | "WRITTEN_OFF" => -self.qty,
+            _ => 0,
+        }
+    }
+}
+
 /// The names of `signals` in JSON.
 #[must_use]
 pub fn signal_names(signals: Signals) -> Vec<String> {

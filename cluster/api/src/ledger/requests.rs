@@ -1,6 +1,6 @@
 //! The request body that reverses a movement.
 
-use holdfast_model::{Command, Reason, Reverse, Seq};
+use holdfast_model::{Command, CommandOptions, Reason, Reverse, Seq};
 
 use crate::wire::macros::open_requests;
 
@@ -10,6 +10,9 @@ open_requests! {
         /// Why the movement is reversed. A request that repeats the reason is a retry.
         reason: Reason,
         ;
+        /// Whether the movement may be its row's last count. The row is then as if that count had never been taken.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        withdraw_count: bool,
     }
 }
 
@@ -17,6 +20,8 @@ impl NewReversal {
     /// Converts the body into the command that reverses the ledger record `seq`.
     #[must_use]
     pub fn into_command(self, seq: u64) -> Command {
-        Reverse::command(Seq(seq), self.reason)
+        let mut options = CommandOptions::default();
+        options.withdraw_count = self.withdraw_count;
+        Reverse::command(Seq(seq), self.reason).with_options(options)
     }
 }

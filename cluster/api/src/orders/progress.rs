@@ -40,6 +40,9 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         qty: u64,
         ;
+        /// If given, the request is refused unless this many units of the row are picked so far.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_picked: Option<u64>,
     }
 }
 
@@ -94,7 +97,11 @@ impl OrderPicks {
     /// If a quantity is too large.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
         let (names_rows, mut picked, mut cleared) = (self.lines.is_some(), Vec::new(), Vec::new());
-        for PickLine { store_id: store, item_id: item, qty } in self.lines.into_iter().flatten() {
+        let mut options = only_if(CommandOptions::default(), self.if_hold_id, None);
+        for PickLine { store_id: store, item_id: item, qty, if_picked } in self.lines.into_iter().flatten() {
+            options
+                .if_picked
+                .extend(if_picked.map(|qty| (RowKey { store: store.clone(), item: item.clone() }, qty)));
             if qty == 0 {
                 cleared.push(RowKey { store, item });
             } else {
@@ -106,11 +113,7 @@ impl OrderPicks {
             }
         }
         let action = OrderAction::Pick { lines: names_rows.then_some(picked), cleared };
-        Ok(Command::Order { order, action }.with_options(only_if(
-            CommandOptions::default(),
-            self.if_hold_id,
-            None,
-        )))
+        Ok(Command::Order { order, action }.with_options(options))
     }
 }
 

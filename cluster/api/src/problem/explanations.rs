@@ -59,7 +59,9 @@ pub(crate) fn not_reversible(cause: Irreversible) -> Problem {
             "only a sale, receipt, return, adjustment, write-off, shipment or fulfillment can be reversed; to undo a reversal, book \
              the movement again"
         }
-        Irreversible::Count => "a count cannot be reversed; count again",
+        Irreversible::Count => {
+            "a count cannot be reversed; count again, or take back a row's last count with withdrawCount"
+        }
         Irreversible::SoldAtPayment => {
             "the payment of an IMMEDIATE order sold these units; take them back with a return"
         }

@@ -326,7 +326,7 @@ impl From<&Refusal> for Problem {
             }
             Refusal::ApiKeyExists { name } => Self::new(
                 Code::ApiKeyExists,
-                format!("another API key already has the name {name} or the same secret"),
+                format!("another API key already has the name {name} or the same secret; choose another name, or revoke that key first"),
             ),
             Refusal::ApiKeysFull { limit } => {
                 Self::new(Code::ApiKeysFull, format!("the limit is {limit} API keys; revoke one first"))
@@ -430,6 +430,9 @@ impl From<&Refusal> for Problem {
             Refusal::HoldChanged { hold } => {
                 Self::new(Code::RecordChanged, format!("the order's lines have changed, and its hold is now {hold}"))
                     .with("holdId", hold.to_string())
+            }
+            Refusal::PicksChanged { picked } => {
+                Self::new(Code::RecordChanged, format!("the number of picked units of a line is now {picked}"))
             }
             Refusal::OpenQtyChanged { open } => {
                 Self::new(Code::RecordChanged, format!("the number of open units is now {open}")).with("openQty", *open)

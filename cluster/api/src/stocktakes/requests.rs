@@ -96,11 +96,14 @@ pub enum LineFilter {
     Moved,
     /// The items whose count cannot be booked.
     Failed,
+    /// The items whose row has a later count, which stands.
+    Superseded,
 }
 
 impl LineFilter {
     /// Every filter.
-    pub const ALL: [Self; 5] = [Self::Counted, Self::Uncounted, Self::Variance, Self::Moved, Self::Failed];
+    pub const ALL: [Self; 6] =
+        [Self::Counted, Self::Uncounted, Self::Variance, Self::Moved, Self::Failed, Self::Superseded];
 
     /// The filter's value in a query.
     #[must_use]
@@ -111,6 +114,7 @@ impl LineFilter {
             Self::Variance => "variance",
             Self::Moved => "moved",
             Self::Failed => "failed",
+            Self::Superseded => "superseded",
         }
     }
 
@@ -123,6 +127,7 @@ impl LineFilter {
             Self::Variance => line.counted.is_some() && line.variance.is_some_and(|variance| variance != 0),
             Self::Moved => line.moved != 0,
             Self::Failed => line.result == Some(model::CountResult::Failed),
+            Self::Superseded => line.result == Some(model::CountResult::Superseded),
         }
     }
 }
@@ -174,6 +179,15 @@ impl NewTally {
                 "a request must have 1 to {MAX_TALLIES_PER_COMMAND} tallies, got {}",
                 tallies.len()
             ));
+        }
+        let mut seen = std::collections::BTreeMap::new();
+        for tally in &tallies {
+            if seen.insert((&tally.tally_id, tally.revision), tally).is_some_and(|other| other != tally) {
+                return Err(format!(
+                    "two different tallies have the id {} and the same revision; give each its own id",
+                    tally.tally_id
+                ));
+            }
         }
         let tallies = tallies.into_iter().map(Self::into_request).collect::<Result<_, _>>()?;
         Ok(Command::Stocktake { stocktake, action: StocktakeAction::Tally(tallies) })

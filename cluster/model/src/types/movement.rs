@@ -293,6 +293,7 @@ impl Movement {
     #[must_use]
     pub const fn goods_moved(&self) -> i64 {
         match self.kind {
+            MovementKind::Reversed if self.withdraws_count() => 0,
             MovementKind::Received
             | MovementKind::Adjusted
             | MovementKind::TransferIn
@@ -315,6 +316,14 @@ impl Movement {
             | MovementKind::Blocked
             | MovementKind::Expected => 0,
         }
+    }
+
+    /// Whether this is the reversal of a count.
+    #[must_use]
+    pub const fn withdraws_count(&self) -> bool {
+        let Some(detail) = &self.detail else { return false };
+        let Some(extension) = &detail.extension else { return false };
+        matches!(extension.reversal, Some(Reversal { kind: MovementKind::Counted, .. }))
     }
 
     /// Whether this is no count, but the correction that cancels a late change which a count already includes.

@@ -31,6 +31,10 @@ pub struct CommandOptions {
     /// If set, the command is refused unless its order, block or transfer has this many open units. If the command has lines, only
     /// the units on their rows count.
     pub if_open_qty: Option<u64>,
+    /// A pick is refused unless each of these rows has this many picked units.
+    pub if_picked: Vec<(RowKey, u64)>,
+    /// Whether a reversal may take back its row's latest count.
+    pub withdraw_count: bool,
     /// If set, a hold or an order may also take incoming units that are due by this time.
     pub accept_until: Option<UtcMillis>,
     /// The rows whose lines are reserved even beyond what is sellable, because the goods are in the caller's hand. Sort them, so that

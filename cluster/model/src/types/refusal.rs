@@ -459,6 +459,11 @@ pub enum Refusal {
     Stocktake(crate::StocktakeRefusal),
     /// The enrolment code is unknown, used or expired. It is never stored under an idempotency key.
     InvalidEnrolment,
+    /// A row of the order has another number of picked units than the caller expected.
+    PicksChanged {
+        /// The current number.
+        picked: u64,
+    },
 }
 
 impl From<CatalogRefusal> for Refusal {

@@ -5,8 +5,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ArchiveId, Cause, Command, HoldId, Movement, MovementKind, OrderId, Reason, RowKey, Seq, StoreEventKind,
-    TransferId, UtcMillis,
+    ArchiveId, Cause, Command, CountTime, HoldId, Movement, MovementKind, OrderId, Reason, RowKey, Seq,
+    StoreEventKind, TransferId, UtcMillis,
 };
 
 /// Reverses a movement, or all movements of a fulfillment or return.
@@ -58,6 +58,22 @@ pub struct Original {
     pub(crate) row_number: Option<u64>,
     /// Whether the ledger has a reversal of it. The state forgets a reversal when the archive is trimmed, which may be sooner.
     pub(crate) is_reversed: bool,
+    /// Set if the movement is its row's last count, and the caller withdraws it.
+    pub(crate) withdrawal: Option<Box<CountWithdrawal>>,
+}
+
+/// A row's total of count corrections, and its latest count.
+pub(crate) type CountState = (i64, Option<CountTime>);
+
+/// How a row changes when its last count is withdrawn.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct CountWithdrawal {
+    /// The row at the time of the look-up. If this has changed, the look-up is stale.
+    pub read_with: CountState,
+    /// The change to on hand.
+    pub correction: i64,
+    /// The count that is the latest afterwards.
+    pub previous: Option<CountTime>,
 }
 
 /// The record on which a movement was booked.
@@ -89,6 +105,7 @@ impl Original {
             document,
             row_number,
             is_reversed,
+            withdrawal: None,
         }
     }
 

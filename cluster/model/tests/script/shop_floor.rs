@@ -78,6 +78,10 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     options.from_block = args.parse("from_block")?.map(args::hold);
     options.if_hold = args.parse("if_hold")?.map(args::hold);
     options.if_open_qty = args.parse("if_open")?;
+    options.withdraw_count = args.flag("withdraw_count");
+    if let Some(row) = args.take("if_row") {
+        options.if_picked.push((args::row(&row)?, args.parse("picked")?.unwrap_or(0)));
+    }
     options.accept_until = args.parse("until")?.map(UtcMillis);
     options.forced =
         args.all::<String>("forced")?.iter().map(|row| args::row(row)).collect::<Result<_, _>>()?;

@@ -41,6 +41,11 @@ async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     check_authentication_is_on(&app)?;
     let body: NewEnrolment = buffered.json()?;
+    if body.name.as_str() == crate::auth::ADMINISTRATOR {
+        return Err(
+            malformed(format!("name must not be {}, which is the name of the admin key", body.name)).into()
+        );
+    }
     // The code has 122 random bits, and few enough characters for a QR code that a phone reads easily.
     let code = format!("{CODE_PREFIX}{}", Uuid::new_v4().simple());
     let action = EnrolmentAction::Create { code: hash(&code), store: body.store_id.clone() };

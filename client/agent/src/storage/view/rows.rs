@@ -166,6 +166,8 @@ impl View {
                 }
                 if movement.kind == "COUNTED" && !movement.already_counted {
                     view.note_count(&item, movement.occurred_at.as_ref().unwrap_or(&movement.at))?;
+                } else if movement.withdraws_count() {
+                    view.connection.execute("DELETE FROM counts WHERE item = ?", [&item])?;
                 }
                 if let Some(incoming) =
                     movement.incoming.take().filter(|it| it.to_store_id == movement.store_id)

@@ -36,6 +36,9 @@ struct AbsentRow {
     refusal: Option<String>,
     #[serde(skip)]
     current: CurrentRow,
+    /// A count that changes nothing is booked too, because it absorbs earlier changes that are reported later.
+    #[serde(skip)]
+    is_counted: bool,
 }
 
 impl AbsentRow {
@@ -82,11 +85,15 @@ impl AbsentRows {
             unlisted.remove(row);
         }
         let rows = unlisted.into_iter().map(|((store_id, item_id), current)| AbsentRow {
+            kept: table
+                .continuation_cells
+                .contains(item_id.as_str())
+                .then_some("named inside a quoted cell that spans lines"),
             store_id,
             item_id,
             on_hand: current.state.on_hand,
             correction: None,
-            kept: None,
+            is_counted: false,
             refusal: None,
             current,
         });
@@ -101,7 +108,7 @@ impl AbsentRows {
         let (zeros, current) = as_file(self.rows.iter());
         let history = history::read_with_creations(client, &zeros, &current, as_of).await?;
         let mut zeroing = Zeroing::default();
-        for (position, row) in self.rows.iter_mut().enumerate() {
+        for (position, row) in self.rows.iter_mut().enumerate().filter(|(_, row)| row.kept.is_none()) {
             let since = history.get(&position).copied().unwrap_or_default();
             if since.is_created {
                 row.kept = Some("created after the export");
@@ -113,7 +120,7 @@ impl AbsentRows {
                 row.refusal = (row.on_hand != 0).then_some(reason);
             } else {
                 let correction = since.on_hand_after_count(0).saturating_sub(row.on_hand);
-                row.correction = (correction != 0).then_some(correction);
+                (row.correction, row.is_counted) = ((correction != 0).then_some(correction), true);
                 zeroing.add(row_name(row.store_id.as_str(), row.item_id.as_str()), correction);
             }
         }
@@ -122,7 +129,7 @@ impl AbsentRows {
 
     /// Sends the counts that [`Self::plan_zeroing`] has decided on.
     pub async fn zero(&mut self, client: &Client, out: &Output, as_of: UtcMillis) -> CliResult {
-        let mut planned: Vec<_> = self.rows.iter_mut().filter(|row| row.correction.is_some()).collect();
+        let mut planned: Vec<_> = self.rows.iter_mut().filter(|row| row.is_counted).collect();
         if planned.is_empty() {
             return Ok(());
         }

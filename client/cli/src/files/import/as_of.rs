@@ -2,15 +2,13 @@
 
 use std::path::Path;
 use std::str::FromStr;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime};
 
 use holdfast_sdk::api::time::{parse, rfc3339};
 use holdfast_sdk::model::UtcMillis;
 
+use crate::clock::{check_past, utc};
 use crate::output::failure::Failure;
-
-/// How far a time may be ahead of this machine's clock, to allow for the clock of the machine that wrote the file.
-const MAX_AHEAD_MS: i64 = 5000;
 
 /// The value of `--as-of`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,16 +56,10 @@ pub async fn resolve(
             (time, "the file's modification time")
         }
     };
-    let ahead_ms = time.0 - now.0;
-    if ahead_ms > MAX_AHEAD_MS {
-        return Err(Failure::Usage(format!(
-            "{source} is in the future: it is {}, and the time now is {}; pass the time of the export as --as-of, with its \
-             real offset",
-            rfc3339(time),
-            rfc3339(now)
-        )));
-    }
-    if let Ok(wait_ms) = u64::try_from(ahead_ms) {
+    check_past(source, time).map_err(|error| {
+        Failure::Usage(format!("{error}; pass the time of the export as --as-of, with its real offset"))
+    })?;
+    if let Ok(wait_ms) = u64::try_from(time.0 - now.0) {
         // A negative balance is booked one millisecond after the count, and that time must have passed too.
         tokio::time::sleep(Duration::from_millis(wait_ms + 1)).await;
     }
@@ -79,9 +71,4 @@ fn modified(file: &Path) -> Result<UtcMillis, Failure> {
     let time = metadata.modified().ok().filter(|_| metadata.is_file());
     time.map(utc)
         .ok_or_else(|| Failure::file(file, &"--mode set needs --as-of, because this is not a regular file"))
-}
-
-fn utc(time: SystemTime) -> UtcMillis {
-    let millis = time.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
-    UtcMillis(i64::try_from(millis).unwrap_or(i64::MAX))
 }

@@ -136,7 +136,7 @@ async fn read_row(
     let mut history = client.history_in_pages(&row.store, &row.item, PAGE_SIZE);
     // A `COUNTED` movement after `as_of`. Only the movement before it shows whether it is a count or cancels a late fact.
     let mut counted: Option<Movement> = None;
-    let mut reads = 0;
+    let (mut reads, mut reversed) = (0, Vec::new());
     while let Some(Record::Movement(movement)) = history.try_next().await? {
         if counted.take().is_some_and(|counted| !cancels(&counted, &movement)) {
             return Ok(Since { is_superseded: true, ..Since::default() });
@@ -155,11 +155,12 @@ async fn read_row(
         if parse_time(movement.occurred_at.as_ref().unwrap_or(&movement.at))? <= as_of {
             continue;
         }
-        since.net_change = since.net_change.saturating_add(change_of(&movement));
+        since.net_change = since.net_change.saturating_add(movement.goods_moved());
         if movement.reason.as_deref() == Some(NEGATIVE_BALANCE) {
-            since.negative_balance = since.negative_balance.saturating_add(change_of(&movement));
+            since.negative_balance = since.negative_balance.saturating_add(movement.goods_moved());
         }
-        if movement.kind == "COUNTED" {
+        reversed.extend(movement.reverses_seq);
+        if movement.kind == "COUNTED" && !reversed.contains(&movement.seq) {
             counted = Some(movement);
         }
     }
@@ -175,16 +176,7 @@ fn cancels(counted: &Movement, previous: &Movement) -> bool {
             && counted.at == previous.at
             && previous.occurred_at.is_some()
             && counted.qty != 0
-            && counted.qty == -change_of(previous)
-}
-
-/// Returns the change in physical stock that a movement records.
-fn change_of(movement: &Movement) -> i64 {
-    match movement.kind.as_str() {
-        "RECEIVED" | "ADJUSTED" | "TRANSFER_IN" | "REVERSED" => movement.qty,
-        "SOLD" | "CONFIRMED" | "TRANSFER_OUT" | "WRITTEN_OFF" => -movement.qty,
-        _ => 0,
-    }
+            && counted.qty == -previous.goods_moved()
 }
 
 fn parse_time(text: &str) -> Result<UtcMillis, Error> {

@@ -32,6 +32,7 @@ use self::report::{Report, Tally};
 use self::table::StockTable;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
+use crate::open_stocktakes;
 use crate::output::Output;
 use crate::output::confirm::Confirmation;
 use crate::output::failure::{CliResult, Failure};
@@ -134,6 +135,19 @@ impl Import {
         for warning in similar.unwrap_or_else(|error| {
             vec![format!("the new stores were not compared with the existing ones: {error}")]
         }) {
+            out.note(&format!("warning: {warning}"));
+            warnings.push(warning);
+        }
+
+        let stocktakes =
+            if as_of.is_some() { open_stocktakes::unfinished(client, None).await? } else { Vec::new() };
+        for stocktake in
+            stocktakes.iter().filter(|it| it.tallies > 0 && table.store(it.store_id.as_str()).is_some())
+        {
+            let warning = format!(
+                "the stocktake {} in {} is not posted yet, and this file's counts supersede its earlier tallies of the same items",
+                stocktake.stocktake_id, stocktake.store_id
+            );
             out.note(&format!("warning: {warning}"));
             warnings.push(warning);
         }

@@ -144,6 +144,8 @@ pub struct StockTable {
     pub without_stock: Vec<RowId>,
     /// The number of each rejected line, and its row if the IDs can be read.
     pub rejected: Vec<(u64, Option<RowId>)>,
+    /// The cells that the later lines of records would have as lines of their own. A stray quote hides rows there.
+    pub continuation_cells: HashSet<String>,
     positions: HashMap<StoreId, HashMap<ItemId, usize>>,
 }
 
@@ -156,7 +158,7 @@ impl StockTable {
         catalog: &mut CatalogTable,
         mut reject: impl FnMut(u64, &str, &str) -> CliResult,
     ) -> Result<Self, Failure> {
-        let mut table = Self::default();
+        let (mut table, mut multiline_records) = (Self::default(), 0);
         while let Some(StockLine { line, outcome, catalog: stated }) = reader.next()? {
             if let Some(stated) = stated {
                 catalog.add(line, stated);
@@ -175,8 +177,25 @@ impl StockTable {
                 table.rejected.push((line, reader.named_rows().pop()));
                 reject(line, &reason, &reader.record_text())?;
             }
+            if reader.multiline_records() > multiline_records {
+                multiline_records = reader.multiline_records();
+                table.note_continuation(&reader.record_text());
+            }
+        }
+        if sum_duplicates {
+            let incomplete: HashSet<RowId> =
+                table.rejected.iter().filter_map(|(_, row)| row.clone()).collect();
+            table.skip("part of a sum whose other line was rejected", |row| {
+                incomplete.contains(&(row.store.clone(), row.item.clone()))
+            });
         }
         Ok(table)
+    }
+
+    fn note_continuation(&mut self, record: &str) {
+        let cells = record.split(['\n', '\r']).skip(1).flat_map(|line| line.split([',', ';', '\t', '|']));
+        let cells = cells.map(|cell| cell.trim().trim_matches('"'));
+        self.continuation_cells.extend(cells.filter(|cell| ItemId::new(*cell).is_ok()).map(str::to_owned));
     }
 
     /// Returns the stores that the file names.
@@ -196,12 +215,16 @@ impl StockTable {
 
     /// Skips the rows of `kits`, whose stock is that of their components. Returns whether there were any, in which case positions change.
     pub fn skip_kits(&mut self, kits: &HashSet<ItemId>) -> bool {
+        self.skip("kit", |row| kits.contains(&row.item))
+    }
+
+    fn skip(&mut self, reason: &'static str, selects: impl Fn(&FileRow) -> bool) -> bool {
         let count = self.rows.len();
-        self.rows.retain(|row| !kits.contains(&row.item));
+        self.rows.retain(|row| !selects(row));
         if self.rows.len() == count {
             return false;
         }
-        *self.skipped.entry("kit").or_default() += (count - self.rows.len()) as u64;
+        *self.skipped.entry(reason).or_default() += (count - self.rows.len()) as u64;
         self.positions.clear();
         for (position, row) in self.rows.iter().enumerate() {
             self.positions.entry(row.store.clone()).or_default().insert(row.item.clone(), position);

@@ -1,18 +1,21 @@
 //! `holdfast stocktake post` and `cancel`, which say first what they will erase.
 
+use std::cmp::Reverse;
+
 use clap::{Args, ValueEnum};
 use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeStatus, Uncounted};
 use holdfast_sdk::model::StocktakeId;
 use holdfast_sdk::{Client, Error};
+use serde_json::json;
 
 use super::review;
-use crate::output::Output;
 use crate::output::confirm::{Confirmation, Loss, Zeroing};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::row_name::row_name;
+use crate::output::{Output, quantity};
 
-/// The most failed items that `post` lists. `show --filter failed` has all of them.
-const MAX_LISTED_FAILURES: usize = 100;
+/// The most lines that `post` lists. `show` has all of them.
+const MAX_LISTED_LINES: usize = 100;
 
 /// Arguments of `holdfast stocktake post`.
 #[derive(Debug, Args)]
@@ -47,10 +50,14 @@ impl PostArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let id = self.stocktake;
         let stocktake = client.stocktake(id).await?;
+        review::warn_of_overlap(client, out, &stocktake).await;
         let (uncounted, loss) = match self.uncounted {
             UncountedRule::Keep => (Uncounted::Keep, Loss::default()),
             UncountedRule::Zero => (Uncounted::Zero, loss_by_zeroing(client, &stocktake).await?),
         };
+        if self.confirmation.is_dry_run() {
+            return preview(client, out, &stocktake, &loss).await;
+        }
         if !self.confirmation.ask(out, &loss)? {
             return Ok(());
         }
@@ -62,16 +69,58 @@ impl PostArgs {
             );
             stocktake = client.await_stocktake(id).await.map_err(unfinished)?;
         }
-        if stocktake.failed_items == 0 {
-            return review::print_lines(out, &stocktake, &[], 0);
+        let mut unbooked =
+            client.stocktake_lines(id, Some(LineFilter::Superseded)).await.map_err(unfinished)?;
+        if !unbooked.is_empty() {
+            out.note(&format!(
+                "{} not booked, because a later count stands",
+                quantity(unbooked.len(), "item was", "items were")
+            ));
         }
-        let failed = client.stocktake_lines(id, Some(LineFilter::Failed)).await.map_err(unfinished)?;
-        review::print_lines(out, &stocktake, &failed, MAX_LISTED_FAILURES)?;
-        Err(Failure::Check(format!(
-            "{} items could not be booked, so count them again; holdfast stocktake show {id} --filter failed lists them",
-            stocktake.failed_items
-        )))
+        if stocktake.failed_items > 0 {
+            unbooked
+                .splice(..0, client.stocktake_lines(id, Some(LineFilter::Failed)).await.map_err(unfinished)?);
+        }
+        review::print_lines(out, &stocktake, &unbooked, MAX_LISTED_LINES)?;
+        match stocktake.failed_items {
+            0 => Ok(()),
+            failed => Err(Failure::Check(format!(
+                "{} could not be booked and must be counted again; see holdfast stocktake show {id} --filter failed",
+                quantity(failed, "item", "items")
+            ))),
+        }
     }
+}
+
+/// A dry run sends no request that the cluster could refuse, so it checks the status itself.
+fn check_open(stocktake: &Stocktake) -> CliResult {
+    if stocktake.status == StocktakeStatus::Open {
+        return Ok(());
+    }
+    Err(Failure::Check(format!(
+        "the stocktake is {}, and a dry run needs an open one",
+        stocktake.status.name()
+    )))
+}
+
+/// Shows the counted items that posting would change or leave out, largest variance first, and what zeroing would erase.
+async fn preview(client: &Client, out: &Output, stocktake: &Stocktake, loss: &Loss) -> CliResult {
+    check_open(stocktake)?;
+    let mut lines = client.stocktake_lines(stocktake.stocktake_id, Some(LineFilter::Counted)).await?;
+    lines.retain(|line| line.variance != Some(0));
+    lines.sort_by_key(|line| Reverse(line.variance.map_or(u64::MAX, i64::unsigned_abs)));
+    if out.is_json() {
+        return out.json(&json!({"dryRun": true, "losses": loss.sentences, "lines": lines}));
+    }
+    let changed = lines.iter().filter(|line| line.variance.is_some()).count();
+    out.line(&format!("{} would change.", quantity(changed, "counted item", "counted items")))?;
+    if !lines.is_empty() {
+        out.line(&review::lines_table(&lines[..lines.len().min(MAX_LISTED_LINES)]).to_string())?;
+    }
+    if lines.len() > MAX_LISTED_LINES {
+        out.note(&format!("showing the first {MAX_LISTED_LINES} lines; -o json has all of them"));
+    }
+    loss.sentences.iter().try_for_each(|sentence| out.line(sentence))
 }
 
 /// Once posting has begun, an unreachable cluster no longer means that nothing was changed.
@@ -102,11 +151,16 @@ async fn loss_by_zeroing(client: &Client, stocktake: &Stocktake) -> Result<Loss,
 impl CancelArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let stocktake = client.stocktake(self.stocktake).await?;
+        if self.confirmation.is_dry_run() {
+            check_open(&stocktake)?;
+        }
         let mut loss = Loss::default();
         if stocktake.status == StocktakeStatus::Open && stocktake.tallies > 0 {
             let Stocktake { tallies, counted_items, store_id, .. } = &stocktake;
             loss.sentences.push(format!(
-                "{tallies} tallies of {counted_items} items in {store_id} will never be posted."
+                "{} of {} in {store_id} will never be posted.",
+                quantity(tallies, "tally", "tallies"),
+                quantity(counted_items, "item", "items")
             ));
             loss.needs_consent = true;
         }

@@ -81,7 +81,9 @@ impl OpenArgs {
         (body.stocktake_id, body.prefix, body.reference) = (Some(id), self.prefix, self.reference);
         body.item_ids = (!self.items.is_empty()).then_some(self.items);
         let opened = client.open_stocktake(body).await;
-        review::print_summary(out, &opened.map_err(|error| error.about(&format!("retry with --id {id}")))?)
+        let opened = opened.map_err(|error| error.about(&format!("retry with --id {id}")))?;
+        review::warn_of_overlap(client, out, &opened).await;
+        review::print_summary(out, &opened)
     }
 }
 

@@ -7,9 +7,9 @@ use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeLine, StocktakeStatus, T
 use holdfast_sdk::model::{ItemId, StocktakeId, StoreId};
 use serde::Serialize;
 
-use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, or_blank, sparse_table};
+use crate::output::{Output, quantity};
 use crate::retail::paging;
 
 /// Arguments of `holdfast stocktake show`.
@@ -40,6 +40,8 @@ enum Filter {
     Moved,
     /// Items whose count cannot be booked.
     Failed,
+    /// Items whose row has a later count, which stands.
+    Superseded,
 }
 
 impl From<Filter> for LineFilter {
@@ -50,6 +52,7 @@ impl From<Filter> for LineFilter {
             Filter::Variance => Self::Variance,
             Filter::Moved => Self::Moved,
             Filter::Failed => Self::Failed,
+            Filter::Superseded => Self::Superseded,
         }
     }
 }
@@ -122,6 +125,16 @@ impl ShowArgs {
                 lines.len()
             ));
         }
+        if self.filter == Some(Filter::Variance) {
+            let superseded =
+                client.stocktake_lines(self.stocktake, Some(LineFilter::Superseded)).await?.len();
+            if superseded > 0 {
+                out.note(&format!(
+                    "warning: this leaves out {} with a later count; see --filter superseded",
+                    quantity(superseded, "item", "items")
+                ));
+            }
+        }
         if stocktake.lines_removed {
             out.note("the lines were removed to make space for other stocktakes; the counts are still in the ledger");
         }
@@ -133,6 +146,17 @@ impl ListArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let found = client.stocktakes(self.store.as_ref(), self.status.map(Into::into)).await?;
         paging::print(out, &found, self.limit, stocktakes_table)
+    }
+}
+
+/// Warns of the store's other open stocktakes. It is only advice, so a failed read is ignored.
+pub async fn warn_of_overlap(client: &Client, out: &Output, own: &Stocktake) {
+    let open = client.stocktakes(Some(&own.store_id), Some(StocktakeStatus::Open)).await.unwrap_or_default();
+    for other in open.iter().filter(|other| other.stocktake_id != own.stocktake_id) {
+        out.note(&format!(
+            "warning: {} is also open in this store; an item's tallies in two stocktakes are not added up, and the later count stands",
+            other.stocktake_id
+        ));
     }
 }
 
@@ -159,7 +183,7 @@ fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
     let line = |stocktake: &Stocktake| {
         let scope = match (&stocktake.prefix, stocktake.scope_items) {
             (Some(prefix), _) => format!("prefix {prefix}"),
-            (None, Some(items)) => format!("{items} items"),
+            (None, Some(items)) => quantity(items, "item", "items"),
             (None, None) => "store".to_owned(),
         };
         vec![
@@ -182,7 +206,7 @@ fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
     )
 }
 
-fn lines_table(lines: &[StocktakeLine]) -> Table {
+pub fn lines_table(lines: &[StocktakeLine]) -> Table {
     let line = |line: &StocktakeLine| {
         let result = line.result.and_then(|result| serde_json::to_value(result).ok());
         vec![

@@ -6,7 +6,6 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
-use std::time::UNIX_EPOCH;
 
 use clap::Args;
 use futures_util::TryStreamExt;
@@ -15,7 +14,6 @@ use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake, Tally};
 use holdfast_sdk::model::{
     Code, ItemId, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, StoreId, TallyId,
-    UtcMillis,
 };
 use holdfast_sdk::{CatalogQuery, Client, Error};
 use serde::Serialize;
@@ -24,11 +22,12 @@ use sha2::{Digest, Sha256};
 
 use super::review;
 use super::tally::{new_tally, stored_tallies, withdrawal};
+use crate::clock;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
-use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::one_row;
+use crate::output::{Output, quantity};
 
 /// The cluster names one invalid tally for each request. A sheet with this many is the wrong one, so loading stops.
 const MAX_REFUSED_LINES: usize = 1000;
@@ -46,6 +45,9 @@ pub struct SheetArgs {
     /// Withdraw the tallies of an earlier version of the sheet whose lines have changed or are gone
     #[arg(long, requires = "file", conflicts_with_all = ["item", "withdraw"])]
     replace: bool,
+    /// Give the lines that were loaded before the time of --occurred-at too
+    #[arg(long, requires_all = ["file", "occurred_at"], conflicts_with_all = ["item", "withdraw"])]
+    redate: bool,
     /// CSV file for rejected lines, with line numbers and reasons [default: beside the file, ending in .rejects.csv]
     #[arg(long, requires = "file", conflicts_with_all = ["item", "withdraw"])]
     reject_file: Option<PathBuf>,
@@ -72,6 +74,7 @@ struct Report {
     loaded: usize,
     already_loaded: usize,
     withdrawn: usize,
+    redated: usize,
     rejected: u64,
     reject_file: String,
     skipped: u64,
@@ -147,27 +150,41 @@ impl SheetArgs {
         let of_sheet = stored.filter(|(_, tally)| tally.tally_id.as_str().starts_with(&ids.prefix));
         let mut stale: BTreeMap<_, _> =
             of_sheet.map(|(item, tally)| (tally.tally_id.clone(), (item, tally))).collect();
-        let usable = lines.len();
+        let mut redated = Vec::new();
         lines.retain(|line| {
-            let is_stored = stale.remove(&line.tally.tally_id).is_some();
-            report.already_loaded += usize::from(is_stored);
-            // A stated time corrects that of an earlier run. A modification time changes with every edit, so it must not.
-            !is_stored || occurred_at.is_some()
+            let Some((_, stored)) = stale.remove(&line.tally.tally_id) else { return true };
+            report.already_loaded += 1;
+            if occurred_at.is_some() && stored.revision == 0 && stored.occurred_at != report.occurred_at {
+                redated.push(line.tally.clone());
+            }
+            false
         });
+        if !self.redate && !redated.is_empty() {
+            let warning = format!(
+                "--occurred-at was not applied to {} loaded before with another time; add --redate if that time was wrong",
+                quantity(redated.len(), "line that was", "lines that were")
+            );
+            out.note(&format!("warning: {warning}"));
+            report.warnings.push(warning);
+            redated.clear();
+        }
         if !stale.is_empty() && !self.replace {
             return Err(Failure::Check(format!(
-                "a sheet named {:?} was loaded before, and {} of its lines are not in this file, so nothing was changed. If this \
+                "a sheet named {:?} was loaded before, and this file lacks {} of its lines, so nothing was changed. If this \
                  is a corrected version, pass --replace to withdraw them. If it is another sheet, give it another --name",
                 report.sheet,
                 stale.len()
             )));
         }
 
-        if !stale.is_empty() && rejects.count() > 0 {
-            return Err(Failure::Check(format!(
+        let incomplete_replacement = || {
+            Failure::Check(format!(
                 "nothing was changed, because a rejected line may be the replacement of a tally; repair the lines in {}",
-                report.reject_file
-            )));
+                reject_path.display()
+            ))
+        };
+        if !stale.is_empty() && rejects.count() > 0 {
+            return Err(incomplete_replacement());
         }
         if occurred_at.is_none() {
             keep_times(&mut lines, &stale);
@@ -178,16 +195,23 @@ impl SheetArgs {
             withdrawal(item, tally, revision)
         }));
         let sent = async {
-            let refused = send(client, out, id, &lines, &mut rejects).await?;
-            for batch in withdrawals.chunks(MAX_TALLIES_PER_COMMAND) {
-                client.add_tallies(id, batch.to_vec()).await?;
+            let mut accepted = Vec::new();
+            let sent = send(client, out, id, &lines, &mut accepted, &mut rejects).await;
+            if !withdrawals.is_empty() && rejects.count() > 0 {
+                // The old lines stay, so the new ones would count their goods twice.
+                accepted.iter_mut().for_each(|tally| tally.withdrawn = true);
+                add_all(client, id, &accepted).await?;
+                return Err(sent.err().unwrap_or_else(incomplete_replacement));
             }
-            Ok::<_, Failure>((refused, client.stocktake(id).await?))
+            sent?;
+            add_all(client, id, &withdrawals).await?;
+            add_all(client, id, &redated).await?;
+            Ok((accepted.len(), client.stocktake(id).await?))
         };
         let sent = sent.await;
         rejects.flush()?;
-        let (refused, stocktake) = sent.map_err(partly_loaded)?;
-        report.loaded = (usable - report.already_loaded).saturating_sub(refused);
+        let (loaded, stocktake) = sent.map_err(partly_loaded)?;
+        (report.loaded, report.redated) = (loaded, redated.len());
         (report.withdrawn, report.rejected, report.stocktake) =
             (withdrawals.len(), rejects.count(), Some(stocktake));
         report.print(out)
@@ -212,11 +236,12 @@ impl SheetArgs {
         } else {
             let modified =
                 metadata.modified().ok().filter(|_| is_regular).ok_or_else(|| needs("--occurred-at"))?;
-            let millis = modified.duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
-            report.occurred_at = rfc3339(UtcMillis(i64::try_from(millis).unwrap_or(i64::MAX)));
+            clock::check_past("its modification time", clock::utc(modified))
+                .map_err(|error| Failure::file(file, &format!("{error}; pass --occurred-at")))?;
+            report.occurred_at = rfc3339(clock::utc(modified));
             report.warnings.push(format!(
                 "no --occurred-at was given, so new tallies occurred at the file's modification time, {}; if the goods were \
-                 counted earlier, load it again with that time to keep the sales in between",
+                 counted earlier, load it again with that time and --redate to keep the sales in between",
                 report.occurred_at
             ));
         }
@@ -302,19 +327,28 @@ fn keep_times(lines: &mut [SheetLine], replaced: &BTreeMap<TallyId, (ItemId, Tal
     }
 }
 
-/// Sends the tallies of `lines`, adds those that the cluster refuses to `rejects`, and returns their number.
+async fn add_all(client: &Client, id: StocktakeId, tallies: &[NewTally]) -> Result<(), Error> {
+    for batch in tallies.chunks(MAX_TALLIES_PER_COMMAND) {
+        client.add_tallies(id, batch.to_vec()).await?;
+    }
+    Ok(())
+}
+
+/// Sends the tallies of `lines`, and adds each to `accepted` or to `rejects`.
 async fn send(
     client: &Client,
     out: &Output,
     id: StocktakeId,
     lines: &[SheetLine],
+    accepted: &mut Vec<NewTally>,
     rejects: &mut Rejects,
-) -> Result<usize, Failure> {
+) -> CliResult {
     let bar = out.progress(lines.len() as u64, "load");
     let (mut pending, mut refused) = (Vec::from_iter(lines.chunks(MAX_TALLIES_PER_COMMAND).rev()), 0);
     while let Some(batch) = pending.pop() {
         let Err(error) = client.add_tallies(id, batch.iter().map(|line| line.tally.clone()).collect()).await
         else {
+            accepted.extend(batch.iter().map(|line| line.tally.clone()));
             bar.inc(batch.len() as u64);
             continue;
         };
@@ -333,7 +367,7 @@ async fn send(
         pending.extend([second, first, &batch[..position]].into_iter().filter(|part| !part.is_empty()));
     }
     bar.finish_and_clear();
-    Ok(refused)
+    Ok(())
 }
 
 /// Returns the position of the line for which the cluster refused `batch`, and the reason.
@@ -369,6 +403,13 @@ impl Report {
                 [&sent[..], &unused].concat(),
             )
         })?;
+        if self.redated > 0 {
+            out.line(&format!(
+                "{} redated to {}",
+                quantity(self.redated, "line was", "lines were"),
+                self.occurred_at
+            ))?;
+        }
         for (reason, count) in &self.skipped_by_reason {
             out.line(&format!("skipped {count}: {reason}"))?;
         }
@@ -377,7 +418,11 @@ impl Report {
         }
         match self.rejected {
             0 => Ok(()),
-            count => Err(Failure::Check(format!("{count} lines were rejected, see {}", self.reject_file))),
+            count => Err(Failure::Check(format!(
+                "{} rejected, see {}",
+                quantity(count, "line was", "lines were"),
+                self.reject_file
+            ))),
         }
     }
 }

@@ -13,6 +13,7 @@ use super::review;
 use super::sheet::SheetArgs;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
+use crate::retail::occurred::past_time;
 use crate::retail::row_args::value;
 
 /// Arguments of `holdfast stocktake tally`.
@@ -32,7 +33,7 @@ pub struct TallyArgs {
     #[arg(long, conflicts_with = "withdraw")]
     place: Option<Place>,
     /// When the units were counted, in RFC 3339 format [default: now, or the modification time of --file]
-    #[arg(long, value_name = "TIME", conflicts_with = "withdraw")]
+    #[arg(long, value_name = "TIME", value_parser = past_time, conflicts_with = "withdraw")]
     occurred_at: Option<Timestamp>,
     /// ID of the new tally, generated if omitted. Reuse it to retry safely
     #[arg(long, conflicts_with_all = ["correct", "withdraw", "file"])]

@@ -43,7 +43,7 @@ class Stocktakes(Base):
         self,
         stocktake_id: str,
         *,
-        filter: Literal["counted", "uncounted", "variance", "moved", "failed"] | None = None,
+        filter: Literal["counted", "uncounted", "variance", "moved", "failed", "superseded"] | None = None,
         item_id: str | None = None,
         page_size: int = PAGE_SIZE,
     ) -> Iterator[types.StocktakeLine]:

@@ -192,6 +192,7 @@ fn effect(movement: &Movement) -> Option<(i64, i64)> {
             | (MovementKind::Sold | MovementKind::TransferOut, None) => qty > 0,
             (MovementKind::Received | MovementKind::TransferIn, None) => qty < 0,
             (MovementKind::Adjusted, None) => qty != 0,
+            (MovementKind::Counted, None) => true,
             _ => false,
         },
         _ => qty >= 0,
@@ -240,6 +241,9 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         | MovementKind::TransferIn => add(total_of(row, movement.kind)?),
         MovementKind::Reversed => match total_of(row, movement.reversal()?.kind) {
             Some(total) => total.get().checked_sub(qty)?.try_into().ok().map(|lowered| *total = lowered),
+            None if movement.withdraws_count() => {
+                row.counted.checked_add(signed).map(|sum| row.counted = sum)
+            }
             None => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),
         },
         MovementKind::Adjusted => row.adjusted.checked_add(signed).map(|sum| row.adjusted = sum),

@@ -7,7 +7,7 @@ use super::lines::merge;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::{Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart, RowKey, Seq, StoreId};
+use crate::{Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart, Refusal, RowKey, Seq, StoreId};
 
 /// By row slot, a number of units.
 type Units = BTreeMap<u32, u64>;
@@ -30,6 +30,13 @@ impl Inventory {
         };
         let named = self.open_units(ix, merged.as_deref(), 0)?;
         let (before, mut picked) = (self.picked(ix), self.picked(ix));
+        for (row, expected) in &step.options.if_picked {
+            let slot = self.row_slot(&row.store, &row.item);
+            let picked = slot.and_then(|slot| before.get(&slot).copied()).unwrap_or(0);
+            if picked != *expected {
+                return Err(Refusal::PicksChanged { picked });
+            }
+        }
         for slot in cleared.iter().filter_map(|row| self.row_slot(&row.store, &row.item)) {
             picked.remove(&slot);
         }

@@ -16,8 +16,9 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::undo::Undo;
 use crate::types::key::{event_id, reversal_id};
+use crate::types::reversal::CountWithdrawal;
 use crate::{
-    Conflict, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Reason, Refusal, Reversal,
+    Cause, Conflict, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Reason, Refusal, Reversal,
     ReversalLookup, Reverse, Seq, StoreEvent,
 };
 
@@ -41,6 +42,18 @@ impl Inventory {
         };
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = hash_of(&request.reason);
+        if let Some(withdrawal) = &last.withdrawal
+            && self.known_event(step, reversal_id(last.seq)).is_none()
+        {
+            let row = self.withdraw_count(
+                step,
+                Attribution { reason: Some(&request.reason), ..by },
+                last,
+                withdrawal,
+            )?;
+            self.remember_event(reversal_id(last.seq), content, StoredOutcome::wrote(self.clock.last_seq));
+            return Ok(Success::applied(OutcomeRef::Row(row)));
+        }
         let planned = self.plan_reversals(step, originals, |_| false)?;
         let Some(row) = planned.last().map(|planned| planned.row) else {
             let mut markers =
@@ -61,6 +74,39 @@ impl Inventory {
             content,
         );
         Ok(Success::applied(OutcomeRef::Row(row)))
+    }
+
+    /// Books what the leader's look-up has worked out, and returns the row.
+    fn withdraw_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        count: &Original,
+        &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
+    ) -> Result<u32, Refusal> {
+        let ix = self.row_of_original(count)?;
+        let counted = self.rows.get(ix).counted;
+        if read_with != (counted, self.timeline.of_row(ix).latest_count) {
+            return Err(Refusal::StaleLookup);
+        }
+        self.check_overflow(ix, correction, counted.saturating_add(correction).unsigned_abs())?;
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        self.book(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row| {
+            row.available += correction;
+            row.counted += correction;
+        });
+        let occurred_at = count.occurred_at.unwrap_or(count.committed_at);
+        let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
+        step.change_last_movement(|movement| movement.set_reversal(reversal));
+        let row = (ix, self.row_names(ix));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, previous);
+        Ok(ix)
+    }
+
+    fn row_of_original(&self, original: &Original) -> Result<u32, Refusal> {
+        let row = self.find_row(&original.row.store, &original.row.item);
+        let row = row.filter(|&ix| Some(self.rows.get(ix).number.get()) == original.row_number);
+        row.ok_or(irreversible(Irreversible::RowRemoved))
     }
 
     /// Reverses the movements of the event `voided`, or uses up its id if it has not arrived.
@@ -132,9 +178,7 @@ impl Inventory {
             if is_repeated || !is_reversible(original) {
                 return Err(irreversible(Irreversible::Kind));
             }
-            let row = self.find_row(&original.row.store, &original.row.item);
-            let row = row.filter(|&ix| Some(self.rows.get(ix).number.get()) == original.row_number);
-            let row = row.ok_or(irreversible(Irreversible::RowRemoved))?;
+            let row = self.row_of_original(original)?;
             let reopening = match self.reopening(original, row) {
                 Err(cause) if tolerates(cause) => Reopening::Nothing,
                 reopening => reopening.map_err(irreversible)?,

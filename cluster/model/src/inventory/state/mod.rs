@@ -8,6 +8,7 @@ mod archived;
 mod availability;
 mod catalog;
 mod count_lookup;
+mod count_withdrawal;
 mod history;
 mod lists;
 mod memory;

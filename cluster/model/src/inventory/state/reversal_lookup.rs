@@ -3,9 +3,11 @@
 //! Like the look-up for a late count, it reads through functions that the caller supplies, so it holds no lock and does no I/O of
 //! its own.
 
-use super::{History, Inventory, MAX_LOOKUP_MOVEMENTS};
+use super::{History, Inventory, MAX_LOOKUP_MOVEMENTS, count_withdrawal};
+use crate::types::reversal::CountState;
 use crate::{
-    Cause, Command, Movement, MovementKind, OrderEvent, OrderEventKind, Original, Record, ReversalLookup, Seq,
+    Cause, Command, Movement, MovementKind, OrderEvent, OrderEventKind, Original, Record, ReversalLookup,
+    Seq, UtcMillis,
 };
 
 /// The input of the ledger look-up for a reversal or a void.
@@ -14,6 +16,7 @@ pub struct ReversalQuery {
     wanted: Wanted,
     read_at: Seq,
     ledger_start: Seq,
+    withdraws_count: bool,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -30,15 +33,24 @@ enum Wanted {
 pub struct RowHead {
     number: u64,
     version: u64,
-    last_seq: Seq,
+    pub(super) last_seq: Seq,
+    pub(super) counts: CountState,
+    pub(super) clock: (UtcMillis, i64),
 }
 
 impl Inventory {
     /// Looks up the row of a movement for [`ReversalQuery::run`].
     #[must_use]
     pub fn row_head(&self, movement: &Movement) -> Option<RowHead> {
-        let row = self.rows.get(self.find_row(&movement.store, &movement.item)?);
-        Some(RowHead { number: row.number.get(), version: row.version.get(), last_seq: Seq(row.last_seq) })
+        let ix = self.find_row(&movement.store, &movement.item)?;
+        let row = self.rows.get(ix);
+        Some(RowHead {
+            number: row.number.get(),
+            version: row.version.get(),
+            last_seq: Seq(row.last_seq),
+            counts: (row.counted, self.timeline.of_row(ix).latest_count),
+            clock: self.clock.utc(),
+        })
     }
 }
 
@@ -53,12 +65,17 @@ impl History<'_> {
                 None => Wanted::UnknownEvent,
             },
         };
-        Some(ReversalQuery { wanted, read_at: self.last_seq(), ledger_start: self.ledger_start() })
+        Some(ReversalQuery {
+            wanted,
+            read_at: self.last_seq(),
+            ledger_start: self.ledger_start(),
+            withdraws_count: command.options().withdraw_count,
+        })
     }
 }
 
 /// Why a look-up ends without its movements.
-enum Stop<E> {
+pub(super) enum Stop<E> {
     OutOfReach,
     Failed(E),
 }
@@ -88,7 +105,19 @@ impl ReversalQuery {
                 .collect(),
         };
         let originals = movements.and_then(|movements| {
-            movements.iter().map(|movement| trace(movement, head(movement), &mut read)).collect()
+            let original_of = |movement: &Movement| {
+                let head = head(movement);
+                let mut original = trace(movement, head, &mut read)?;
+                let is_withdrawn = self.withdraws_count && movement.kind == MovementKind::Counted;
+                if let Some(head) =
+                    head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
+                {
+                    original.withdrawal =
+                        count_withdrawal::look_up(movement.seq, head, &mut read)?.map(Box::new);
+                }
+                Ok(original)
+            };
+            movements.iter().map(original_of).collect()
         });
         match originals {
             Ok(originals) => Ok(ReversalLookup::Found(originals)),

@@ -132,8 +132,13 @@ impl Timeline {
         }
     }
 
-    pub fn set_latest_count(&mut self, sum: &mut u128, row: (u32, RowNames), time: CountTime) {
-        self.set_row(sum, row, RowTimes { latest_count: Some(time), ..self.of_row(row.0) });
+    pub fn set_latest_count(
+        &mut self,
+        sum: &mut u128,
+        row: (u32, RowNames),
+        time: impl Into<Option<CountTime>>,
+    ) {
+        self.set_row(sum, row, RowTimes { latest_count: time.into(), ..self.of_row(row.0) });
     }
 
     /// Clears a removed row's recorded times, so that the row has no previous stock count if it is created again.

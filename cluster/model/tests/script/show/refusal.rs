@@ -179,6 +179,7 @@ fn show_about_shop_floor(refusal: &Refusal) -> String {
         Refusal::StockBlocked { lines, omitted } => format!("stock blocked {}", named(lines, *omitted)),
         Refusal::WriteOffBelowZero { lines, omitted } => format!("below zero {}", named(lines, *omitted)),
         Refusal::HoldChanged { hold } => format!("hold changed: now {}", hold.show()),
+        Refusal::PicksChanged { picked } => format!("picks changed: now {picked}"),
         Refusal::OpenQtyChanged { open } => format!("open quantity changed: now {open}"),
         Refusal::RefundsMixed { remaining, needs_amount } => {
             format!("refunds mixed: remaining {}, needs amount {needs_amount}", remaining.show())

@@ -127,3 +127,14 @@ async fn an_absent_row_whose_history_is_trimmed_is_refused() {
     assert!(report["absent"]["rows"][0]["refusal"].as_str().unwrap().starts_with("cursor_compacted"));
     assert_eq!(balances(&shop, ["A", "GONE"]).await, [4, 5]);
 }
+
+#[tokio::test]
+async fn partial_sums_and_swallowed_lines_are_left_alone_and_an_empty_row_absorbs_late_reports() {
+    let shop = shop_with("S1,A,10\nS1,B,10\nS1,LOTS,10\nS1,EMPTY,0\n").await;
+    let lines = "S1,LOTS,8,x\nS1,LOTS,x,x\nS1,A,8,\"Pizza\nS1,B,3,Pan 12\"\n";
+    shop.write("night.csv", &format!("storeId,itemId,available,remark\n{lines}"));
+    let flags = format!("--as-of {} --sum-duplicates --zero-absent --yes", export_time(&shop).await);
+    shop.json(&format!("import night.csv --mode set {flags}"), 1).await;
+    shop.run(&format!("sku receive S1/EMPTY 4 --occurred-at {}", minutes_ago(5)), 0).await;
+    assert_eq!(balances(&shop, ["A", "B", "LOTS", "EMPTY"]).await, [8, 10, 10, 0]);
+}

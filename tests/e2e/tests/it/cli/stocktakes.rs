@@ -116,7 +116,9 @@ async fn a_count_sheet_is_loaded_once_and_its_rejected_lines_can_be_repaired() {
     let on_shelf = text_of(tallies.iter().find(|tally| tally["qty"] == 7).unwrap(), "tallyId");
     shell.json(&format!("stocktake tally {ID} B 5 --correct {on_shelf}")).await;
     let earlier = minutes_ago(30);
-    shell.json(&format!("{load} --occurred-at {earlier}")).await;
+    shell.shows(&format!("{load} --occurred-at {earlier}"), 0, &["not applied to 4 lines", "--redate"]).await;
+    assert_eq!(shell.json(&format!("stocktake show {ID} --item A")).await["lines"][0], before["lines"][0]);
+    assert_eq!(shell.json(&format!("{load} --occurred-at {earlier} --redate")).await["redated"], 4);
     assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 10], ["B", 6]]));
     assert_eq!(shell.json(&format!("stocktake show {ID} --item A")).await["lines"][0]["countedAt"], earlier);
 }
@@ -128,7 +130,7 @@ async fn another_sheet_of_the_same_name_replaces_the_first_only_on_request() {
     write(&shell, "sheet.csv", "SKU,Qty\nA,1\nB,2\n");
     shell.json(&load).await;
     write(&shell, "sheet.csv", "SKU,Qty\nA,1\nC,2\n");
-    shell.shows(&load, 1, &["1 of its lines are not in this file", "--replace", "--name"]).await;
+    shell.shows(&load, 1, &["lacks 1 of its lines", "--replace", "--name"]).await;
     assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 1], ["B", 2]]));
 
     let report = shell.json(&format!("{load} --replace")).await;
@@ -165,6 +167,10 @@ async fn a_sheet_is_not_guessed_at_and_a_replaced_line_keeps_its_time() {
     write(&shell, "sheet.csv", "SKU,Counted\nA,1O\n");
     shell.shows(&format!("{load} --replace"), 1, &["nothing was changed"]).await;
     assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 4]]));
+    // Only the cluster can tell that AA is no item.
+    write(&shell, "sheet.csv", "SKU,Counted\nA,10\nAA,3\n");
+    shell.shows(&format!("{load} --replace"), 1, &["nothing was changed"]).await;
+    assert_eq!(lines(&shell, "--filter counted").await, json!([["A", 4]]));
     write(&shell, "sheet.csv", "SKU,Counted\nA,10\n");
     shell.json(&format!("{load} --replace")).await;
     let line = shell.json(&format!("stocktake show {ID} --item A")).await["lines"][0].take();
@@ -191,7 +197,7 @@ async fn zeroing_and_cancelling_say_what_is_lost_and_need_consent() {
     let post = format!("stocktake post {ID} --uncounted zero");
     shell.shows(&post, 1, &["2 rows without a tally", "erases 20 units", "S1/B: -10", "--yes"]).await;
     shell.shows(&format!("{post} --dry-run"), 0, &["erases 20 units"]).await;
-    shell.shows(&format!("stocktake cancel {ID}"), 1, &["1 tallies of 1 items", "--yes"]).await;
+    shell.shows(&format!("stocktake cancel {ID}"), 1, &["1 tally of 1 item in", "--yes"]).await;
     assert_eq!(shell.json(&format!("stocktake show {ID}")).await["status"], "OPEN");
     shell.json(&format!("{post} --yes")).await;
     // The retry erases nothing more.
@@ -207,6 +213,68 @@ async fn zeroing_and_cancelling_say_what_is_lost_and_need_consent() {
 }
 
 #[tokio::test]
+async fn posting_previews_its_variances_and_names_superseded_items() {
+    let shell = shell_with_stocktake().await;
+    let (tally, post) = (format!("stocktake tally {ID}"), format!("stocktake post {ID} --uncounted keep"));
+    shell.shows(&format!("{tally} A 7 --occurred-at 2999-01-01T00:00:00Z"), 2, &["in the future"]).await;
+    for line in [&format!("{tally} A 7"), &format!("{tally} B 2"), "sku count S1/B 9"] {
+        shell.json(line).await;
+    }
+    shell
+        .shows(&format!("{post} --dry-run"), 0, &["1 counted item would change", "A 7 10 -3", "SUPERSEDED"])
+        .await;
+    assert_eq!(on_hand(&shell).await, json!([10, 9, 10]));
+    shell.shows(&post, 0, &["1 item was not booked", "SUPERSEDED"]).await;
+    assert_eq!(on_hand(&shell).await, json!([7, 9, 10]));
+    shell.shows(&format!("stocktake cancel {ID} --dry-run"), 1, &["is POSTED"]).await;
+
+    let second = text_of(&shell.json("stocktake open S1").await, "stocktakeId");
+    shell.json(&format!("stocktake cancel {second}")).await;
+    shell.shows(&format!("stocktake post {second} --uncounted keep --dry-run"), 1, &["is CANCELLED"]).await;
+}
+
+#[tokio::test]
+async fn a_correction_keeps_its_place_and_one_request_cannot_reuse_a_tally_id() {
+    let shell = shell_with_stocktake().await;
+    let (tally, path) = (format!("stocktake tally {ID}"), format!("/stocktakes/{ID}/tallies"));
+    for line in [&format!("{tally} A 3 --place shelf --id s"), "sku sale S1/A 3", &format!("{tally} A 6")] {
+        shell.json(line).await;
+    }
+    shell
+        .node()
+        .post(&path, json!([{"tallyId": "s", "itemId": "A", "qty": 4, "revision": 1}]))
+        .await
+        .expect(200);
+    let twice = [3, 4].map(|qty| json!({"tallyId": "d", "itemId": "B", "qty": qty}));
+    shell.node().post(&path, json!(twice)).await.expect(400);
+    shell.json(&format!("stocktake post {ID} --uncounted keep")).await;
+    assert_eq!(on_hand(&shell).await, json!([7, 10, 10]));
+}
+
+#[tokio::test]
+async fn commands_that_would_disturb_an_open_stocktake_name_it() {
+    let shell = shell_with_stocktake().await;
+    shell.json(&format!("stocktake tally {ID} A 7 --occurred-at {}", minutes_ago(5))).await;
+    shell.shows("store remove S1 --yes", 1, &["open work", ID]).await;
+    shell.shows("stocktake open S1", 0, &[&format!("{ID} is also open")]).await;
+    write(&shell, "night.csv", "storeId,itemId,available\nS1,A,10\n");
+    shell.shows("import night.csv --mode set --as-of now", 0, &[ID, "supersede"]).await;
+    shell.shows(&format!("stocktake show {ID} --filter variance"), 0, &["leaves out 1 item"]).await;
+    assert_eq!(lines(&shell, "--filter superseded").await, json!([["A", 7]]));
+}
+
+#[tokio::test]
+async fn a_restore_to_just_before_a_posting_leaves_the_stocktake_open() {
+    let shell = shell_with_stocktake().await;
+    shell.json("backup full").await;
+    shell.json(&format!("stocktake post {ID} --uncounted zero --yes")).await;
+    shell.json("backup rest --since full").await;
+    let restore = "restore full rest --cluster 1=127.0.0.1:1/127.0.0.1:2";
+    shell.shows(&format!("{restore} --seq 3 --into before"), 0, &[&format!("{ID} in S1 is open")]).await;
+    shell.shows(&format!("{restore} --seq 4 --into during"), 0, &["is being posted"]).await;
+}
+
+#[tokio::test]
 async fn posting_fails_and_names_the_items_that_cannot_be_booked() {
     let shell = shell_with_stocktake().await;
     shell.json(&format!("stocktake tally {ID} A 7")).await;
@@ -216,11 +284,7 @@ async fn posting_fails_and_names_the_items_that_cannot_be_booked() {
     shell.json("sku create S1/D 2").await;
     shell.json(&format!("stocktake tally {ID} D 1")).await;
     shell
-        .shows(
-            &format!("stocktake post {ID} --uncounted keep"),
-            1,
-            &["POSTED", "FAILED", "1 items could not"],
-        )
+        .shows(&format!("stocktake post {ID} --uncounted keep"), 1, &["POSTED", "FAILED", "1 item could not"])
         .await;
     assert_eq!(lines(&shell, "--filter failed").await, json!([["A", 7]]));
     assert_eq!(on_hand(&shell).await, json!([7, 10, 10, 1]));

@@ -91,6 +91,8 @@ impl Inventory {
             return Err(TallyFault::TooOld);
         }
         let TallyRequest { id, place, revision, withdrawn, .. } = request.clone();
+        // The place decides when the item's count occurs, so a correction must not lose it.
+        let place = place.or_else(|| old.and_then(|(_, old)| old.place.clone()));
         let sender = old.and_then(|(_, old)| old.by.clone());
         let tally = Tally { id, qty, place, occurred, stated, revision, withdrawn, by: sender };
         Ok((old != Some((&item, &tally))).then(|| (item, Tally { by: by.actor.cloned(), ..tally })))

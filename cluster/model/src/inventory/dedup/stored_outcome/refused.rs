@@ -184,6 +184,7 @@ pub enum Refused {
     RefundsMixed(Int, Currency, bool),
     NotReversible(Irreversible),
     AlreadyReversed,
+    PicksChanged(Int),
 }
 
 impl Refused {
@@ -322,6 +323,7 @@ impl Refused {
             },
             Refusal::OrderHistoryFull => Self::OrderHistoryFull,
             Refusal::HoldChanged { hold } => Self::HoldChanged(Id::of(hold.uuid())),
+            Refusal::PicksChanged { picked } => Self::PicksChanged(Int::unsigned(*picked)),
             Refusal::OpenQtyChanged { open } => Self::OpenQtyChanged(Int::unsigned(*open)),
             Refusal::RefundsMixed { remaining, needs_amount } => Self::RefundsMixed(
                 Int::unsigned(remaining.minor_units()),
@@ -445,6 +447,7 @@ impl Refused {
                 Refusal::ExceedsHold { hold: hold.hold(), lines: vec![line], omitted: 0 }
             }
             Self::HoldChanged(hold) => Refusal::HoldChanged { hold: hold.hold() },
+            Self::PicksChanged(picked) => Refusal::PicksChanged { picked: picked.count() },
             Self::OpenQtyChanged(open) => Refusal::OpenQtyChanged { open: open.count() },
             Self::RefundsMixed(remaining, currency, needs_amount) => Refusal::RefundsMixed {
                 remaining: Amount::new(remaining.count(), *currency).ok()?,
