@@ -24,6 +24,7 @@ pub mod feed;
 mod http;
 mod last_backup;
 mod memory_limit;
+mod report;
 mod run;
 mod storage;
 

@@ -2,7 +2,7 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::api::time::{Timestamp, parse, rfc3339};
 use holdfast_sdk::model::UtcMillis;
 
 /// How far a time may be ahead of this machine's clock, to allow for the clock of the machine that it came from.
@@ -28,4 +28,12 @@ pub fn check_past(source: &str, time: UtcMillis) -> Result<(), String> {
         ));
     }
     Ok(())
+}
+
+/// Parses the time of something that has already happened.
+pub fn past_time(text: &str) -> Result<Timestamp, String> {
+    let time =
+        parse(text).ok_or("expected an RFC 3339 time with an offset, such as 2026-11-24T09:00:00+01:00")?;
+    check_past("the time", time).map_err(|error| format!("{error}; check its offset"))?;
+    Ok(time.into())
 }

@@ -11,9 +11,11 @@ mod cluster;
 mod dev;
 mod duration;
 mod files;
+mod ledger_scan;
 mod load;
 mod open_stocktakes;
 mod output;
+mod planning;
 mod retail;
 
 use std::path::PathBuf;
@@ -159,6 +161,16 @@ enum Command {
     /// Count a store while it trades: collect tallies, review the variances and post them
     #[command(subcommand)]
     Stocktake(stocktakes::StocktakeCommand),
+    /// Plan safety stock, counts and replenishment from the ledger
+    #[command(subcommand)]
+    Plan(planning::PlanCommand),
+    /// Show the promises kept and broken, count accuracy and losses, by store and over time
+    ///
+    /// A promise is a line of a paid or committed deferred order. It is broken if units are cancelled or substituted for lack of
+    /// goods. Days are in UTC.
+    ///
+    /// Example: holdfast report --store S1
+    Report(planning::ReportArgs),
     /// Apply the commands of a JSON file in one request
     ///
     /// Each command succeeds or fails by itself, unless --atomic is given. Commands are numbered from 0. Exits with 1 if any is
@@ -302,6 +314,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         cli.command,
         Command::Import(_)
             | Command::Store(stores::StoreCommand::Remove { .. })
+            | Command::Plan(_)
             | Command::Replay(_)
             | Command::Bench(_)
             | Command::Lag(_)
@@ -334,6 +347,8 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Order(command) => command.run(&client, out).await,
         Command::Transfer(command) => command.run(&client, out).await,
         Command::Stocktake(command) => command.run(&client, out).await,
+        Command::Plan(command) => command.run(&client, out).await,
+        Command::Report(command) => command.run(&client, out).await,
         Command::Batch(command) => command.run(&client, out, cli.idempotency_key).await,
         Command::Movements(command) => command.run(&client, out).await,
         Command::Reverse(command) => command.run(&client, out).await,

@@ -87,6 +87,8 @@ settings! {
     [value_name = "MS"] refund_backoff_ms: u64 = "HOLDFAST_ORDER_REFUND_BACKOFF_MS";
     /// Maximum backoff between refund attempts, in milliseconds [default: 60000]
     [value_name = "MS"] refund_backoff_max_ms: u64 = "HOLDFAST_ORDER_REFUND_BACKOFF_MAX_MS";
+    /// Milliseconds between checks for orders that allow rerouting and have an oversold row; 0 turns rerouting off [default: 2000]
+    [value_name = "MS"] reroute_every_ms: u64 = "HOLDFAST_ORDER_REROUTE_EVERY_MS";
     /// Maximum number of in-flight requests; further ones get 503 [default: 1024]
     [value_name = "REQUESTS"] max_requests: usize = "HOLDFAST_ORDER_MAX_REQUESTS";
     /// Maximum number of client connections; further ones get 503 and are closed [default: 8192]
@@ -128,6 +130,8 @@ pub struct Config {
     pub late_payments: LatePayments,
     /// Where and how due refunds are posted. With `None`, the service posts nothing, and clients must list the due refunds.
     pub refunds: Option<RefundSettings>,
+    /// The interval between checks for orders to reroute. Zero turns them off.
+    pub reroute_every: Duration,
     /// The maximum number of in-flight requests.
     pub max_requests: usize,
     /// The maximum number of client connections.
@@ -196,6 +200,7 @@ impl Config {
             hold_ttl_seconds: ttl("hold_ttl_seconds", settings.hold_ttl_seconds)?,
             late_payments: settings.late_payments.unwrap_or(LatePayments::Sell),
             refunds: refunds(&settings)?,
+            reroute_every: millis("reroute_every_ms", settings.reroute_every_ms.unwrap_or(2000), 0)?,
             max_requests: in_range("max_requests", settings.max_requests.unwrap_or(1024), 1, 1_000_000)?,
             max_connections: in_range(
                 "max_connections",

@@ -1,4 +1,4 @@
-//! The order service forwards order requests to the cluster and processes the refunds that are due.
+//! The order service forwards order requests to the cluster, processes the refunds that are due, and reroutes orders.
 //!
 //! The service is stateless. An order and its hold change atomically in the replicated state, so a crash leaves nothing half
 //! done, and concurrent instances cannot make conflicting decisions.
@@ -9,6 +9,7 @@ mod metrics;
 mod refund_message;
 mod refunds;
 mod relay;
+mod rerouting;
 mod routes;
 mod run;
 

@@ -15,6 +15,10 @@ counters! {
     settled = "holdfast_order_refunds_settled_total";
     /// Failed refund attempts.
     failed_attempts = "holdfast_order_refund_attempts_failed_total";
+    /// Orders that this instance moved off oversold rows.
+    rerouted = "holdfast_order_rerouted_total";
+    /// Failed attempts to list or move the orders that can be rerouted.
+    reroute_failures = "holdfast_order_reroute_failures_total";
 }
 
 /// The gauge values at the time of a scrape.

@@ -1,4 +1,4 @@
-//! Starts the HTTP server and the refund task, and shuts them down gracefully. `main` calls it.
+//! Starts the HTTP server and the background tasks, and shuts them down gracefully. `main` calls it.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -50,10 +50,12 @@ pub async fn run(config: Config) -> Outcome {
     }));
     let refunding = tokio::spawn(run_refunds(refunds));
     tokio::pin!(refunding);
+    let mut rerouting = tokio::spawn(crate::rerouting::run(app.clone()));
     let ended = tokio::select! {
         () = shutdown.wait() => None,
         ended = &mut serving => Some(format!("the HTTP server stopped: {ended:?}")),
         ended = &mut refunding => Some(format!("the refund task stopped: {ended:?}")),
+        ended = &mut rerouting => Some(format!("the rerouting task stopped: {ended:?}")),
     };
     if let Some(reason) = ended {
         tracing::error!(reason, "stopping after a fatal error");
@@ -63,6 +65,7 @@ pub async fn run(config: Config) -> Outcome {
     app.is_draining.store(true, Ordering::Release);
     // An interrupted refund stays due, so the next scan by any instance announces it again.
     refunding.abort();
+    rerouting.abort();
     stop.send_replace(true);
     if timeout(config.drain_timeout, serving).await.is_err() {
         tracing::warn!("the drain timeout expired with work still in flight");

@@ -28,3 +28,16 @@ def test_overdue_deliveries_are_listed_with_their_references(connect: Any, store
     now = datetime.now(UTC).isoformat()
     overdue = client.transfers(to_store_id=store, status="SHIPPED", expected_before=now, with_reference=True)
     assert [it["reference"] for it in overdue] == ["PO-2020"]
+
+
+def test_a_rerouted_order_is_reported_as_moved(connect: Any, store: str) -> None:
+    client, other = connect(), uuid.uuid4().hex
+    client.create_sku({"storeId": other, "itemId": "A", "available": 1})
+    client.set_group(store, [store, other])
+    lines = [{"groupId": store, "itemId": "A", "qty": 1}]
+    order = client.place_order({"lines": lines, "fulfillment": "DEFERRED", "rerouteGroupId": store})
+    client.commit_order(order["orderId"])
+    client.count(store, "A", {"counted": 0})
+    assert client.reroute_order(order["orderId"])["lines"][0]["storeId"] == other
+    reports = (client.report(store_id=store) for _ in range(100))
+    assert next(it for it in reports if it["complete"])["total"]["moved"] == 1

@@ -204,6 +204,11 @@ export class Client extends StocktakeClient {
     return this.write("POST /orders/{orderId}/commit", { path: { orderId }, body }, "key", options);
   }
 
+  /** Moves the lines of an order that allows it off oversold rows, as the order service does by itself. */
+  rerouteOrder(orderId: string, body: api.RerouteOrder = {}, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/reroute", { path: { orderId }, body }, "key", options);
+  }
+
   /** Records that all open units are set aside, or sets the picked total of each given line. No balance changes. */
   pickOrder(orderId: string, body: api.OrderPicks = {}, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/picks", { path: { orderId }, body }, "key", options);
@@ -287,6 +292,11 @@ export class Client extends StocktakeClient {
    */
   reverseMovement(seq: number, body: api.NewReversal, options?: WriteOptions): Promise<api.Row> {
     return this.write("POST /movements/{seq}/reverse", { path: { seq }, body }, "key", options);
+  }
+
+  /** Reports promises, counts and losses by store and day. Repeat the call until the report is `complete`. */
+  report(query: { storeId?: string; from?: string; to?: string } = {}, options?: ReadOptions): Promise<api.Report> {
+    return this.read("GET /report", { query }, options);
   }
 
   /** Streams the rows of one store, or of all, as of one sequence number. */

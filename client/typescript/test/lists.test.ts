@@ -40,3 +40,17 @@ test("overdue deliveries are listed with their references", async (t) => {
     ["PO-2020"],
   );
 });
+
+test("a rerouted order is reported as moved", async (t) => {
+  const client = clientOf(t);
+  const [storeId, other, groupId] = [await newStore(client), await newStore(client), randomUUID()];
+  await client.setGroup(groupId, [storeId, other]);
+  const lines = [{ groupId, itemId: "A", qty: 1 }];
+  const { orderId } = await client.placeOrder({ lines, fulfillment: "DEFERRED", rerouteGroupId: groupId });
+  await client.commitOrder(orderId);
+  await client.count(storeId, "A", { counted: 0 });
+  assert.equal((await client.rerouteOrder(orderId)).lines[0]?.storeId, other);
+  let report = await client.report({ storeId });
+  while (!report.complete) report = await client.report({ storeId });
+  assert.equal(report.total.moved, 1);
+});

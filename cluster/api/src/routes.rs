@@ -11,7 +11,9 @@ pub use crate::cluster::routes::{
     OverviewRoute, SettingsRoute,
 };
 pub use crate::holds::routes::{BlockRoute, HoldRoute, RowHoldRoute};
-pub use crate::ledger::routes::{FeedRoute, MovementRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
+pub use crate::ledger::routes::{
+    FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute,
+};
 pub use crate::orders::routes::OrderRoute;
 pub use crate::registry::routes::RegistryRoute;
 pub use crate::stock::routes::{AvailabilityRoute, GroupRoute, StockRoute};
@@ -45,6 +47,7 @@ pub const NODE: &[Access] = routes_of![
     BatchRoute,
     MovementRoute,
     ReversalRoute,
+    ReportRoute,
     FeedRoute,
     SettingsRoute,
     ClusterRoute,

@@ -44,7 +44,7 @@ pub use types::fulfillment::{
 pub use types::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
 pub use types::key::{Key, fingerprint};
 pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
-pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress};
+pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
 pub use types::outcome::{Outcome, Reply};
 pub use types::properties::{Effect, Properties, Target};
 pub use types::qualified::{CommandOptions, Qualified, share_scopes};

@@ -4,6 +4,7 @@ import { requeueButton } from "./actions.js";
 import { poll } from "./api.js";
 import { byId, clock, count, failure, fill, h, note, number, rowButton, short, span, tail } from "./dom.js";
 import { startAttention } from "./operator-attention.js";
+import { startReport } from "./operator-report.js";
 import { startDevices } from "./operator-devices.js";
 import { STORES_PATH, storeLink, withAllStores } from "./operator-stores.js";
 
@@ -24,6 +25,7 @@ export function startLists() {
   poll(STORES_PATH, 3000, (body) => withAllStores(body).then((all) => stores(byId("stores"), all), storesFailed), storesFailed, BEAR_MS);
   poll(`/dead-letters?limit=${LINES}&consistency=local`, 5000, ...into("letters", letters));
   startAttention();
+  startReport();
   startDevices();
 }
 

@@ -50,7 +50,7 @@ const QUICK_ROUNDS: u16 = 1;
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
-    /// The parts to measure [default: all but ledger]
+    /// The parts to measure [default: all but ledger and planning]
     #[arg(value_enum)]
     parts: Vec<Part>,
     /// Fewer and shorter measurements
@@ -151,7 +151,7 @@ async fn run(cli: &Cli) -> Result<()> {
     let machine = Machine::detect(&config);
     let _awake = Awake::begin(machine.cores);
     let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
-    parts.retain(|&part| part != Part::Ledger || !cli.parts.is_empty());
+    parts.retain(|&part| !matches!(part, Part::Ledger | Part::Planning) || !cli.parts.is_empty());
     parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
     // The `archive` benchmark reuses the cluster of `trading`. That cluster must not be running during any other benchmark.
     let is_shared = parts.contains(&Part::Trading) && parts.contains(&Part::Archive);

@@ -3,19 +3,14 @@
 use clap::Args;
 use holdfast_sdk::api::time::{self, Timestamp};
 
+use crate::clock::past_time;
+
 /// The time of a late report.
 #[derive(Debug, Clone, Copy, Args)]
 pub struct Occurred {
     /// When the goods moved, in RFC 3339 format. The report is then never refused for lack of stock, and a later count absorbs it
     #[arg(long = "occurred-at", id = "occurred_at", value_name = "TIME", value_parser = past_time)]
     pub at: Option<Timestamp>,
-}
-
-/// Parses the time of something that has already happened.
-pub fn past_time(text: &str) -> Result<Timestamp, String> {
-    let time: Timestamp = rfc3339_time(text)?.parse()?;
-    crate::clock::check_past("the time", time.get()).map_err(|error| format!("{error}; check its offset"))?;
-    Ok(time)
 }
 
 /// Checks a time that a request carries as text.

@@ -69,6 +69,8 @@ enum Status {
     ReadyToPick,
     /// A store has picked all of its open units.
     Ready,
+    /// A row is oversold, and rerouting would move the order now.
+    Reroutable,
     /// Awaiting payment or fulfillment.
     Open,
 }

@@ -8,7 +8,7 @@ use holdfast_sdk::api::{
     OrderPicks, PickLine, ReportPayment, ReportRefund, SourcedLineBody,
 };
 use holdfast_sdk::model::{
-    Currency, EditId, FulfillmentId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
+    Currency, EditId, FulfillmentId, GroupId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
     RefundId, ReturnId, StoreId,
 };
 use holdfast_sdk::{Client, Error};
@@ -177,6 +177,9 @@ pub struct PlaceArgs {
     /// Keep the units on hand and reserved after payment, until they are fulfilled
     #[arg(long)]
     deferred: bool,
+    /// Let the order service move a line within this group if its row becomes oversold. Every line must name the group
+    #[arg(long, value_name = "GROUP", requires = "deferred")]
+    reroute_group: Option<GroupId>,
     #[command(flatten)]
     sourcing: Sourcing,
     /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
@@ -351,7 +354,8 @@ impl PlaceArgs {
         (body.order_id, body.ttl_seconds, body.metadata) = (Some(id), self.ttl, metadata(self.metadata)?);
         (body.allow_split, body.accept_until) = (self.sourcing.allow_split, self.sourcing.accept_until);
         body.live_only = self.sourcing.live_only;
-        (body.owner, body.reference) = (self.owner, self.reference);
+        (body.owner, body.reference, body.reroute_group_id) =
+            (self.owner, self.reference, self.reroute_group);
         let placed = client.check_out(if self.deferred { body.deferred() } else { body }).await;
         placed.map_err(|error| error.about(&format!("retry with --id {id}")))
     }

@@ -3,7 +3,7 @@
 //! A request with an idempotency key gets no generated id. Its caller's retry would get another one, and so count as a different
 //! request under the same key.
 
-use holdfast_api::{LineReservation, NewOrder, NewOrderLines, NewSourcedHold, ReportPayment};
+use holdfast_api::{LineReservation, NewOrder, NewOrderLines, NewSourcedHold, ReportPayment, RerouteOrder};
 use holdfast_sdk::model::{HoldId, OrderId};
 use uuid::Uuid;
 
@@ -27,6 +27,10 @@ pub fn order(body: &mut NewOrder, config: &Config, has_key: bool) {
 }
 
 pub fn order_lines(body: &mut NewOrderLines, _: &Config, has_key: bool) {
+    identify(&mut body.hold_id, has_key);
+}
+
+pub fn reroute(body: &mut RerouteOrder, _: &Config, has_key: bool) {
     identify(&mut body.hold_id, has_key);
 }
 

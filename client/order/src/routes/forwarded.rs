@@ -4,7 +4,7 @@ use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RowHoldRout
 use holdfast_api::{
     CancelOrder, CommitOrder, Extend, HoldConfirmation, LineConfirmation, LineReservation, NewFulfillment,
     NewHoldLines, NewOrder, NewOrderLines, NewReturn, NewSourcedHold, OrderPicks, Release, ReleaseHold,
-    ReportPayment, ReportRefund,
+    ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_http::Routes;
 use holdfast_sdk::model::{HoldId, OrderId};
@@ -39,6 +39,9 @@ fn orders() -> Routes<App> {
         }
         OrderRoute::Return => write(route, none, |body: NewReturn, order| Some(body.into_command(order))),
         OrderRoute::Pick => write(route, none, |body: OrderPicks, order| body.into_command(order).ok()),
+        OrderRoute::Reroute => {
+            write(route, defaults::reroute, |body: RerouteOrder, order| Some(body.into_command(order)))
+        }
         OrderRoute::Commit => write(route, none, |body: CommitOrder, order| Some(body.into_command(order))),
     })
 }

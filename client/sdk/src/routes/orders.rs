@@ -3,7 +3,7 @@
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
     CancelOrder, CommitOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPicks,
-    ReportPayment, ReportRefund,
+    ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_model::OrderId;
 
@@ -52,6 +52,13 @@ impl Client {
     pub async fn commit_order(&self, order: OrderId, body: &CommitOrder) -> Result<Order, Error> {
         let command = body.clone().into_command(order);
         self.execute(at(OrderRoute::Commit, &[&order]), body, command).await
+    }
+
+    /// Moves the lines of an order that allows it off oversold rows, as the order service does by itself.
+    pub async fn reroute_order(&self, order: OrderId, mut body: RerouteOrder) -> Result<Order, Error> {
+        body.hold_id.get_or_insert_with(new_hold_id);
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Reroute, &[&order]), &body, command).await
     }
 
     /// Records that all open units of a paid or committed order are set aside, or sets the picked totals of the rows in `body`.

@@ -1,9 +1,9 @@
 //! Filtered lists of holds, orders, transfers, rows and ledger records. Each call returns one page, whose `next` is the `after` of
 //! the following query.
 
-use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, StockRoute, TransferRoute};
+use holdfast_api::routes::{HoldRoute, MovementRoute, OrderRoute, ReportRoute, StockRoute, TransferRoute};
 use holdfast_api::time::Timestamp;
-use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, RowPage, TransferPage};
+use holdfast_api::{HoldList, MovementPage, OrderPage, OrdersAtRisk, Report, RowPage, TransferPage};
 use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
 use crate::transport::url::{Url, path};
@@ -34,7 +34,7 @@ pub struct HoldQuery {
 #[non_exhaustive]
 pub struct OrderQuery {
     /// `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED`, `EXPIRED`, `REFUND_DUE`, `AWAITING_FULFILLMENT`, `READY_TO_PICK`,
-    /// `READY` or `OPEN`.
+    /// `READY`, `REROUTABLE` or `OPEN`.
     pub status: Option<String>,
     /// A store in which the order has a line.
     pub store_id: Option<StoreId>,
@@ -170,6 +170,18 @@ impl Client {
             .with("after", query.after)
             .with("limit", query.limit);
         self.get(&url.0).await
+    }
+
+    /// Reports promises, counts and losses by store and day. `from` and `to` are days in UTC, such as `2026-11-24`, and default to the
+    /// last four weeks. Repeat the call until the report is `complete`.
+    pub async fn report(
+        &self,
+        store: Option<&StoreId>,
+        from: Option<&str>,
+        to: Option<&str>,
+    ) -> Result<Report, Error> {
+        self.get(&Url(path(ReportRoute::Get, &[])).with("storeId", store).with("from", from).with("to", to).0)
+            .await
     }
 
     /// Returns a page of a store's rows, in creation order.

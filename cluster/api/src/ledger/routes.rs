@@ -15,6 +15,10 @@ families! {
     ReversalRoute {
         Reverse: ("POST", "/movements/{seq}/reverse", STOCK, Named),
     }
+    /// The route that sums up promises, counts and losses from the ledger.
+    ReportRoute {
+        Get: ("GET", "/report", READ, LookedUp),
+    }
     /// Routes for the change feed, and for a snapshot to start it from.
     FeedRoute {
         Stream: ("GET", "/feed", READ, Parameter),
@@ -41,9 +45,9 @@ pub(crate) mod openapi {
     use holdfast_model::{ItemId, Reference, StoreId};
     use serde_json::json;
 
-    use super::{FeedRoute, MovementRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
+    use super::{FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
     use crate::header;
-    use crate::ledger::{Cursor, FeedLine, MovementPage, NewReversal, SnapshotLine};
+    use crate::ledger::{Cursor, FeedLine, MovementPage, NewReversal, Report, SnapshotLine};
     use crate::openapi::Document;
     use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
@@ -97,6 +101,22 @@ pub(crate) mod openapi {
                     .refuses(LEDGER),
             };
         }
+        document
+            .operation(
+                ReportRoute::Get,
+                "report",
+                "Report promises kept and broken, count accuracy and losses",
+            )
+            .query::<StoreId>("storeId", "Only this store. Defaults to all of the caller's stores.")
+            .query::<String>(
+                "from",
+                "The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before `to`.",
+            )
+            .query::<String>("to", "The last day. Defaults to today, in UTC.")
+            .looks()
+            .answers::<Report>(200, "The report.")
+            .refuses(&[Code::Overloaded])
+            .refuses(LEDGER);
         let list = |name: &str, about: &str, item| {
             json!({
                 "name": name, "in": "query", "description": about, "explode": true,

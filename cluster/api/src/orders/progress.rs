@@ -6,6 +6,7 @@ use holdfast_model::{
 };
 
 use super::responses::{OrderUnits, units_of};
+use crate::wire::lines::or_generated;
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::parameters::only_if;
 
@@ -16,6 +17,14 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_hold_id: Option<HoldId>,
+    }
+
+    /// Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
+    RerouteOrder {
+        ;
+        /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        hold_id: Option<HoldId>,
     }
 
     /// Says how many open units of a committed or paid order are set aside. No balance changes.
@@ -87,6 +96,14 @@ impl CommitOrder {
     pub fn into_command(self, order: OrderId) -> Command {
         let options = only_if(CommandOptions::default(), self.if_hold_id, None);
         Command::Order { order, action: OrderAction::Commit }.with_options(options)
+    }
+}
+
+impl RerouteOrder {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        Command::Order { order, action: OrderAction::Reroute { hold: or_generated(self.hold_id) } }
     }
 }
 

@@ -2,8 +2,8 @@
 
 use holdfast_model::{
     Amount, Checkout, Command, CommandOptions, Currency, EditId, EditRequest, FulfillmentId, FulfillmentMode,
-    Goods, HoldId, Metadata, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId,
-    PaymentOutcome, PaymentState, Reason, Reference, RefundId, ReturnId, ReturnRequest, StoreId,
+    Goods, GroupId, HoldId, Metadata, OrderAction, OrderId, OrderSelection, OrderStatus, Owner, PaymentId,
+    PaymentOutcome, PaymentState, Reason, Reference, RefundId, Rerouting, ReturnId, ReturnRequest, StoreId,
 };
 use uuid::Uuid;
 
@@ -59,6 +59,10 @@ open_requests! {
         /// The caller's labels, which the order keeps.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         metadata: Option<Metadata>,
+        /// Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+        /// are shipped: it needs `DEFERRED`, and every line must name this group.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reroute_group_id: Option<GroupId>,
     }
 
     /// Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
@@ -258,6 +262,19 @@ impl NewOrder {
             self.live_only,
         )?;
         options.metadata = self.metadata.unwrap_or_default();
+        if let Some(group) = self.reroute_group_id {
+            if fulfillment != FulfillmentMode::Deferred {
+                return Err("rerouteGroupId needs DEFERRED fulfillment".to_owned());
+            }
+            let lines = self.lines.as_deref().unwrap_or_default();
+            if let Some(position) = lines.iter().position(|line| line.group_id.as_ref() != Some(&group)) {
+                return Err(format!(
+                    "lines[{position}] must name the group {group} to be rerouted; a line that names a store, as for click-and-collect, never moves"
+                ));
+            }
+            let splits = lines.iter().map(|line| line.allow_split.unwrap_or(self.allow_split));
+            options.rerouting = Some(Rerouting::new(group, splits.min().unwrap_or(self.allow_split)));
+        }
         let Self { owner, reference, .. } = self;
         let goods = match (self.lines, self.from_hold_id) {
             (Some(lines), None) => match Lines::of(lines, self.allow_split)? {
@@ -457,6 +474,7 @@ pub fn order_selections() -> impl Iterator<Item = (&'static str, OrderSelection)
         ("OPEN", OrderSelection::Open),
         ("READY_TO_PICK", OrderSelection::ReadyToPick),
         ("READY", OrderSelection::Ready),
+        ("REROUTABLE", OrderSelection::Reroutable),
     ])
 }
 

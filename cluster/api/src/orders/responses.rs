@@ -146,6 +146,9 @@ pub struct Order {
     /// The stores that have picked all of their open units. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ready: Vec<ReadyStore>,
+    /// The group within which its lines move if their rows become oversold. Absent if they never do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reroute_group_id: Option<String>,
 }
 
 impl From<&OrderView> for Order {
@@ -212,6 +215,7 @@ impl From<&OrderView> for Order {
             edits: progress.edits.iter().map(OrderEdit::from).collect(),
             cancellations: progress.cancellations.iter().map(OrderCancellation::from).collect(),
             ready: progress.ready.iter().map(ready).collect(),
+            reroute_group_id: progress.rerouting.as_ref().map(|rerouting| rerouting.group.to_string()),
             returns: detail.flat_map(|detail| &detail.returns).map(Return::from).collect(),
         }
     }

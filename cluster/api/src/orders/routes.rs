@@ -2,7 +2,7 @@
 
 use holdfast_model::OrderId;
 
-use super::progress::{CommitOrder, OrderPicks};
+use super::progress::{CommitOrder, OrderPicks, RerouteOrder};
 use super::requests::{
     CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
 };
@@ -28,6 +28,7 @@ families! {
         Return: ("POST", "/orders/{orderId}/returns", ANY_ROLE, Named),
         Pick: ("POST", "/orders/{orderId}/picks", ANY_ROLE, Named),
         Commit: ("POST", "/orders/{orderId}/commit", SELL, Named),
+        Reroute: ("POST", "/orders/{orderId}/reroute", SELL, Named),
     }
 }
 
@@ -52,6 +53,8 @@ operations! {
         "returnOrder" ["orderId" order: OrderId] (body: NewReturn) => body.into_command(order);
     Command::Order { action: OrderAction::Commit, .. } =>
         "commitOrder" ["orderId" order: OrderId] (body: CommitOrder) => body.into_command(order);
+    Command::Order { action: OrderAction::Reroute { .. }, .. } =>
+        "rerouteOrder" ["orderId" order: OrderId] (body: RerouteOrder) => body.into_command(order);
     Command::Order { action: OrderAction::Pick { .. }, .. } =>
         "pickOrder" ["orderId" order: OrderId] (body: OrderPicks) => body.into_command(order)?;
 }
@@ -66,7 +69,7 @@ pub(crate) mod openapi {
     use crate::openapi::codes::{CART, RESERVE, SOURCE};
     use crate::orders::{
         CancelOrder, CommitOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage,
-        OrderPicks, ReportPayment, ReportRefund, order_selections,
+        OrderPicks, ReportPayment, ReportRefund, RerouteOrder, order_selections,
     };
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
@@ -99,7 +102,7 @@ pub(crate) mod openapi {
                         "Filter by status. `REFUND_DUE` selects orders with an outstanding refund, \
                          `AWAITING_FULFILLMENT` paid or committed orders with open units, and `OPEN` all that reserve stock. \
                          `READY_TO_PICK` selects those that a store has yet to pick and has the goods for, and `READY` those that \
-                         a store has picked.",
+                         a store has picked. `REROUTABLE` selects those that rerouting would move now.",
                     )
                     .query::<StoreId>("storeId", "Only orders with a line in this store.")
                     .query::<ItemId>("itemId", "Only orders with a line of this item.")
@@ -134,8 +137,8 @@ pub(crate) mod openapi {
                         Code::UnknownOrder,
                         Code::OrderConflict,
                         Code::TotalsChanged,
- Code::EditExists,
- Code::RefundExceedsPayment,
+                        Code::EditExists,
+                        Code::RefundExceedsPayment,
                         Code::RecordChanged,
                         Code::OrderHistoryFull,
                     ]),
@@ -206,6 +209,13 @@ pub(crate) mod openapi {
                     .answers::<Order>(200, "The order.")
                     .refuses(RECORD_UNITS)
                     .refuses(&[Code::ExceedsOrder, Code::RecordChanged]),
+                OrderRoute::Reroute => document
+                    .operation(route, "rerouteOrder", "Move an order's lines off oversold rows")
+                    .may_take::<RerouteOrder>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(RESERVE)
+                    .refuses(&[Code::UnknownOrder]),
                 OrderRoute::Commit => document
                     .operation(route, "commitOrder", "Commit a deferred order without a payment")
                     .may_take::<CommitOrder>()

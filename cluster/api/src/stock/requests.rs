@@ -131,6 +131,10 @@ open_requests! {
         /// What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         signal_basis: Option<SignalBasis>,
+        /// Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        planned_safety_stock: Option<u64>,
     }
 }
 
@@ -225,9 +229,9 @@ impl RowPolicy {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { safety_stock, backorder_limit, low_stock_at, expected_version, signal_basis } = self;
+        let Self { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = self;
         let mut options = CommandOptions::default();
-        options.signal_basis = signal_basis;
+        (options.signal_basis, options.planned_safety_stock) = (self.signal_basis, self.planned_safety_stock);
         let command = match low_stock_at {
             None => Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version },
             Some(low_stock_at) => Command::SetLowStock {

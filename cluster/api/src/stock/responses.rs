@@ -67,6 +67,9 @@ bodies! {
         /// `SHELF` if signals and the low-stock list leave out the backorder limit. Absent otherwise.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         signal_basis: Option<String>,
+        /// The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        planned_buffer: Option<u64>,
     }
 
     /// A page of stock rows.
@@ -107,6 +110,7 @@ impl From<&RowView> for Row {
             incoming_transfers: Vec::new(),
             preordered: Some(row.detail.preordered).filter(|&qty| qty > 0),
             signal_basis: unless_default(row.detail.signal_basis),
+            planned_buffer: Some(row.detail.planned_buffer).filter(|&qty| qty > 0),
         }
     }
 }

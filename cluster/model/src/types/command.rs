@@ -517,6 +517,11 @@ pub enum OrderAction {
         /// The rows on which nothing is picked any more.
         cleared: Vec<RowKey>,
     },
+    /// Moves the lines on oversold rows to other stores, as far as the order allows it. Otherwise it changes nothing.
+    Reroute {
+        /// The id of the replacement hold.
+        hold: HoldId,
+    },
 }
 
 /// The ledger position at which a stock count was taken. Before model version 3, the leader fills in `on_hand` from the ledger.

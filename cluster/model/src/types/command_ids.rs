@@ -184,7 +184,11 @@ impl Command {
             | Self::CloseTransfer { .. }
             | Self::CancelTransfer { .. }
             | Self::Order {
-                action: OrderAction::Cancel { .. } | OrderAction::Extend { .. } | OrderAction::Commit,
+                action:
+                    OrderAction::Cancel { .. }
+                    | OrderAction::Extend { .. }
+                    | OrderAction::Commit
+                    | OrderAction::Reroute { .. },
                 ..
             }
             | Self::Unblock { lines: None, .. }

@@ -42,7 +42,10 @@ impl Command {
             | Self::ReserveSourced { hold, .. }
             | Self::Block { hold, .. }
             | Self::Order {
-                action: OrderAction::ReplaceLines { hold, .. } | OrderAction::ReplaceSourced { hold, .. },
+                action:
+                    OrderAction::ReplaceLines { hold, .. }
+                    | OrderAction::ReplaceSourced { hold, .. }
+                    | OrderAction::Reroute { hold },
                 ..
             } => {
                 *hold = HoldId::from_uuid(or_new(hold.uuid()));
@@ -197,6 +200,7 @@ impl OrderAction {
         match self {
             Self::Place { hold, .. }
             | Self::ReplaceLines { hold, .. }
+            | Self::Reroute { hold }
             | Self::ReplaceSourced { hold, .. } => Some(*hold),
             Self::Checkout(checkout) => {
                 let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = checkout.goods;

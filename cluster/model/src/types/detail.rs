@@ -29,6 +29,9 @@ pub struct RowDetail {
     /// The quantity that the row's signals follow.
     #[serde(skip)]
     pub signal_basis: SignalBasis,
+    /// The part of the safety stock that planning has added.
+    #[serde(skip)]
+    pub planned_buffer: u64,
 }
 
 /// Why a hold reserves its units.
@@ -150,4 +153,6 @@ pub(crate) struct MovementExtension {
     pub promises: (u64, SignalBasis),
     /// The units that ceased to be pre-ordered through this movement. Undoing its goods makes them pre-ordered again.
     pub supplied: u64,
+    /// The planned part of the row's safety stock after the movement.
+    pub planned_buffer: u64,
 }

@@ -356,6 +356,10 @@ impl Movement {
         self.extension().map(|extension| extension.promises.1).unwrap_or_default()
     }
 
+    pub(crate) fn planned_buffer(&self) -> u64 {
+        self.extension().map_or(0, |extension| extension.planned_buffer)
+    }
+
     pub(crate) fn supplied_preorders(&self) -> u64 {
         self.extension().map_or(0, |extension| extension.supplied)
     }

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Amount, EditId, HoldId, Line, Metadata, PaymentId, Reason, RefundId, RowKey, Seq, SourcedLine, StoreId,
-    UtcMillis,
+    Amount, EditId, GroupId, HoldId, Line, Metadata, PaymentId, Reason, RefundId, RowKey, Seq, Source,
+    SourcedLine, StoreId, UtcMillis,
 };
 
 /// The parts of an order that most orders lack.
@@ -27,6 +27,31 @@ pub struct OrderProgress {
     pub picks: Vec<Line>,
     /// The stores that have picked all of their open units, each with the time at which it had.
     pub ready: Vec<(StoreId, UtcMillis)>,
+    /// Where its lines may move if their rows become oversold.
+    pub rerouting: Option<Rerouting>,
+}
+
+/// An order's permission to be sourced again.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Rerouting {
+    /// The stores that may take over a line.
+    pub group: GroupId,
+    /// Whether several stores may share a line.
+    pub allow_split: bool,
+}
+
+impl Rerouting {
+    /// Lets an order move within `group`.
+    #[must_use]
+    pub const fn new(group: GroupId, allow_split: bool) -> Self {
+        Self { group, allow_split }
+    }
+
+    /// Whether every line names this group.
+    pub(crate) fn covers(&self, lines: &[SourcedLine]) -> bool {
+        lines.iter().all(|line| matches!(&line.source, Source::Group { group, .. } if *group == self.group))
+    }
 }
 
 /// Changes the open units of an order, whatever its item totals were.

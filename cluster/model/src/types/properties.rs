@@ -205,6 +205,9 @@ impl Command {
                         Properties::new(Sell, target, Updates, true, 5)
                     }
                     OrderAction::Extend { .. } => Properties::new(Sell, target, Updates, false, 5),
+                    OrderAction::Reroute { hold } => {
+                        Properties::new(Sell, target, Grows, !hold.uuid().is_nil(), 7)
+                    }
                     OrderAction::Commit => Properties::new(Sell, target, Updates, true, 7),
                     // Pickers substitute goods, but only those who sell may give money back.
                     OrderAction::Edit(request) => Properties {

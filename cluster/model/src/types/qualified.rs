@@ -9,8 +9,8 @@ use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::{
-    Command, HoldId, LetterBody, Metadata, PaymentId, Request, RowKey, SignalBasis, StoreId, Target,
-    UtcMillis, codec,
+    Command, HoldId, LetterBody, Metadata, PaymentId, Request, Rerouting, RowKey, SignalBasis, StoreId,
+    Target, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -54,6 +54,10 @@ pub struct CommandOptions {
     pub allow_excess: bool,
     /// The quantity that a row's signals follow from now on.
     pub signal_basis: Option<SignalBasis>,
+    /// The safety stock that planning asks for. It never takes a row below the safety stock that was set directly.
+    pub planned_safety_stock: Option<u64>,
+    /// Where the lines of a new order may move if their rows become oversold.
+    pub rerouting: Option<Rerouting>,
 }
 
 /// The stores that a caller is restricted to.

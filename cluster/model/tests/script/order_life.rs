@@ -34,6 +34,9 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         }
         "unmonitor" => Command::StopMonitoring { store: args.word("a store")?.parse()? },
         "commit" => Command::Order { order: args.order()?, action: OrderAction::Commit },
+        "reroute" => {
+            Command::Order { order: args.order()?, action: OrderAction::Reroute { hold: args.hold_or(401)? } }
+        }
         "pick" => {
             let cleared =
                 args.all::<String>("clear")?.iter().map(|row| args::row(row)).collect::<Result<_, _>>()?;

@@ -117,6 +117,7 @@ fn find(inventory: &Inventory, name: &str, args: &mut Args) -> Result<Vec<String
                 OrderSelection::AwaitingFulfillment,
                 OrderSelection::ReadyToPick,
                 OrderSelection::Ready,
+                OrderSelection::Reroutable,
             ];
             let status = variant(args, OrderStatus::all()).map(OrderSelection::Status);
             query.selection = status.or_else(|| variant(args, others)).unwrap_or_default();

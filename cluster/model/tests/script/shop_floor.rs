@@ -82,6 +82,10 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     if let Some(row) = args.take("if_row") {
         options.if_picked.push((args::row(&row)?, args.parse("picked")?.unwrap_or(0)));
     }
+    options.planned_safety_stock = args.parse("planned")?;
+    let allow_split = args.flag("reroute_split");
+    options.rerouting =
+        args.parse("reroute")?.map(|group| holdfast_model::Rerouting::new(group, allow_split));
     options.accept_until = args.parse("until")?.map(UtcMillis);
     options.forced =
         args.all::<String>("forced")?.iter().map(|row| args::row(row)).collect::<Result<_, _>>()?;

@@ -4,6 +4,7 @@ use super::JS;
 
 files! {
     "operator-attention.js": JS,
+    "operator-bars.js": JS,
     "operator-devices.js": JS,
     "operator-enrolment.js": JS,
     "operator-heartbeats.js": JS,
@@ -12,6 +13,7 @@ files! {
     "operator-names.js": JS,
     "operator-paging.js": JS,
     "operator-records.js": JS,
+    "operator-report.js": JS,
     "operator-search.js": JS,
     "operator-stores.js": JS,
     "operator-table.js": JS,

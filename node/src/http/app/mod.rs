@@ -22,6 +22,7 @@ use crate::auth::Auth;
 use crate::feed::{Feed, FeedOptions};
 use crate::http::forward::Forwarder;
 use crate::last_backup::LastBackup;
+use crate::report::LedgerSummary;
 use crate::storage::Storage;
 
 /// The limit on concurrent backups. Each one reads the disk as fast as it can.
@@ -42,6 +43,7 @@ struct Inner {
     audit_turn: Arc<tokio::sync::Mutex<()>>,
     catalog_search_turn: Arc<tokio::sync::Mutex<()>>,
     background_turn: Arc<tokio::sync::Mutex<()>>,
+    ledger_summary: Arc<tokio::sync::Mutex<Option<LedgerSummary>>>,
     last_backup: LastBackup,
     lookups: LookupLimiter,
     dead_letter_shares: DeadLetterShares,
@@ -84,6 +86,7 @@ impl App {
             audit_turn: Arc::default(),
             catalog_search_turn: Arc::default(),
             background_turn: Arc::default(),
+            ledger_summary: Arc::default(),
             last_backup: LastBackup::default(),
             lookups: LookupLimiter::default(),
             dead_letter_shares: DeadLetterShares::default(),
@@ -195,6 +198,11 @@ impl App {
     /// The lock that lets only one search of the catalog run at a time.
     pub(crate) fn catalog_search_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
         Arc::clone(&self.0.catalog_search_turn)
+    }
+
+    /// The summary from which reports are served. Its lock lets only one request read the ledger at a time.
+    pub(crate) fn ledger_summary(&self) -> Arc<tokio::sync::Mutex<Option<LedgerSummary>>> {
+        Arc::clone(&self.0.ledger_summary)
     }
 
     /// The lock that lets only one background batch run at a time.

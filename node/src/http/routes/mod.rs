@@ -24,6 +24,7 @@ mod nodes;
 mod openapi;
 mod orders;
 mod registry;
+mod report;
 mod settings;
 mod stocktakes;
 mod stores;
@@ -66,6 +67,7 @@ fn all() -> Routes<App> {
         .merge(registry::routes())
         .merge(batch::routes())
         .merge(movements::routes())
+        .merge(report::routes())
         .merge(feed::routes())
         .merge(settings::routes())
         .merge(cluster::routes())

@@ -5,7 +5,7 @@ use axum::http::Uri;
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
     CancelOrder, CommitOrder, ErrorCode, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order,
-    OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, order_selections, time,
+    OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -38,6 +38,7 @@ pub fn routes() -> Routes<App> {
         OrderRoute::Return => endpoint(take_back),
         OrderRoute::Pick => endpoint(pick),
         OrderRoute::Commit => endpoint(commit),
+        OrderRoute::Reroute => endpoint(reroute),
     })
 }
 
@@ -184,4 +185,9 @@ async fn pick(State(app): State<App>, Path(order): Path<String>, request: Reques
 async fn commit(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: CommitOrder, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/commit", command).await
+}
+
+async fn reroute(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
+    let command = |body: RerouteOrder, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/reroute", command).await
 }

@@ -22,6 +22,7 @@ mod latency;
 pub mod ledger;
 mod order;
 mod peers;
+mod planning;
 mod profile;
 mod read;
 mod replay;
@@ -91,6 +92,8 @@ pub enum Part {
     Fulfillment,
     /// The memory of --growth-rows catalog items, and reservations during searches by name
     Catalog,
+    /// Planning --growth-rows rows from --commands movements, against exporting them; runs only when named
+    Planning,
     /// The store agent: latency, backlogs and memory, and checkouts while many stores reconnect
     Agent,
     /// Orders, till events and reads at default settings, for --commands commands
@@ -229,6 +232,7 @@ impl Part {
             Self::Profile => profile::measure(config).await,
             Self::Fulfillment => fulfillment::measure(config).await,
             Self::Catalog => catalog::measure(config).await,
+            Self::Planning => planning::measure(config).await,
             Self::Agent => agent::measure(config).await,
             Self::Trading => trading::measure(config, traded).await,
             Self::Archive => archive::measure(config, traded.take()).await,

@@ -255,6 +255,7 @@ impl Part {
             Self::Budget => "budget",
             Self::Profile => "profile",
             Self::Fulfillment => "fulfillment",
+            Self::Planning => "planning",
             Self::Catalog => "catalog",
             Self::Agent => "agent",
             Self::Ledger => "ledger",

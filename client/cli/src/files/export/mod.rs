@@ -2,6 +2,7 @@
 
 mod lines;
 mod parquet_file;
+mod past_rows;
 
 use std::fs::File;
 use std::os::unix::fs::PermissionsExt;
@@ -11,6 +12,7 @@ use clap::{Args, ValueEnum};
 use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
 use holdfast_sdk::api::HoldLine;
+use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
@@ -29,18 +31,18 @@ const NEW_FILE_MODE: u32 = 0o666;
 
 /// The data type of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Kind {
+pub enum Kind {
     Text,
     Number,
     Flag,
     Time,
-    /// A list or an object, written as JSON text.
+    /// A list, an object or a fraction, written as JSON text.
     Json,
 }
 use Kind::{Flag, Json, Number, Text, Time};
 
 /// A column's name, which is the API's field name, and its type.
-type Column = (&'static str, Kind);
+pub type Column = (&'static str, Kind);
 
 /// The columns of a stock row. In every export, new columns go last, because readers may rely on positions.
 const ROW: &[Column] = &[
@@ -69,6 +71,9 @@ const ROW: &[Column] = &[
     ("lowStockAt", Number),
     ("incomingTransfers", Json),
 ];
+
+/// The columns of a row at a past time.
+const PAST_ROW: &[Column] = ROW.split_at(5).0;
 
 /// The columns of a ledger record.
 const RECORD: &[Column] = &[
@@ -175,12 +180,19 @@ pub struct Export {
     /// Export only records after this sequence number (movements only)
     #[arg(long, value_name = "SEQ", default_value_t = 0)]
     after: u64,
+    /// Export the stock as it was at this time in RFC 3339 format, by when things occurred (rows only). It reads the whole ledger,
+    /// and has the columns from storeId to onHand
+    #[arg(long, value_name = "TIME", value_parser = crate::clock::past_time)]
+    at: Option<Timestamp>,
 }
 
 impl Export {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         if self.what != What::Movements && self.after > 0 {
             return Err(Failure::Usage("--after applies only to an export of movements".to_owned()));
+        }
+        if self.what != What::Rows && self.at.is_some() {
+            return Err(Failure::Usage("--at applies only to an export of rows".to_owned()));
         }
         if self.what == What::Catalog && (self.store.is_some() || self.row.is_some()) {
             return Err(Failure::Usage(
@@ -191,7 +203,7 @@ impl Export {
         let done = match &self.to {
             None => {
                 let target = Box::new(pipe.observe(std::io::stdout()));
-                while_stdout_is_read(async { self.write(client, target).await.map(drop) }).await
+                while_stdout_is_read(async { self.write(client, out, target).await.map(drop) }).await
             }
             Some(path) => self.write_file(client, out, path, &pipe).await,
         };
@@ -200,7 +212,7 @@ impl Export {
 
     async fn write_file(&self, client: &Client, out: &Output, path: &Path, pipe: &PipeMonitor) -> CliResult {
         let (target, partial) = open(path)?;
-        let count = self.write(client, Box::new(pipe.observe(target))).await?;
+        let count = self.write(client, out, Box::new(pipe.observe(target))).await?;
         if let Some(file) = partial {
             file.finish()?;
         }
@@ -208,7 +220,7 @@ impl Export {
     }
 
     /// Writes the export and returns its number of lines.
-    async fn write(&self, client: &Client, target: Target) -> Result<u64, Failure> {
+    async fn write(&self, client: &Client, out: &Output, target: Target) -> Result<u64, Failure> {
         let (store, item) = row_name::filter(self.row.clone(), self.store.clone(), self.item.clone());
         // A snapshot can be filtered only by store.
         let is_selected = |id: &str| item.as_ref().is_none_or(|item| item.as_str() == id);
@@ -219,6 +231,10 @@ impl Export {
             What::Catalog => CATALOG,
         };
         let form = self.form.or_else(|| self.to.as_deref().and_then(Form::of_path)).unwrap_or(Form::Csv);
+        if let Some(at) = self.at {
+            let stock = past_rows::read(client, out, at, store, item).await?;
+            return write_all(ExportWriter::new(target, form, PAST_ROW, self.raw)?, stock.rows());
+        }
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
@@ -265,6 +281,28 @@ impl Export {
         }
         lines.finish()
     }
+}
+
+/// Writes `values` to a file in the format that its extension names, or else as CSV.
+pub fn save<T: Serialize>(
+    path: &Path,
+    columns: &'static [Column],
+    values: impl Iterator<Item = T>,
+) -> CliResult {
+    let (target, partial) = open(path)?;
+    write_all(ExportWriter::new(target, Form::of_path(path).unwrap_or(Form::Csv), columns, false)?, values)?;
+    if let Some(file) = partial {
+        file.finish()?;
+    }
+    Ok(())
+}
+
+fn write_all<T: Serialize>(
+    mut lines: ExportWriter,
+    mut values: impl Iterator<Item = T>,
+) -> Result<u64, Failure> {
+    values.try_for_each(|value| lines.put(&value))?;
+    lines.finish()
 }
 
 /// Opens the output file. A regular file is replaced atomically, so an earlier export survives until this one is complete.

@@ -11,9 +11,9 @@ use uuid::Uuid;
 
 use super::review;
 use super::sheet::SheetArgs;
+use crate::clock::past_time;
 use crate::output::Output;
 use crate::output::failure::{CliResult, Failure};
-use crate::retail::occurred::past_time;
 use crate::retail::row_args::value;
 
 /// Arguments of `holdfast stocktake tally`.

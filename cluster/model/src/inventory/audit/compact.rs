@@ -234,6 +234,7 @@ fn low_stock_checksum(extra: RowExtra) -> u32 {
         u64::from(extra.low_stock_at.is_some()),
         extra.low_stock_at.unwrap_or_default(),
         extra.signal_basis as u64,
+        extra.planned_buffer,
     ])
 }
 

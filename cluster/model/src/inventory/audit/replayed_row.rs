@@ -129,6 +129,7 @@ pub(super) fn extra_after(movement: &Movement) -> RowExtra {
         low_stock_at: detail.low_stock_at,
         preordered: movement.preordered(),
         signal_basis: movement.signal_basis(),
+        planned_buffer: movement.planned_buffer(),
     };
     movement.detail.as_deref().map(extra).unwrap_or_default()
 }
@@ -138,7 +139,8 @@ fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) ->
     let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
     let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
     extra_changes(movement).any(|possible| possible == change)
-        && ((before.low_stock_at, before.signal_basis) == (after.low_stock_at, after.signal_basis)
+        && ((before.low_stock_at, before.signal_basis, before.planned_buffer)
+            == (after.low_stock_at, after.signal_basis, after.planned_buffer)
             || may_change_low_stock_level(movement))
 }
 

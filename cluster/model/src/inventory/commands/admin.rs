@@ -31,8 +31,13 @@ impl Inventory {
         let ix = self.known_row(name)?;
         self.check_version(ix, expected_version)?;
         let old = self.rows.get(ix).policy();
+        let old_buffer = self.extras.get(ix).planned_buffer;
+        // A safety stock that is set directly is the minimum for every later plan.
+        let minimum = safety_stock.unwrap_or(old.safety_stock.saturating_sub(old_buffer));
+        let planned = step.options.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
+        let buffer = planned.saturating_sub(minimum);
         let policy = Policy {
-            safety_stock: safety_stock.unwrap_or(old.safety_stock),
+            safety_stock: minimum + buffer,
             backorder_limit: backorder_limit.unwrap_or(old.backorder_limit),
         };
         let old_level = self.extras.get(ix).low_stock_at;
@@ -42,7 +47,7 @@ impl Inventory {
         }
         let old_basis = self.extras.get(ix).signal_basis;
         let basis = step.options.signal_basis.unwrap_or(old_basis);
-        if (policy, level, basis) != (old, old_level, old_basis) {
+        if (policy, level, basis, buffer) != (old, old_level, old_basis, old_buffer) {
             self.book_with_extra(
                 step,
                 by,
@@ -50,7 +55,7 @@ impl Inventory {
                 (MovementKind::Policy, 0, Cause::Policy(policy)),
                 |row, extra| {
                     row.set_policy(policy);
-                    (extra.low_stock_at, extra.signal_basis) = (level, basis);
+                    (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
                 },
             );
         }
@@ -123,7 +128,7 @@ impl Inventory {
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
         self.book_with_extra(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
-            (extra.low_stock_at, extra.signal_basis) = Default::default();
+            (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = Default::default();
         });
         step.ignore_last_crossing();
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));

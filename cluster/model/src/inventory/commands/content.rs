@@ -27,9 +27,13 @@ impl Step {
     /// The terms of the current command.
     #[inline]
     pub(super) fn terms(&self) -> Terms {
-        let CommandOptions { accept_until, forced, metadata, live_only, .. } = &self.options;
-        let is_set = accept_until.is_some() || !forced.is_empty() || !metadata.is_empty() || *live_only;
-        Terms(is_set.then(|| hash_of(&(accept_until, forced, metadata, live_only))))
+        let CommandOptions { accept_until, forced, metadata, live_only, rerouting, .. } = &self.options;
+        let is_set = accept_until.is_some()
+            || !forced.is_empty()
+            || !metadata.is_empty()
+            || *live_only
+            || rerouting.is_some();
+        Terms(is_set.then(|| hash_of(&(accept_until, forced, metadata, live_only, rerouting))))
     }
 }
 

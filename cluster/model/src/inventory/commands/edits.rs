@@ -46,6 +46,7 @@ impl Inventory {
         let bound = self.source(&step.options, &request.lines, Some(old), false)?;
         let replacement = ReplaceRequest { hold: request.hold, content, as_sent: content };
         self.swap_hold(step, by, ix, replacement, merge(&bound)?)?;
+        self.end_rerouting_unless(ix, |rerouting| rerouting.covers(&request.lines));
 
         let after: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
         let (added, removed) = (self.excess_over(&after, &before), self.excess_over(&before, &after));

@@ -20,7 +20,7 @@ impl Inventory {
     ) -> Decision {
         let Qualified { command, options, scope, only_row } = qualified;
         if scope.is_some() {
-            self.check_scope(command, step.scope_of(by.actor))?;
+            self.check_scope(command, options, step.scope_of(by.actor))?;
         }
         if let Some(row) = only_row {
             self.check_only_row(command, row)?;
@@ -36,14 +36,21 @@ impl Inventory {
         decision
     }
 
-    fn check_scope(&self, command: &Command, stores: &[StoreId]) -> Result<(), Refusal> {
+    fn check_scope(
+        &self,
+        command: &Command,
+        options: &CommandOptions,
+        stores: &[StoreId],
+    ) -> Result<(), Refusal> {
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::ScopeCheckedOnlyByNode) {
             return Ok(());
         }
         // `apply` has brought back every archived record that the command names.
         let fetched = Fetched::new();
-        match ScopeCheck::new(stores, &self.history(&fetched)).command(command) {
+        let history = self.history(&fetched);
+        let mut check = ScopeCheck::new(stores, &history);
+        match check.rerouting(options.rerouting.as_ref()).and_then(|()| check.command(command)) {
             Ok(refusal) => refusal.map_or(Ok(()), Err),
             Err(OutOfScope::Store(store)) => Err(Refusal::OutOfScope { store: Some(store) }),
             Err(OutOfScope::AllStores) => Err(Refusal::OutOfScope { store: None }),

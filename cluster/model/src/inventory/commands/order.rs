@@ -77,6 +77,7 @@ impl Inventory {
                 let by = Attribution { reason: reason.as_ref(), ..by };
                 self.with_chargebacks(step, id, |this, step| this.cancel_lines(step, by, id, request))
             }
+            OrderAction::Reroute { hold } => self.reroute(step, by, id, *hold),
             OrderAction::Commit => self.commit_order(step, by, id),
             OrderAction::Edit(request) => {
                 self.edit_order(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
@@ -157,6 +158,11 @@ impl Inventory {
         }
         let content = self.content(lines, hash);
         self.check_hold_limits(0, *ttl_ms)?;
+        if let Some(rerouting) =
+            step.options.rerouting.as_ref().filter(|it| self.groups.get(&it.group).is_none())
+        {
+            return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
+        }
         let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = *goods;
         let ask = HoldRequest {
             hold,
@@ -272,6 +278,9 @@ impl Inventory {
         };
         if !step.options.metadata.is_empty() {
             order.progress_mut().metadata = step.options.metadata.clone();
+        }
+        if step.options.rerouting.is_some() {
+            order.progress_mut().rerouting = step.options.rerouting.clone();
         }
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);

@@ -13,11 +13,13 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::{
     ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, OrderId, Reason, Record, Refusal,
-    RowKey, Seq, SourcedLine,
+    Rerouting, RowKey, Seq, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
 const LINES_REPLACED: &str = "the order's lines were replaced";
+/// The reason on the order event and the new reservations of a rerouted order.
+const REROUTED: &str = "rerouted";
 
 /// The id of a replacement hold, and the content hashes of its request: the one to store, and the one of its lines as they were sent.
 #[derive(Clone, Copy)]
@@ -56,7 +58,10 @@ impl Inventory {
             return Ok(retry);
         }
         bound = self.bind_kits(&step.options, lines, Some(self.hold_of(ix)), false)?;
-        self.replace_and_record(step, by, ix, request, bound.as_deref().map_or(Ok(merged), merge)?)
+        let success =
+            self.replace_and_record(step, by, ix, request, bound.as_deref().map_or(Ok(merged), merge)?)?;
+        self.end_rerouting_unless(ix, |_| false);
+        Ok(success)
     }
 
     pub(super) fn replace_sourced(
@@ -76,7 +81,51 @@ impl Inventory {
             return Ok(retry);
         }
         let bound = self.source(&step.options, lines, Some(self.hold_of(ix)), false)?;
-        self.replace_and_record(step, by, ix, request, merge(&bound)?)
+        let success = self.replace_and_record(step, by, ix, request, merge(&bound)?)?;
+        self.end_rerouting_unless(ix, |rerouting| rerouting.covers(lines));
+        Ok(success)
+    }
+
+    /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
+    pub(super) fn reroute(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: OrderId,
+        hold: HoldId,
+    ) -> Decision {
+        let ix = self.known_order(step, id)?;
+        let order = self.orders.get(ix);
+        if let Some(known) = order.replacements().iter().find(|known| known.hold == hold) {
+            return Ok(Success::replayed(OutcomeRef::Order(ix), known.seq));
+        }
+        let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
+            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(0)));
+        };
+        let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
+        let (content, reason) = (hash_of(&(id, hold)), Reason::new(REROUTED).ok());
+        let request = ReplaceRequest { hold, content, as_sent: content };
+        self.replace_and_record(
+            step,
+            Attribution { reason: reason.as_ref(), ..by },
+            ix,
+            request,
+            merge(&lines)?,
+        )
+    }
+
+    /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
+    pub(super) fn end_rerouting_unless(&mut self, ix: u32, still_applies: impl Fn(&Rerouting) -> bool) {
+        if self
+            .orders
+            .get(ix)
+            .progress()
+            .rerouting
+            .as_ref()
+            .is_some_and(|rerouting| !still_applies(rerouting))
+        {
+            self.change_order(ix, |order| order.progress_mut().rerouting = None);
+        }
     }
 
     /// Refuses a replacement that the order's status does not allow. Returns a result if the request is a retry.

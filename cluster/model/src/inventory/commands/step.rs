@@ -201,11 +201,13 @@ impl Inventory {
                 after: level,
             });
         }
-        let RowExtra { committed, blocked, low_stock_at, .. } = extra;
+        let RowExtra { committed, blocked, low_stock_at, planned_buffer, .. } = extra;
         let detail = (extra != RowExtra::default() || supplied > 0).then(|| {
-            let promises = extra.promises().or_else(|| (supplied > 0).then(Default::default));
-            let extension = promises
-                .map(|promises| Box::new(MovementExtension { promises, supplied, ..Default::default() }));
+            let promises =
+                extra.promises().or_else(|| (supplied > 0 || planned_buffer > 0).then(Default::default));
+            let extension = promises.map(|promises| {
+                Box::new(MovementExtension { promises, supplied, planned_buffer, ..Default::default() })
+            });
             Box::new(MovementDetail {
                 committed,
                 blocked,

@@ -121,6 +121,7 @@ pub(super) enum Chunk {
     Catalog(Vec<Result<CatalogItem, ItemId>>),
     Monitors(Vec<(StoreId, Monitor)>),
     Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
+    PlannedBuffers(Vec<(u32, u64)>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -226,6 +227,7 @@ impl Frozen {
         let letters = self.letters().filter_map(|letter| Some((letter.id, letter.at_utc?)));
         let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
         let promises = self.extras.iter().filter_map(|(row, extra)| Some((row, extra.promises()?)));
+        let buffers = self.extras.iter().map(|(row, extra)| (row, extra.planned_buffer));
         let catalog = self.catalog.iter().map(|entry| entry.view().ok_or_else(|| entry.item()));
         let monitors = self.monitors.iter().map(|(store, monitor)| (store.clone(), monitor.clone()));
         batches(orders, encoded_bytes, Chunk::OrderExtensions)
@@ -236,6 +238,7 @@ impl Frozen {
             .chain(batches(catalog, encoded_bytes, Chunk::Catalog))
             .chain(batches(monitors, encoded_bytes, Chunk::Monitors))
             .chain(batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes))
+            .chain(batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers))
     }
 
     fn stocktake_records(&self) -> impl Iterator<Item = (crate::StocktakeId, StocktakeRecord)> {

@@ -204,6 +204,9 @@ impl Restorer {
             Chunk::RowPromises(rows) => rows.into_iter().try_for_each(|(row, (preordered, signal_basis))| {
                 self.load_extra(row, RowExtra { preordered, signal_basis, ..self.inventory.extras.get(row) })
             }),
+            Chunk::PlannedBuffers(rows) => rows.into_iter().try_for_each(|(row, planned_buffer)| {
+                self.load_extra(row, RowExtra { planned_buffer, ..self.inventory.extras.get(row) })
+            }),
             Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| {
                 let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
                 check(self.inventory.catalog.slot(id).is_none(), "a catalog entry")?;

@@ -125,6 +125,8 @@ pub enum OrderSelection {
     ReadyToPick,
     /// Orders of which a store has picked all its committed units.
     Ready,
+    /// Orders that [`crate::OrderAction::Reroute`] would move now.
+    Reroutable,
 }
 
 /// Selects orders.
@@ -287,6 +289,7 @@ impl Inventory {
                 OrderSelection::Open
                 | OrderSelection::AwaitingFulfillment
                 | OrderSelection::ReadyToPick
+                | OrderSelection::Reroutable
                 | OrderSelection::Ready,
             ) => Box::new(orders.open_after(after)),
         };
@@ -318,6 +321,7 @@ impl Inventory {
                 order.awaits_fulfillment() && allocation.borrow_mut().can_be_picked(order, hold, &in_stores)
             }
             OrderSelection::Ready => is_ready(order),
+            OrderSelection::Reroutable => self.rerouted_lines(order, hold).is_some(),
         };
         let only_reserved = !matches!(
             query.selection,

@@ -14,6 +14,7 @@ mod lists;
 mod memory;
 mod prefetch;
 mod read;
+mod rerouting;
 mod reversal_lookup;
 mod scope;
 mod stocktakes;

@@ -156,6 +156,12 @@ impl<'a> ScopeCheck<'a> {
         Ok(())
     }
 
+    /// An order that can be rerouted may come to take stock from any store of its group.
+    pub(crate) fn rerouting(&self, rerouting: Option<&crate::Rerouting>) -> Verdict {
+        let stores = rerouting.and_then(|rerouting| self.history.group(&rerouting.group));
+        stores.unwrap_or_default().iter().try_for_each(|store| self.store(store))
+    }
+
     fn lines(&self, lines: &[Line]) -> Verdict {
         lines.iter().try_for_each(|line| self.store(&line.store))
     }
@@ -193,6 +199,11 @@ impl<'a> ScopeCheck<'a> {
                 cleared.iter().try_for_each(|row| self.store(&row.store))?;
                 self.open_units(order, lines)
             }
+            OrderAction::Reroute { .. } => self.find_order(order).map_or(Ok(()), |order| {
+                let progress = order.detail.as_ref().and_then(|detail| detail.progress.as_ref());
+                self.rerouting(progress.and_then(|progress| progress.rerouting.as_ref()))?;
+                lacking(order.hold.store_outside(self.stores))
+            }),
             // An amount draws on the whole order's payment, so stating one needs all of its stores.
             OrderAction::Fulfil { .. }
             | OrderAction::Cancel { .. }

@@ -1,4 +1,5 @@
-//! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level and a signal basis.
+//! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level, a signal basis
+//! and a planned buffer.
 //!
 //! They are kept apart from the rows, so that a row that has none takes at most four more bytes and keeps its digest.
 
@@ -15,11 +16,13 @@ pub struct RowExtra {
     pub committed: u64,
     pub blocked: u64,
     pub low_stock_at: Option<u64>,
-    /// A snapshot stores this and the signal basis apart from the other fields, whose encoding predates them.
+    /// A snapshot stores this and the following fields apart from the others, whose encoding predates them.
     #[serde(skip)]
     pub preordered: u64,
     #[serde(skip)]
     pub signal_basis: SignalBasis,
+    #[serde(skip)]
+    pub planned_buffer: u64,
 }
 
 impl RowExtra {
@@ -39,12 +42,12 @@ impl RowExtra {
         };
         let (committed, blocked, level) = (self.committed, self.blocked, self.low_stock_at);
         let released = [committed, blocked, u64::from(level.is_some()), level.unwrap_or_default()];
-        let promises = [self.preordered, self.signal_basis as u64];
+        let promises = [self.preordered, self.signal_basis as u64, self.planned_buffer];
         let released = if released == [0; 4] { 0 } else { hash(DigestKind::RowExtra, &released) };
-        released.wrapping_add(if promises == [0; 2] { 0 } else { hash(DigestKind::RowPromises, &promises) })
+        released.wrapping_add(if promises == [0; 3] { 0 } else { hash(DigestKind::RowPromises, &promises) })
     }
 
-    /// The fields of model version 7, unless they have their defaults.
+    /// The pre-ordered units and the signal basis, unless they have their defaults.
     #[inline]
     pub fn promises(&self) -> Option<(u64, SignalBasis)> {
         Some((self.preordered, self.signal_basis)).filter(|promises| *promises != Default::default())

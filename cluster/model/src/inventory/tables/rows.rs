@@ -410,7 +410,7 @@ fn list_of<T: Default>(lists: &mut Vec<T>, number: u32) -> &mut T {
 
 /// Builds the public view of a row.
 pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView {
-    let RowExtra { committed, blocked, low_stock_at, preordered, signal_basis } = extra;
+    let RowExtra { committed, blocked, low_stock_at, preordered, signal_basis, planned_buffer } = extra;
     let incoming = u64::try_from(incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL);
     RowView {
         row: key,
@@ -427,7 +427,15 @@ pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView 
         transferred_in: row.transferred_in.get(),
         transferred_out: row.transferred_out.get(),
         sold: row.sold.get(),
-        detail: RowDetail { committed, blocked, incoming, low_stock_at, preordered, signal_basis },
+        detail: RowDetail {
+            committed,
+            blocked,
+            incoming,
+            low_stock_at,
+            preordered,
+            signal_basis,
+            planned_buffer,
+        },
     }
 }
 

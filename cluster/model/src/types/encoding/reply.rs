@@ -26,7 +26,7 @@ pub(crate) enum OutcomeDetail {
     Order(HoldDetail, Box<OrderDetail>),
     ExtendedTransfer(TransferDetail, TransferExtension),
     ExtendedOrder(HoldDetail, Box<OrderDetail>, OrderAdditions),
-    ExtendedRow(RowDetail, u64, SignalBasis),
+    ExtendedRow(RowDetail, u64, SignalBasis, u64),
 }
 
 /// The fields that the view of an order gains in model version 7.
@@ -55,10 +55,10 @@ impl OutcomeDetail {
     fn of(reply: &Reply) -> Option<Self> {
         match reply.result.as_ref().ok()? {
             Outcome::Row(row) | Outcome::Removed(row) if row.detail != RowDetail::default() => {
-                let RowDetail { preordered, signal_basis, .. } = row.detail;
-                let is_extended = (preordered, signal_basis) != Default::default();
+                let RowDetail { preordered, signal_basis, planned_buffer, .. } = row.detail;
+                let is_extended = (preordered, signal_basis, planned_buffer) != Default::default();
                 Some(if is_extended {
-                    Self::ExtendedRow(row.detail, preordered, signal_basis)
+                    Self::ExtendedRow(row.detail, preordered, signal_basis, planned_buffer)
                 } else {
                     Self::Row(row.detail)
                 })
@@ -96,10 +96,10 @@ impl OutcomeDetail {
                 (order.hold.detail, order.detail) = (hold, Some(detail));
             }
             (
-                Self::ExtendedRow(detail, preordered, signal_basis),
+                Self::ExtendedRow(detail, preordered, signal_basis, planned_buffer),
                 Outcome::Row(row) | Outcome::Removed(row),
             ) => {
-                row.detail = RowDetail { preordered, signal_basis, ..detail };
+                row.detail = RowDetail { preordered, signal_basis, planned_buffer, ..detail };
             }
             (Self::ExtendedTransfer(detail, extension), Outcome::Transfer(transfer)) => {
                 transfer.detail = detail.with_extension(extension);
@@ -139,7 +139,8 @@ fn downgrade_to_version_6(reply: &mut Reply) {
             return (transfer.detail.blocked, transfer.detail.excess) = Default::default();
         }
         Ok(Outcome::Row(row) | Outcome::Removed(row)) => {
-            return (row.detail.preordered, row.detail.signal_basis) = Default::default();
+            return (row.detail.preordered, row.detail.signal_basis, row.detail.planned_buffer) =
+                Default::default();
         }
         Ok(Outcome::Order(order)) => {
             order.detail.iter_mut().for_each(|detail| _ = OrderAdditions::default().swap(detail));

@@ -35,6 +35,7 @@ impl Show for RowDetail {
             unless_zero("committed", self.committed),
             unless_zero("blocked", self.blocked),
             unless_zero("preordered", self.preordered),
+            unless_zero("planned", self.planned_buffer),
             low,
             basis,
         ];

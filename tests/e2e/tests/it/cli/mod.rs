@@ -15,6 +15,7 @@ pub mod import_catalog;
 pub mod import_export;
 pub mod order_progress;
 pub mod pipes;
+pub mod planning;
 pub mod silent_stores;
 pub mod stocktakes;
 pub mod support;

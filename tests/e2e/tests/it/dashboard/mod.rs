@@ -5,6 +5,7 @@ pub mod heartbeats;
 pub mod lookup;
 pub mod operator_devices;
 pub mod operator_lists;
+pub mod operator_report;
 pub mod pick_list;
 pub mod session;
 pub mod store_corrections;

@@ -4,3 +4,4 @@ pub mod failures;
 pub mod fulfillment;
 pub mod payments;
 pub mod relay;
+pub mod rerouting;

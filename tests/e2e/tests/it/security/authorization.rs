@@ -92,8 +92,8 @@ fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{deadLetterId}", "D-01981c50-0000-7000-8000-000000000001")
         .replace("{letterId}", "D-01981c50-0000-7000-8000-000000000001");
     // Without a `storeId` parameter, these lists are filtered to the caller's stores instead of returning 403.
-    let is_list =
-        access.method == "GET" && ["/holds", "/orders", "/transfers", "/stocktakes"].contains(&access.path);
+    let is_list = access.method == "GET"
+        && ["/holds", "/orders", "/transfers", "/stocktakes", "/report"].contains(&access.path);
     let names_store = is_list || access.scope == Scope::Parameter;
     let of_store = if names_store { format!("storeId={store}") } else { String::new() };
     // An authorized feed request would stream forever, so it gets an invalid cursor, which is refused only after authorization.

@@ -62,6 +62,8 @@ impl Generator {
             Command::ReceiveTransfer { .. } => options.allow_excess = true,
             Command::SetPolicy { .. } | Command::SetLowStock { .. } => {
                 options.signal_basis = self.rng.choice([SignalBasis::Sellable, SignalBasis::Shelf]);
+                options.planned_safety_stock =
+                    Some(2).filter(|_| options.signal_basis == Some(SignalBasis::Shelf));
             }
             Command::RecordSale { item, .. }
             | Command::Receive { item, .. }

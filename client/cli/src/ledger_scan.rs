@@ -1,0 +1,128 @@
+//! Reads a snapshot of the rows and the ledger that leads up to it, with progress. `plan` and `export rows --at` use it.
+
+use std::io::{IsTerminal, stderr};
+use std::time::{Duration, Instant};
+
+use futures_util::TryStreamExt;
+use holdfast_sdk::api::{ErrorCode, Record, Row, time};
+use holdfast_sdk::model::{ItemId, StoreId, UtcMillis};
+use holdfast_sdk::{Client, Error, MovementQuery};
+use indicatif::ProgressBar;
+use serde_json::Value;
+
+use crate::clock;
+use crate::output::Output;
+
+const PAGE_SIZE: usize = 1000;
+/// How often a job without a terminal logs its progress.
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
+
+/// A progress bar at a terminal, and an occasional line elsewhere.
+pub struct Progress {
+    bar: ProgressBar,
+    out: Output,
+    total: u64,
+    what: &'static str,
+    logged: Instant,
+}
+
+impl Progress {
+    pub fn new(out: &Output, total: u64, what: &'static str) -> Self {
+        Self { bar: out.progress(total, what), out: *out, total, what, logged: Instant::now() }
+    }
+
+    pub fn set(&mut self, done: u64) {
+        self.bar.set_position(done);
+        if self.logged.elapsed() >= LOG_INTERVAL && !stderr().is_terminal() {
+            self.logged = Instant::now();
+            self.out.note(&format!("{}: {done} of {}", self.what, self.total));
+        }
+    }
+}
+
+/// The part of the ledger that is still to be read.
+pub struct LedgerScan<'a> {
+    client: &'a Client,
+    query: MovementQuery,
+    after: u64,
+    through: u64,
+    /// The commit time of the oldest record, if older ones are trimmed.
+    pub trimmed_until: Option<UtcMillis>,
+}
+
+impl<'a> LedgerScan<'a> {
+    /// Finds the start of the ledger.
+    pub async fn open(
+        client: &'a Client,
+        store: Option<StoreId>,
+        item: Option<ItemId>,
+    ) -> Result<Self, Error> {
+        let mut query = MovementQuery::default();
+        (query.store_id, query.item_id) = (store, item);
+        let mut scan = Self { client, query, after: 0, through: 0, trimmed_until: None };
+        match scan.time_after(0).await {
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::CursorCompacted => {
+                scan.after =
+                    problem.more.get("oldestSeq").and_then(Value::as_u64).unwrap_or(1).saturating_sub(1);
+                scan.trimmed_until = Some(scan.time_after(scan.after).await?.unwrap_or_else(clock::now));
+            }
+            other => drop(other?),
+        }
+        Ok(scan)
+    }
+
+    /// The commit time of the first record after `seq` that the caller may read.
+    async fn time_after(&self, seq: u64) -> Result<Option<UtcMillis>, Error> {
+        let mut query = MovementQuery::default();
+        (query.after, query.limit) = (Some(seq), Some(1));
+        let record = match (self.client.find_movements(&query).await, &self.query.store_id) {
+            (Err(Error::Refused(problem)), Some(store)) if problem.code == ErrorCode::Forbidden => {
+                self.client.movements(seq, Some(store), None).try_next().await?
+            }
+            (page, _) => page?.movements.pop(),
+        };
+        Ok(record.and_then(|record| match record {
+            Record::Movement(movement) => time::parse(&movement.at),
+            Record::Order(event) => time::parse(&event.at),
+        }))
+    }
+
+    /// Reads the selected rows. The ledger is then read up to the same point.
+    pub async fn rows(&mut self, mut visit: impl FnMut(&Row)) -> Result<(), Error> {
+        let snapshot = self.client.snapshot(self.query.store_id.as_ref()).await?;
+        self.through = snapshot.head.seq;
+        let mut rows = snapshot.into_rows();
+        while let Some(row) = rows.try_next().await? {
+            if self.query.item_id.as_ref().is_none_or(|item| item.as_str() == row.item_id) {
+                visit(&row);
+            }
+        }
+        Ok(())
+    }
+
+    /// Skips the records that were committed before `start`, by a binary search.
+    pub async fn skip_to(&mut self, start: UtcMillis) -> Result<(), Error> {
+        let mut end = self.through;
+        while self.after < end {
+            let middle = self.after.midpoint(end);
+            if self.time_after(middle).await?.is_some_and(|at| at < start) {
+                self.after = middle + 1;
+            } else {
+                end = middle;
+            }
+        }
+        Ok(())
+    }
+
+    pub async fn records(mut self, out: &Output, mut visit: impl FnMut(&Record)) -> Result<(), Error> {
+        let mut progress = Progress::new(out, self.through.saturating_sub(self.after), "ledger");
+        (self.query.after, self.query.limit) = (Some(self.after), Some(PAGE_SIZE));
+        while let Some(after) = self.query.after.filter(|&after| after < self.through) {
+            progress.set(after - self.after);
+            let page = self.client.find_movements(&self.query).await?;
+            page.movements.iter().take_while(|record| record.seq() <= self.through).for_each(&mut visit);
+            self.query.after = page.next;
+        }
+        Ok(())
+    }
+}

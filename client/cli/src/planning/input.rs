@@ -1,0 +1,68 @@
+//! Reads the rows and the recent ledger that every plan starts from.
+
+use std::time::Duration;
+
+use clap::Args;
+use holdfast_planner::History;
+use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::api::time::rfc3339;
+use holdfast_sdk::model::{StoreId, UtcMillis};
+use holdfast_sdk::{Client, Error};
+
+use crate::ledger_scan::LedgerScan;
+use crate::output::Output;
+use crate::output::failure::Failure;
+use crate::{clock, duration};
+
+pub const DAY_SECONDS: u64 = 86_400;
+
+#[derive(Debug, Args)]
+pub struct Input {
+    /// Plan only this store. Its rows still borrow estimates from the others, if the API key may read them
+    #[arg(long)]
+    store: Option<StoreId>,
+    /// How much of the ledger to learn from, up to 730d
+    #[arg(long, default_value = "90d", value_name = "DURATION", value_parser = period_up_to::<{ History::MAX_DAYS }>)]
+    history: Duration,
+}
+
+/// Parses a duration with a unit.
+pub fn period_up_to<const DAYS: u64>(text: &str) -> Result<Duration, String> {
+    let period = duration::period(text)?;
+    if period.as_secs() > DAYS * DAY_SECONDS { Err(format!("must be at most {DAYS}d")) } else { Ok(period) }
+}
+
+impl Input {
+    pub fn selects(&self, store: &str) -> bool {
+        self.store.as_ref().is_none_or(|wanted| wanted.as_str() == store)
+    }
+
+    pub async fn read(&self, client: &Client, out: &Output) -> Result<History, Failure> {
+        let mut scan = match LedgerScan::open(client, None, None).await {
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden && self.store.is_some() => {
+                LedgerScan::open(client, self.store.clone(), None).await?
+            }
+            scan => scan?,
+        };
+        let mut start = UtcMillis(clock::now().0 - self.history.as_millis() as i64);
+        if let Some(oldest) = scan.trimmed_until.filter(|&oldest| oldest > start) {
+            out.note(&format!(
+                "warning: the ledger is trimmed, so the plan learns only from the time since {}",
+                rfc3339(oldest)
+            ));
+            start = oldest;
+        }
+        let (mut history, mut has_rows) = (History::new(start), false);
+        scan.rows(|row| {
+            has_rows |= self.selects(&row.store_id);
+            history.set_row(row);
+        })
+        .await?;
+        if let Some(store) = self.store.as_ref().filter(|_| !has_rows) {
+            return Err(Failure::Check(format!("the store {store} has no rows")));
+        }
+        scan.skip_to(start).await?;
+        scan.records(out, |record| history.add(record)).await?;
+        Ok(history)
+    }
+}

@@ -1,0 +1,64 @@
+//! Shows the first lines of a plan, and saves all of them.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use serde::Serialize;
+use serde_json::{Value, json};
+
+use crate::files::export::{self, Column};
+use crate::output::Output;
+use crate::output::failure::CliResult;
+use crate::output::tables::sparse_table;
+
+#[derive(Debug, Args)]
+pub struct Listing {
+    /// Maximum number of lines to show. It does not limit the plan
+    #[arg(long, default_value_t = 100)]
+    limit: usize,
+    /// Write every line to this file: .csv, .jsonl or .parquet
+    #[arg(long, value_name = "FILE")]
+    to: Option<PathBuf>,
+}
+
+impl Listing {
+    pub fn save<T: Serialize>(
+        &self,
+        columns: &'static [Column],
+        lines: impl Iterator<Item = T>,
+    ) -> CliResult {
+        self.to.as_ref().map_or(Ok(()), |path| export::save(path, columns, lines))
+    }
+
+    /// Prints a table with a title for each of `columns`. With `-o json`, it prints `summary` with the lines.
+    pub fn print<T: Serialize>(
+        &self,
+        out: &Output,
+        (columns, titles): (&[Column], &[&str]),
+        lines: impl ExactSizeIterator<Item = T>,
+        mut summary: Value,
+    ) -> CliResult {
+        let total = lines.len();
+        let listed = Vec::from_iter(lines.take(self.limit).map(|line| json!(line)));
+        if out.is_json() {
+            (summary["unlistedLines"], summary["lines"]) = (json!(total - listed.len()), Value::from(listed));
+            return out.json(&summary);
+        }
+        let cell = |value: &Value| match value {
+            Value::Null => String::new(),
+            Value::String(text) => text.clone(),
+            other => other.to_string(),
+        };
+        if !listed.is_empty() {
+            let cells = listed.iter().map(|line| columns.iter().map(|(name, _)| cell(&line[name])).collect());
+            out.line(&sparse_table(titles, &[], cells.collect()).trim_fmt())?;
+        }
+        if total > listed.len() {
+            out.note(&format!(
+                "showing the first {} of {total} lines; raise --limit, or save all with --to",
+                listed.len()
+            ));
+        }
+        Ok(())
+    }
+}

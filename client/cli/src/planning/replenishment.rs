@@ -1,0 +1,85 @@
+//! `holdfast plan replenishment`.
+
+use std::collections::HashMap;
+use std::time::Duration;
+
+use clap::Args;
+use holdfast_planner::{Cover, Planner};
+use holdfast_sdk::Client;
+use serde_json::json;
+
+use super::input::{DAY_SECONDS, Input, period_up_to};
+use super::listing::Listing;
+use crate::clock;
+use crate::files::export::Column;
+use crate::files::export::Kind::{Json, Number, Text};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::{Output, quantity};
+
+const COLUMNS: &[Column] = &[
+    ("storeId", Text),
+    ("itemId", Text),
+    ("qty", Number),
+    ("fromStoreId", Text),
+    ("soldPerDay", Json),
+    ("daysOfCover", Json),
+];
+const TITLES: &[&str] = &["store", "item", "qty", "transfer from", "sold a day", "days of cover"];
+
+/// Arguments of `holdfast plan replenishment`.
+#[derive(Debug, Args)]
+pub struct ReplenishmentArgs {
+    /// Replenish a row whose available and incoming units last less than this. Allow for the time until goods arrive
+    #[arg(long, default_value = "3d", value_name = "DURATION", value_parser = period_up_to::<365>)]
+    min_cover: Duration,
+    /// Fill it up to this much demand
+    #[arg(long, default_value = "7d", value_name = "DURATION", value_parser = period_up_to::<365>)]
+    cover: Duration,
+    /// Suggest only deliveries from suppliers
+    #[arg(long)]
+    no_transfers: bool,
+    #[command(flatten)]
+    input: Input,
+    #[command(flatten)]
+    listing: Listing,
+}
+
+impl ReplenishmentArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        if self.cover < self.min_cover {
+            return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
+        }
+        let (history, groups) = (self.input.read(client, out).await?, client.groups().await?);
+        let mut memberships = HashMap::<&str, Vec<usize>>::new();
+        for (number, group) in groups.iter().enumerate() {
+            for store in &group.store_ids {
+                memberships.entry(store.as_str()).or_default().push(number);
+            }
+        }
+        let may_transfer = |from: &str, to: &str| {
+            let both = memberships.get(from).zip(memberships.get(to));
+            !self.no_transfers
+                && (groups.is_empty()
+                    || both.is_some_and(|(from, to)| from.iter().any(|group| to.contains(group))))
+        };
+        let [minimum_days, target_days] =
+            [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
+        let mut lines = Planner::new(&history, clock::now())
+            .replenishment(Cover { minimum_days, target_days }, may_transfer);
+        lines.retain(|line| self.input.selects(line.store_id));
+        self.listing.save(COLUMNS, lines.iter())?;
+        let transfers = lines.iter().filter(|line| line.from_store_id.is_some()).count();
+        let deliveries = lines.len() - transfers;
+        self.listing.print(
+            out,
+            (COLUMNS, TITLES),
+            lines.iter(),
+            json!({"transfers": transfers, "deliveries": deliveries}),
+        )?;
+        out.line(&format!(
+            "suggested: {} and {}",
+            quantity(transfers, "transfer", "transfers"),
+            quantity(deliveries, "delivery", "deliveries")
+        ))
+    }
+}

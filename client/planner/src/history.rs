@@ -1,0 +1,249 @@
+//! Reduces the ledger to a few sums for each row. Times are in days since the start of the history.
+
+use holdfast_api::{Movement, OrderEvent, Record, Row, time};
+use holdfast_model::UtcMillis;
+
+use crate::row_table::RowTable;
+
+const DAY_MS: f64 = 86_400_000.0;
+/// The ages at which a sale's weight has fallen to 1/e: one for the usual rate, and one that notices a promotion.
+const DECAY_DAYS: [f64; 2] = [28.0, 3.0];
+
+/// A sum in which recent days weigh more, once for each of [`DECAY_DAYS`]. Terms can be added in any order.
+#[derive(Default, Clone, Copy)]
+pub struct Decayed([f64; 2]);
+
+impl Decayed {
+    fn add(&mut self, day: f64, amount: f64) {
+        self.0 = [0, 1].map(|scale| self.0[scale] + amount * (day / DECAY_DAYS[scale]).exp());
+    }
+
+    /// Adds the time from `start` to `end`, or subtracts it if `end` is earlier.
+    fn add_days(&mut self, start: f64, end: f64) {
+        let spans = DECAY_DAYS.map(|decay| decay * ((end / decay).exp() - (start / decay).exp()));
+        self.0 = [0, 1].map(|scale| self.0[scale] + spans[scale]);
+    }
+
+    pub fn as_of(self, today: f64) -> [f64; 2] {
+        [0, 1].map(|scale| (self.0[scale] * (-today / DECAY_DAYS[scale]).exp()).max(0.0))
+    }
+}
+
+/// The number of sales and the first two moments of their sizes.
+#[derive(Default, Clone, Copy)]
+pub struct Sizes {
+    pub sales: f64,
+    pub units: f64,
+    pub squares: f64,
+}
+
+impl Sizes {
+    pub fn add(&mut self, other: Self) {
+        *self = Self {
+            sales: self.sales + other.sales,
+            units: self.units + other.units,
+            squares: self.squares + other.squares,
+        };
+    }
+}
+
+/// The current state of a row that is not retired.
+#[derive(Clone, Copy)]
+pub struct Stock {
+    pub on_hand: i64,
+    pub available: i64,
+    pub incoming: u64,
+    pub safety_stock: u64,
+    /// The safety stock that a person set.
+    pub minimum: u64,
+    pub is_oversold: bool,
+}
+
+#[derive(Default)]
+pub struct RowHistory {
+    pub stock: Option<Stock>,
+    /// When the row's history begins, and whether that is its creation.
+    pub since: f64,
+    pub is_whole: bool,
+    /// The number of sales that took no reservation.
+    pub till_sales: Decayed,
+    /// The units that were sold in any way.
+    pub demand: Decayed,
+    pub sizes: Sizes,
+    /// The time without stock, as a negative sum. Nothing sells then, whatever the demand.
+    empty_days: Decayed,
+    empty_since: Option<f64>,
+    /// The last evidence of goods on the shelf: a sale, a count or a refill.
+    pub seen: f64,
+    pub counted: Option<f64>,
+    counted_before: Option<f64>,
+    /// The net units that counts have found missing.
+    pub missing: f64,
+    pub short_picked: Option<f64>,
+}
+
+impl RowHistory {
+    /// The time for which the row has had stock.
+    pub fn stocked_days(&self, today: f64) -> [f64; 2] {
+        let mut days = self.empty_days;
+        days.add_days(self.since, self.empty_since.unwrap_or(today));
+        // The sales of a first minute are no rate yet.
+        days.as_of(today).map(|days| if self.sizes.sales > 0.0 { days.max(1.0) } else { days })
+    }
+
+    fn sell(&mut self, day: f64, units: f64, is_at_till: bool) {
+        let sign = units.signum();
+        self.since = self.since.min(day);
+        // Until a row has sold, its creation stands in. That can be later than sales that are loaded afterwards.
+        self.seen = if self.sizes.sales == 0.0 && self.counted.is_none() { day } else { self.seen.max(day) };
+        self.demand.add(day, units);
+        self.sizes.add(Sizes { sales: sign, units, squares: sign * units * units });
+        if is_at_till {
+            self.till_sales.add(day, sign);
+        }
+    }
+
+    fn count(&mut self, movement: &Movement, day: f64) {
+        self.missing -= movement.qty as f64;
+        if movement.withdraws_count() {
+            self.counted = self.counted_before.take();
+        } else if !movement.already_counted && self.counted.is_none_or(|latest| latest <= day) {
+            self.counted_before = self.counted.replace(day);
+            (self.since, self.seen) = (self.since.min(day), self.seen.max(day));
+            self.short_picked.take_if(|picked| *picked <= day);
+        }
+    }
+
+    fn follow_balance(&mut self, on_hand: i64, day: f64) {
+        // A row that sells below zero has goods, whatever its records say.
+        if on_hand == 0 {
+            self.empty_since.get_or_insert(day);
+        } else if let Some(start) = self.empty_since.take() {
+            self.empty_days.add_days(day.max(start), start);
+            self.seen = self.seen.max(day);
+        }
+    }
+}
+
+#[derive(Default, Clone)]
+pub struct StoreHistory {
+    /// The till sales in each hour of the day.
+    pub hours: [f64; 24],
+    pub last_sale: f64,
+}
+
+/// What planning needs to know of a ledger.
+pub struct History {
+    start: UtcMillis,
+    pub(crate) table: RowTable<RowHistory>,
+    pub(crate) stores: Vec<StoreHistory>,
+    /// The releases of the last order that had any, as store, item and units. An edit says only afterwards why they happened.
+    released: (Option<String>, Vec<(String, String, u64)>),
+}
+
+impl History {
+    /// The longest history, within which the weights of recent sales cannot overflow.
+    pub const MAX_DAYS: u64 = 730;
+
+    /// A history that ignores what occurred before `start`. Every record that was committed since then must be added.
+    #[must_use]
+    pub fn new(start: UtcMillis) -> Self {
+        Self { start, table: RowTable::default(), stores: Vec::new(), released: Default::default() }
+    }
+
+    pub(crate) fn day(&self, time: UtcMillis) -> f64 {
+        (time.0 - self.start.0) as f64 / DAY_MS
+    }
+
+    fn day_of(&self, text: &str) -> f64 {
+        time::parse(text).map_or(0.0, |time| self.day(time)).min(2.0 * Self::MAX_DAYS as f64)
+    }
+
+    /// Notes a row's current state. Only such rows are planned.
+    pub fn set_row(&mut self, row: &Row) {
+        let (_, known) = self.table.entry(&row.store_id, &row.item_id);
+        known.stock = (!row.retired).then(|| Stock {
+            on_hand: row.on_hand,
+            available: row.available,
+            incoming: row.incoming,
+            safety_stock: row.safety_stock,
+            minimum: row.safety_stock.saturating_sub(row.planned_buffer.unwrap_or(0)),
+            is_oversold: row.oversold,
+        });
+        self.stores.resize_with(self.table.stores.len(), StoreHistory::default);
+    }
+
+    /// Adds the next record of the ledger.
+    pub fn add(&mut self, record: &Record) {
+        match record {
+            Record::Movement(movement) => self.add_movement(movement),
+            Record::Order(event) => self.add_order_event(event),
+        }
+    }
+
+    fn add_movement(&mut self, movement: &Movement) {
+        let day = self.day_of(movement.occurred_at.as_ref().unwrap_or(&movement.at));
+        let (key, row) = self.table.entry(&movement.store_id, &movement.item_id);
+        if key.store() == self.stores.len() {
+            self.stores.push(StoreHistory::default());
+        }
+        let kind = movement.reversed_kind.as_ref().unwrap_or(&movement.kind).as_str();
+        match kind {
+            _ if day < 0.0 => {}
+            "CREATED" => {
+                *row = RowHistory {
+                    stock: row.stock,
+                    since: day,
+                    seen: day,
+                    is_whole: true,
+                    ..RowHistory::default()
+                }
+            }
+            "SOLD" => {
+                let (store, units) = (&mut self.stores[key.store()], -movement.goods_moved() as f64);
+                row.sell(day, units, true);
+                store.hours[(day * 24.0) as usize % 24] += units.signum();
+                store.last_sale = store.last_sale.max(day);
+            }
+            "CONFIRMED" => row.sell(day, -movement.goods_moved() as f64, false),
+            "COUNTED" => row.count(movement, day),
+            "RELEASED" if movement.order_id.is_some() => {
+                if self.released.0 != movement.order_id {
+                    self.released = (movement.order_id.clone(), Vec::new());
+                }
+                self.released.1.push((
+                    movement.store_id.clone(),
+                    movement.item_id.clone(),
+                    movement.qty.unsigned_abs(),
+                ));
+            }
+            _ => {}
+        }
+        if matches!(kind, "COUNTED" | "RELEASED") && starts_with(movement.reason.as_deref(), "short pick") {
+            row.short_picked = Some(day);
+        }
+        row.follow_balance(movement.on_hand, day.max(0.0));
+    }
+
+    fn add_order_event(&mut self, event: &OrderEvent) {
+        let is_substitution = starts_with(event.reason.as_deref(), "substitute");
+        if is_substitution && event.kind == "ORDER_LINES_REPLACED" {
+            return;
+        }
+        let (_, released) = std::mem::take(&mut self.released);
+        for (store, item, qty) in released.iter().filter(|_| is_substitution && event.kind == "ORDER_EDITED")
+        {
+            if !event
+                .lines
+                .iter()
+                .any(|line| (&line.store_id, &line.item_id) == (store, item) && line.qty >= *qty)
+            {
+                self.table.entry(store, item).1.short_picked = Some(self.day_of(&event.at));
+            }
+        }
+    }
+}
+
+fn starts_with(reason: Option<&str>, start: &str) -> bool {
+    reason.and_then(|reason| reason.get(..start.len())).is_some_and(|found| found.eq_ignore_ascii_case(start))
+}

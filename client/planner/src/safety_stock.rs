@@ -1,0 +1,93 @@
+//! Plans each row's safety stock: a quantile of what leaves its shelf unseen between a promise and its pick.
+//!
+//! Every row gets the same risk for its last sellable unit. That is the cheapest way to a given number of broken promises, because a
+//! unit of buffer goes wherever it prevents the most.
+
+use std::time::Duration;
+
+use serde::Serialize;
+
+use crate::Planner;
+
+/// The risk that `holdfast plan safety-stock` takes unless it is given another. It was chosen on the simulation's tuning seeds.
+pub const DEFAULT_RISK: f64 = 0.1;
+/// A plan is made nightly, so an average promise is made this long after it.
+const PLAN_AGE_DAYS: f64 = 0.5;
+
+/// What a safety stock is planned for.
+#[derive(Debug, Clone, Copy)]
+pub struct RiskPolicy {
+    /// The accepted probability that the last sellable unit of a row is not there at the pick.
+    pub risk: f64,
+    /// The usual time from an order to its pick.
+    pub time_to_pick: Duration,
+}
+
+/// The plan for one row.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Buffer<'a> {
+    /// The row's store.
+    pub store_id: &'a str,
+    /// The row's item.
+    pub item_id: &'a str,
+    /// The safety stock now.
+    pub current: u64,
+    /// The buffer that the risk calls for.
+    pub planned: u64,
+    /// The safety stock once the plan is applied, which is never below one that a person set.
+    pub safety_stock: u64,
+    /// The units that the tills are expected to take before a pick.
+    pub sold_before_pick: f64,
+    /// The units that are expected to be missing.
+    pub lost_unseen: f64,
+    #[serde(skip)]
+    uncounted_days: f64,
+    #[serde(skip)]
+    quiet_days: Option<f64>,
+}
+
+impl Buffer<'_> {
+    /// Explains the safety stock.
+    #[must_use]
+    pub fn reason(&self) -> String {
+        let Self { sold_before_pick, lost_unseen, uncounted_days, planned, .. } = self;
+        match self.quiet_days {
+            _ if self.safety_stock > *planned => format!("set by a person; the plan needs only {planned}"),
+            Some(days) => format!("no sale for {days:.1} days, so the shelf may be empty; count it"),
+            None => format!(
+                "tills take {sold_before_pick:.1} before a pick; {lost_unseen:.1} lost in {uncounted_days:.1} days without a count"
+            ),
+        }
+    }
+}
+
+impl<'a> Planner<'a> {
+    /// Plans the safety stock of every row that is not retired.
+    pub fn safety_stock(&self, policy: RiskPolicy) -> impl Iterator<Item = Buffer<'a>> {
+        let hours = policy.time_to_pick.as_secs_f64() / 3600.0;
+        let trading_days = self.trading_days(hours);
+        self.estimates().map(move |estimate| {
+            let sold = estimate.sold_in(trading_days[estimate.key.store()]);
+            let lost = estimate.lost_within(PLAN_AGE_DAYS + hours / 24.0);
+            let (usual, available) =
+                (sold.plus(lost).quantile(policy.risk), estimate.stock.available.max(0).unsigned_abs());
+            let is_quiet = available > usual
+                && estimate.chance_of_silence() < 0.5
+                && estimate.chance_of_empty_shelf() > policy.risk;
+            let planned = if is_quiet { available } else { usual.min(holdfast_model::MAX_TOTAL) };
+            let (store_id, item_id) = self.history.table.ids(estimate.key);
+            Buffer {
+                store_id,
+                item_id,
+                current: estimate.stock.safety_stock,
+                planned,
+                safety_stock: planned.max(estimate.stock.minimum),
+                sold_before_pick: (sold.mean * 100.0).round() / 100.0,
+                lost_unseen: (lost.mean * 100.0).round() / 100.0,
+                uncounted_days: estimate.uncounted_days,
+                quiet_days: is_quiet.then_some(estimate.quiet_days),
+            }
+        })
+    }
+}

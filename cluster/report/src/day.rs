@@ -1,0 +1,38 @@
+//! Calendar days in UTC.
+
+use std::fmt;
+
+use holdfast_api::time;
+use holdfast_model::{Movement, UtcMillis};
+
+const DAY_MS: i64 = 86_400_000;
+
+/// A day in UTC, counted from 1 January 1970.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Day(pub i64);
+
+impl Day {
+    /// The day on which `time` falls.
+    #[must_use]
+    pub const fn of(time: UtcMillis) -> Self {
+        Self(time.0.div_euclid(DAY_MS))
+    }
+
+    /// Parses a date such as `2026-11-24`.
+    #[must_use]
+    pub fn parse(date: &str) -> Option<Self> {
+        time::parse(&format!("{date}T00:00:00Z")).map(Self::of)
+    }
+}
+
+impl fmt::Display for Day {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(time::rfc3339(UtcMillis(self.0 * DAY_MS)).split('T').next().unwrap_or_default())
+    }
+}
+
+/// When a movement occurred. A reversal has the time of its original.
+pub fn occurred(movement: &Movement) -> UtcMillis {
+    let reversed = movement.reversal().map(|reversal| reversal.occurred_at);
+    reversed.or_else(|| movement.fact()?.occurred_at).unwrap_or(movement.at_utc)
+}

@@ -1,0 +1,124 @@
+//! Follows each line of a deferred order from its commitment until it is kept, broken, moved, or withdrawn by the buyer.
+//!
+//! An order event follows the movements of its command, so those are collected and then judged together.
+
+use std::collections::{BTreeMap, HashMap};
+
+use holdfast_model::{Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, StoreId};
+
+use crate::day::occurred;
+use crate::totals::Totals;
+use crate::{Day, Lookup};
+
+/// The reasons by which a picker says that goods were missing, whatever the records show. The store view uses them.
+const SHORTAGE_REASONS: [&str; 2] = ["short pick", "substitute"];
+
+type Row = (StoreId, ItemId);
+
+#[derive(Default)]
+struct Line {
+    open: i64,
+    fulfilled: i64,
+    is_broken: bool,
+}
+
+/// The net effect of one command on a line.
+#[derive(Default)]
+struct Change {
+    /// The units that were committed, less those that were released.
+    promised: i64,
+    /// Negative for a reversal.
+    fulfilled: i64,
+    was_oversold: bool,
+    day: Option<Day>,
+}
+
+#[derive(Default)]
+pub struct Promises {
+    /// The open lines, and the broken ones, so that reversing their fulfillment does not take back a kept promise.
+    orders: HashMap<OrderId, Vec<(Row, Line)>>,
+    changed_order: Option<OrderId>,
+    changes: BTreeMap<Row, Change>,
+}
+
+impl Promises {
+    pub fn note(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        let Cause::Hold { order: Some(order), .. } = movement.cause else { return };
+        let (promised, fulfilled) = match movement.kind {
+            MovementKind::Committed => (movement.qty, 0),
+            MovementKind::Released => (-movement.qty, 0),
+            MovementKind::Confirmed => (0, movement.qty),
+            MovementKind::Reversed => (0, -movement.qty),
+            _ => return,
+        };
+        if self.changed_order.replace(order) != Some(order) {
+            self.changes.clear();
+        }
+        let change = self.changes.entry((movement.store.clone(), movement.item.clone())).or_default();
+        change.promised += promised;
+        change.fulfilled += fulfilled;
+        change.was_oversold |= promised < 0 && was_oversold(movement, lookup);
+        change.day = Some(Day::of(occurred(movement)));
+    }
+
+    pub fn settle(&mut self, event: &OrderEvent, totals: &mut Totals) {
+        // If committed units were cancelled, `LinesCancelled` follows.
+        if self.changed_order != Some(event.order) || event.kind == OrderEventKind::Cancelled {
+            return;
+        }
+        let changes = std::mem::take(&mut self.changes);
+        let is_committed = match event.kind {
+            OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled | OrderEventKind::Reversed => true,
+            _ => self.orders.contains_key(&event.order) || changes.values().any(|change| change.promised > 0),
+        };
+        if !is_committed {
+            return;
+        }
+        let mut by_item = BTreeMap::<&ItemId, i64>::new();
+        for ((_, item), change) in &changes {
+            *by_item.entry(item).or_default() += change.promised;
+        }
+        let has_substitute = by_item.values().any(|&units| units > 0);
+        // If the records show which lines were short, the others were only cancelled with them.
+        let blames_all = names_shortage(event)
+            && !changes.values().any(|change| change.promised < 0 && change.was_oversold);
+        let mut lines = BTreeMap::from_iter(self.orders.remove(&event.order).unwrap_or_default());
+        for (row, change) in &changes {
+            let figures = &mut totals.of(&row.0, change.day.unwrap_or(Day::of(event.at_utc))).figures;
+            // Reversing a fulfillment reopens a line that was kept.
+            figures.kept -= i64::from(change.fulfilled < 0 && !lines.contains_key(row));
+            let line = lines.entry(row.clone()).or_default();
+            // A line that was committed before the first record has no known size, and ends with its first change.
+            line.open = (line.open + change.promised - change.fulfilled).max(0);
+            line.fulfilled = (line.fulfilled + change.fulfilled).max(0);
+            if change.promised < 0 && (change.was_oversold || blames_all) && !line.is_broken {
+                if by_item[&row.1] >= 0 {
+                    figures.moved += 1;
+                } else {
+                    line.is_broken = true;
+                    figures.broken += 1;
+                    figures.substituted += i64::from(has_substitute);
+                }
+            }
+            figures.kept += i64::from(line.open == 0 && line.fulfilled > 0 && !line.is_broken);
+        }
+        lines.retain(|_, line| line.open > 0 || (line.is_broken && line.fulfilled > 0));
+        if !lines.is_empty() {
+            self.orders.insert(event.order, lines.into_iter().collect());
+        }
+    }
+}
+
+fn names_shortage(event: &OrderEvent) -> bool {
+    let reason = event.reason.as_ref().map(|reason| reason.as_str().to_ascii_lowercase());
+    reason.is_some_and(|reason| SHORTAGE_REASONS.iter().any(|start| reason.starts_with(start)))
+}
+
+/// Whether a row was oversold before `release`. Backorders and pre-orders wait for their goods by agreement.
+fn was_oversold(release: &Movement, lookup: &impl Lookup) -> bool {
+    let shortage = (release.qty - release.available).max(0).unsigned_abs();
+    shortage > 0
+        && shortage
+            > lookup.backorder_limit(release)
+                + lookup.movement(release.prev_seq).map_or(0, |before| before.preordered())
+}

@@ -1,0 +1,63 @@
+//! The handler of `GET /report`.
+
+use axum::extract::State;
+use axum::http::Uri;
+use holdfast_api::routes::ReportRoute;
+use holdfast_api::time::rfc3339;
+use holdfast_api::{ErrorCode, Problem};
+use holdfast_http::response::{HandlerResult, json, malformed};
+use holdfast_http::{Routes, endpoint};
+use holdfast_model::StoreId;
+use holdfast_report::Day;
+
+use super::movements::read_ledger;
+use crate::auth::Principal;
+use crate::http::App;
+use crate::http::read_path::{await_consistency, parse_query};
+use crate::report::{LedgerSummary, MAX_AGE_DAYS, now};
+
+const DEFAULT_DAYS: i64 = 28;
+
+pub fn routes() -> Routes<App> {
+    Routes::of(|ReportRoute::Get| endpoint(report))
+}
+
+async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
+    let params = parse_query(&uri, &["storeId", "from", "to"])?;
+    let store = params.id::<StoreId>("storeId")?;
+    let stores = principal.listed_stores(store.as_ref())?.map(<[StoreId]>::to_vec);
+    await_consistency(&app, &params).await?;
+    let (from, to) =
+        range(params.text("from"), params.text("to"), Day::of(now(app.replica()))).map_err(malformed)?;
+    let last = app.replica().applied_seq();
+    let turn = tokio::time::timeout(app.request_timeout(), app.ledger_summary().lock_owned()).await;
+    let mut slot =
+        turn.map_err(|_| Problem::new(ErrorCode::Overloaded, "this node is busy with other reports; retry"))?;
+    let report = read_ledger(&app, move |replica| {
+        let known = slot.take().filter(|known| known.serves(replica, from));
+        let known = slot.insert(known.map_or_else(|| LedgerSummary::start(replica, from), Ok)?);
+        known.catch_up(replica, last)?;
+        let mut report = known.summary.report(from..=to, stores.as_deref());
+        (report.complete, report.unread_records) =
+            (known.through >= last, last.0.saturating_sub(known.through.0));
+        report.ledger_starts_at = known.trimmed_until.filter(|&at| Day::of(at) >= from).map(rfc3339);
+        Ok(report)
+    });
+    Ok(json(200, &report.await?))
+}
+
+fn range(from: Option<&str>, to: Option<&str>, today: Day) -> Result<(Day, Day), String> {
+    let parse = |name: &str, text: &str| {
+        Day::parse(text).ok_or_else(|| format!("{name} must be a date such as 2026-11-24, got {text:?}"))
+    };
+    let oldest = Day(today.0 - MAX_AGE_DAYS);
+    let to = to.map_or(Ok(today), |text| parse("to", text))?.min(today);
+    let from = from.map_or(Ok(Day(to.0 - DEFAULT_DAYS + 1).max(oldest)), |text| parse("from", text))?;
+    if from.min(to) < oldest {
+        Err(format!("a report reaches back {MAX_AGE_DAYS} days, to {oldest}"))
+    } else if from > to {
+        Err(format!("from is {from}, which is after the last day, {to}"))
+    } else {
+        Ok((from, to))
+    }
+}

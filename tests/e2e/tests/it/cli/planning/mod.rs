@@ -1,0 +1,39 @@
+//! `holdfast plan`, `holdfast report` and `holdfast export rows --at`.
+
+mod past_stock;
+mod plans;
+mod report;
+
+use std::path::Path;
+
+use holdfast_e2e::compat::current_bin;
+use holdfast_e2e::{Cluster, OrderService};
+use tokio::process::Command;
+
+use super::support::{Shell, output};
+
+async fn run_all(shell: &Shell, lines: &[&str]) {
+    for line in lines {
+        shell.json(line).await;
+    }
+}
+
+#[tokio::test]
+async fn the_commands_of_the_guide_plan_reroute_and_report() {
+    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/planning.md");
+    let guide = std::fs::read_to_string(guide).unwrap();
+    let script: String =
+        guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
+    let (cluster, dir) = (Cluster::start(1).await, tempfile::tempdir().unwrap());
+    let _service = OrderService::start(&cluster, &["--reroute-every-ms", "20"]).await;
+    let path = format!("{}:{}", current_bin().display(), std::env::var("PATH").unwrap());
+    let mut bash = Command::new("bash");
+    bash.args(["-euc", &script]).current_dir(dir.path()).kill_on_drop(true);
+    bash.env_clear().env("PATH", path).env("HOLDFAST_ENDPOINTS", cluster.endpoints().join(","));
+    let shown = output(&mut bash, 0).await;
+    let total = cluster.http(0).get("/report").await.expect(200).body["total"].take();
+    assert_eq!([&total["kept"], &total["moved"], &total["broken"]], [1, 1, 0], "{shown}");
+    let file = |name| std::fs::read_to_string(dir.path().join(name)).unwrap();
+    assert!(file("order.csv").contains("Leeds,milk,"), "{shown}");
+    assert_eq!(file("stock.csv"), "storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\n");
+}

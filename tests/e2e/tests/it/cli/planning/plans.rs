@@ -1,0 +1,125 @@
+//! The three plans, on two weeks of sales.
+
+use serde_json::{Value, json};
+
+use super::run_all;
+use crate::cli::import_export::{minutes_ago, totals};
+use crate::cli::support::{Shell, text_of};
+
+/// FAST sells 24 a day in S1 and has 48 left. QUIET stopped selling a week ago, with 4 on record. S2 has a surplus of FAST.
+async fn trading() -> Shell {
+    let (shell, mut commands) = (Shell::start().await, Vec::new());
+    for (store, item, left, every_hours, until_hours) in [
+        ("S1", "FAST", 48, 1, 0),
+        ("S1", "SLOW", 20, 168, 0),
+        ("S1", "QUIET", 4, 2, 168),
+        ("S2", "FAST", 64, 24, 0),
+    ] {
+        let hours = Vec::from_iter((until_hours + 1..=336).rev().step_by(every_hours));
+        shell.json(&format!("sku create {store}/{item} {}", left + hours.len())).await;
+        let sale = |hours: i64| json!({"op": "sale", "storeId": store, "itemId": item, "qty": 1, "occurredAt": minutes_ago(60 * hours)});
+        commands.extend(hours.into_iter().map(sale));
+    }
+    shell.node().post("/batch", json!({"atomic": true, "commands": commands})).await.expect(200);
+    shell
+}
+
+fn columns<const N: usize>(plan: &Value, names: [&str; N]) -> Value {
+    plan["lines"].as_array().unwrap().iter().map(|line| json!(names.map(|name| &line[name])[..])).collect()
+}
+
+async fn safety_stock(shell: &Shell, row: &str) -> u64 {
+    shell.json(&format!("sku get {row}")).await["safetyStock"].as_u64().unwrap()
+}
+
+#[tokio::test]
+async fn a_buffer_follows_the_risk_and_the_time_to_pick_and_keeps_a_persons_minimum() {
+    let shell = trading().await;
+    run_all(
+        &shell,
+        &[
+            "sku policy S1/FAST --safety-stock 2",
+            "sku policy S2/FAST --safety-stock 30",
+            "sku count S1/FAST 48",
+        ],
+    )
+    .await;
+    shell
+        .shows("plan safety-stock", 0, &["tills take 1.0 before a pick", "set by a person", "--apply would"])
+        .await;
+    assert_eq!(safety_stock(&shell, "S1/FAST").await, 2);
+    let mut buffers = Vec::new();
+    for flags in ["--time-to-pick 8h --risk 1%", "--time-to-pick 8h", "--time-to-pick 2h"] {
+        shell.json(&format!("plan safety-stock --apply {flags}")).await;
+        buffers.push(safety_stock(&shell, "S1/FAST").await);
+    }
+    assert!(buffers[0] > buffers[1] && buffers[1] > 8 && (3..=8).contains(&buffers[2]), "{buffers:?}");
+    assert_eq!([safety_stock(&shell, "S1/SLOW").await, safety_stock(&shell, "S2/FAST").await], [0, 30]);
+    assert!(safety_stock(&shell, "S1/QUIET").await >= 4);
+    assert_eq!(
+        totals(&shell.json("plan safety-stock --apply --time-to-pick 2h").await, ["raised", "lowered"]),
+        [0, 0]
+    );
+
+    // The minimum outlives the ledger records that set it.
+    let last = shell.json("sku sale S1/FAST 1").await["lastSeq"].take();
+    run_all(
+        &shell,
+        &["audit", &format!("ledger trim {last} --yes"), "plan safety-stock --clear --apply", "audit"],
+    )
+    .await;
+    assert_eq!([safety_stock(&shell, "S1/FAST").await, safety_stock(&shell, "S1/QUIET").await], [2, 0]);
+    shell.shows("plan safety-stock --risk 95%", 2, &["0.1% to 50%"]).await;
+    shell.shows("plan safety-stock --store S9", 1, &["S9 has no rows"]).await;
+}
+
+#[tokio::test]
+async fn planned_counts_are_ranked_by_symptom_and_open_one_stocktake() {
+    let shell = trading().await;
+    run_all(&shell, &["sku create S1/OWED 0", "sku sale S1/OWED 2", "sku create S1/SHORT 5"]).await;
+    shell
+        .node()
+        .post("/inventory/S1/items/SHORT/count", json!({"counted": 0, "reason": "short pick"}))
+        .await
+        .expect(200);
+    let plan = "plan counts --store S1 --rows 4";
+    let ranked = json!([
+        ["OWED", "NEGATIVE"],
+        ["QUIET", "GONE_QUIET"],
+        ["SHORT", "SHORT_PICKED"],
+        ["FAST", "LONG_UNCOUNTED"]
+    ]);
+    assert_eq!(columns(&shell.json(&format!("{plan} --dry-run")).await, ["itemId", "reason"]), ranked);
+    assert_eq!(shell.json("stocktake list").await, json!([]));
+
+    tokio::join!(shell.json(plan), shell.json(plan));
+    let id = text_of(&shell.json(plan).await["stillOpen"][0], "stocktakeId");
+    assert_eq!(shell.listed("stocktake list", "stocktakeId").await, [id.as_str()]);
+    for item in ["OWED", "QUIET", "SHORT", "FAST"] {
+        shell.json(&format!("stocktake tally {id} {item} 3")).await;
+    }
+    shell.json(&format!("stocktake post {id} --uncounted keep")).await;
+    let next = shell.json(plan).await;
+    assert_eq!(
+        (columns(&next, ["itemId"]), &next["opened"][0]["scopeItems"]),
+        (json!([["SLOW"]]), &json!(1))
+    );
+}
+
+#[tokio::test]
+async fn replenishment_takes_a_surplus_within_the_group_and_counts_incoming_units() {
+    let shell = trading().await;
+    shell.json("sku retire S1/QUIET").await;
+    let suggested =
+        async || columns(&shell.json("plan replenishment").await, ["storeId", "fromStoreId", "qty"]);
+    // A week of S1 is 168 units, of which it has 48. S2 keeps two weeks of its own sales, which is 14 of 64.
+    assert_eq!(suggested().await, json!([["S1", "S2", 50], ["S1", null, 70]]));
+    shell.json("group set alone S1").await;
+    assert_eq!(suggested().await, json!([["S1", null, 120]]));
+    shell
+        .node()
+        .post("/transfers", json!({"toStoreId": "S1", "itemId": "FAST", "qty": 120}))
+        .await
+        .expect(201);
+    assert_eq!(suggested().await, json!([]));
+}

@@ -1,0 +1,90 @@
+//! `holdfast report` and `GET /report`.
+
+use serde_json::json;
+
+use super::run_all;
+use crate::cli::import_export::{minutes_ago, totals};
+use crate::cli::support::{Shell, text_of};
+
+async fn committed(shell: &Shell, lines: &str) -> String {
+    let id = text_of(&shell.json(&format!("order place --deferred {lines}")).await, "orderId");
+    shell.json(&format!("order commit {id}")).await;
+    id
+}
+
+#[tokio::test]
+async fn each_order_line_is_kept_broken_moved_or_withdrawn_once() {
+    let shell = Shell::start().await;
+    run_all(
+        &shell,
+        &["sku create S1/A 50", "sku create S1/B 3", "sku create S2/B 9", "sku create S1/LATER 0"],
+    )
+    .await;
+    shell.json("sku policy S1/LATER --backorder-limit 5").await;
+    let promises =
+        async || totals(&shell.json("report").await["total"], ["kept", "broken", "substituted", "moved"]);
+
+    let id = committed(&shell, "S1/A=2 S1/LATER=1").await;
+    shell.json(&format!("order cancel {id}")).await;
+    assert_eq!(promises().await, [0, 0, 0, 0]);
+
+    let id = committed(&shell, "S1/A=2 S1/B=3").await;
+    let parcel = format!("order fulfil {id} S1/A=1 S1/B=1");
+    run_all(&shell, &[&parcel, &parcel, "sku count S1/B 0", &format!("order cancel {id}")]).await;
+    assert_eq!(promises().await, [1, 1, 0, 0]);
+
+    shell.json("sku receive S1/B 1").await;
+    let id = committed(&shell, "S1/A=1 S1/B=1").await;
+    run_all(&shell, &["sku sale S1/B 1", &format!("order lines {id} S1/A=1 S2/B=1")]).await;
+    let seq = shell.json(&format!("order fulfil {id}")).await["fulfillments"][0]["seq"].take();
+    assert_eq!(promises().await, [3, 1, 0, 1]);
+    shell.json(&format!("reverse {seq} --reason early")).await;
+    assert_eq!(promises().await, [1, 1, 0, 1]);
+    shell.json(&format!("order edit {id} S1/A=2 --reason substitute")).await;
+    assert_eq!(promises().await, [1, 2, 1, 1]);
+    shell.shows("report --store S1", 0, &["S1 1 1 500.0 █"]).await;
+    shell.shows("plan counts --store S2 --dry-run", 0, &["B 9 SHORT_PICKED"]).await;
+
+    let key = shell
+        .node()
+        .post("/keys", json!({"name": "s2", "roles": ["read"], "stores": ["S2"]}))
+        .await
+        .expect(201)
+        .body;
+    let scoped = shell.node().with_key(key["secret"].as_str()).get("/report").await.expect(200).body;
+    assert_eq!((totals(&scoped["total"], ["kept", "broken"]), &scoped["losses"]), ([0, 1], &json!([])));
+}
+
+#[tokio::test]
+async fn late_reports_and_reversals_correct_the_counts_and_losses() {
+    let shell = Shell::start().await;
+    let earlier = minutes_ago(10);
+    run_all(
+        &shell,
+        &[
+            "sku create S1/A 20",
+            "sku adjust S1/A -5 --reason typo",
+            "reverse 2 --reason undo",
+            "sku count S1/A 1212",
+        ],
+    )
+    .await;
+    run_all(&shell, &["reverse 4 --reason undo --withdraw-count", "sku count S1/A 17"]).await;
+    run_all(
+        &shell,
+        &[
+            &format!("sku sale S1/A 3 --occurred-at {earlier}"),
+            &format!("sku count S1/A 9 --occurred-at {earlier}"),
+        ],
+    )
+    .await;
+    run_all(&shell, &["sku adjust S1/A -2 --reason damaged", "sku count S1/A 14"]).await;
+    let report = shell.json("report").await;
+    assert_eq!(totals(&report["total"], ["counts", "exactCounts", "lostUnits", "foundUnits"]), [2, 1, 3, 0]);
+    assert_eq!(
+        report["losses"],
+        json!([{"reason": "damaged", "units": 2}, {"reason": "missing at a count", "units": 1}])
+    );
+    shell.shows("report --from 2001-01-01", 1, &["reaches back 365 days"]).await;
+    shell.shows("report --to yesterday", 1, &["must be a date"]).await;
+}

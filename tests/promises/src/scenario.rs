@@ -1,0 +1,215 @@
+//! The simulated chain, and everything that happens to it regardless of policy. Every number here is an assumption, except for the
+//! shapes of baskets. `docs/promises.md` lists them. Do not change them to improve a result.
+
+use std::collections::BTreeMap;
+use std::io::read_to_string;
+use std::sync::LazyLock;
+
+use fastrand::Rng;
+use flate2::read::GzDecoder;
+
+pub const MINUTE: i64 = 60_000;
+pub const HOUR: i64 = 60 * MINUTE;
+pub const DAY: i64 = 24 * HOUR;
+pub const STORES: usize = 3;
+
+/// The median item's sales a day in one store, and the log-normal spread between items and between an item's stores.
+const MEDIAN_SALES_PER_DAY: f64 = 0.7;
+const ITEM_SPREAD: f64 = 1.2;
+const STORE_SPREAD: f64 = 0.3;
+/// Demand from Monday to Sunday, and in each hour from 08:00 to 22:00.
+const WEEKDAYS: [f64; 7] = [0.85, 0.8, 0.85, 0.95, 1.2, 1.4, 0.95];
+const OPENING_HOUR: i64 = 8;
+const HOURS: [f64; 14] = [2.0, 4.0, 6.0, 8.0, 10.0, 8.0, 6.0, 7.0, 10.0, 13.0, 12.0, 7.0, 4.0, 3.0];
+/// The share of items that are promoted in a week, and their demand then.
+const PROMOTED_SHARE: f64 = 0.04;
+const PROMOTION_LIFT: f64 = 3.0;
+const ONLINE_SHARE: f64 = 0.15;
+/// The log-normal spread of loss rates between items.
+const LOSS_SPREAD: f64 = 0.8;
+/// The share of delivery lines that are a case short or, in one of four, a case over. They are booked as ordered.
+const WRONG_DELIVERY_SHARE: f64 = 0.01;
+const OUTAGES_PER_DAY: f64 = 1.0 / 14.0;
+const MEAN_OUTAGE: i64 = 3 * HOUR;
+/// The share of its rows that a store counts each morning.
+const COUNTED_SHARE: f64 = 0.02;
+/// Larger quantities in the real baskets are weights and volumes.
+const MAX_PIECES: u64 = 24;
+
+/// The quantities of each basket of the real week.
+static BASKETS: LazyLock<Vec<Vec<u64>>> = LazyLock::new(|| {
+    let text = read_to_string(GzDecoder::new(&include_bytes!("../../data/retail-week.csv.gz")[..]))
+        .expect("the week is gzipped text");
+    let mut baskets = BTreeMap::<&str, Vec<u64>>::new();
+    for cells in text.lines().map(|line| Vec::from_iter(line.split(','))) {
+        if let Ok(qty @ 1..=MAX_PIECES) = cells[4].parse() {
+            baskets.entry(cells[1]).or_default().push(qty);
+        }
+    }
+    baskets.into_values().collect()
+});
+
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub struct Scenario {
+    pub items: usize,
+    /// The first half lets errors build up and the planner learn. Only the second is measured.
+    pub days: i64,
+    /// Unrecorded losses, as a share of demand.
+    pub loss_share: f64,
+    /// The mean time from an order to its pick. Each order takes from half to one and a half times as long.
+    pub time_to_pick: i64,
+    /// Whether any of the three stores may supply an order, or only the customer's own.
+    pub is_grouped: bool,
+}
+
+/// Items and their quantities.
+pub type Basket = Vec<(usize, u64)>;
+
+pub enum Event {
+    WalkIn(Basket),
+    Order { number: u64, basket: Basket },
+    Pick { number: u64 },
+    Loss { item: usize, qty: u64 },
+    Delivery(Vec<Supply>),
+    Count,
+    Outage { until: i64 },
+}
+
+/// How one item is replenished: whole cases, until the store's records reach `level`.
+pub struct Supply {
+    pub level: i64,
+    pub case: i64,
+    /// The cases that arrive beyond those booked.
+    pub error: i64,
+}
+
+impl Scenario {
+    pub const BASE: Self =
+        Self { items: 500, days: 56, loss_share: 0.02, time_to_pick: HOUR, is_grouped: true };
+
+    pub fn counts_per_day(self) -> usize {
+        (self.items as f64 * COUNTED_SHARE).ceil() as usize
+    }
+
+    /// Each event with its time and store, in order. Losses have random numbers of their own, so that varying them
+    /// leaves the customers the same.
+    pub fn events(self, seed: u64) -> Vec<(i64, usize, Event)> {
+        let (mut rng, mut loss_rng) = (Rng::with_seed(seed), Rng::with_seed(!seed));
+        let popularity =
+            Vec::from_iter((0..self.items).map(|_| MEDIAN_SALES_PER_DAY * log_normal(&mut rng, ITEM_SPREAD)));
+        let loss_factors = Vec::from_iter(
+            (0..self.items).map(|_| log_normal(&mut rng, LOSS_SPREAD) / (LOSS_SPREAD.powi(2) / 2.0).exp()),
+        );
+        let usual: [Vec<f64>; STORES] = std::array::from_fn(|_| {
+            popularity.iter().map(|rate| rate * log_normal(&mut rng, STORE_SPREAD)).collect()
+        });
+        let sizes = BASKETS.concat();
+        let lines_per_basket = sizes.len() as f64 / BASKETS.len() as f64;
+        let units_per_line = sizes.iter().sum::<u64>() as f64 / sizes.len() as f64;
+        let (mut events, mut lifts, hours) = (Vec::new(), Vec::new(), Weights::new(HOURS));
+        for day in 0..self.days {
+            let weekday = (day % 7) as usize;
+            if weekday == 0 {
+                lifts = (0..self.items)
+                    .map(|_| if rng.f64() < PROMOTED_SHARE { PROMOTION_LIFT } else { 1.0 })
+                    .collect();
+            }
+            let trading_time =
+                |rng: &mut Rng| day * DAY + (OPENING_HOUR + hours.draw(rng) as i64) * HOUR + rng.i64(0..HOUR);
+            for (store, usual) in usual.iter().enumerate() {
+                let rates = Vec::from_iter(usual.iter().zip(&lifts).map(|(rate, lift)| rate * lift));
+                // Each store has its own two delivery days a week.
+                if day == 0 || [store, store + 3].contains(&weekday) {
+                    let supplies = rates.iter().map(|rate| supply(&mut rng, rate * units_per_line));
+                    events.push((day * DAY + 5 * HOUR, store, Event::Delivery(supplies.collect())));
+                }
+                events.push((day * DAY + 7 * HOUR, store, Event::Count));
+                if rng.f64() < OUTAGES_PER_DAY {
+                    let start = trading_time(&mut rng);
+                    events.push((
+                        start,
+                        store,
+                        Event::Outage { until: start + (exponential(&mut rng) * MEAN_OUTAGE as f64) as i64 },
+                    ));
+                }
+                let demand = Weights::new(rates.iter().copied());
+                for _ in 0..poisson(&mut rng, demand.total() * WEEKDAYS[weekday] / lines_per_basket) {
+                    let (time, mut basket) = (trading_time(&mut rng), BTreeMap::new());
+                    for &qty in &BASKETS[rng.usize(..BASKETS.len())] {
+                        basket.entry(demand.draw(&mut rng)).or_insert(qty);
+                    }
+                    let (number, basket) = (events.len() as u64, Vec::from_iter(basket));
+                    if rng.f64() < ONLINE_SHARE {
+                        events.push((time, store, Event::Order { number, basket }));
+                        events.push((
+                            time + (self.time_to_pick as f64 * (0.5 + rng.f64())) as i64,
+                            store,
+                            Event::Pick { number },
+                        ));
+                    } else {
+                        events.push((time, store, Event::WalkIn(basket)));
+                    }
+                }
+                let losses =
+                    Weights::new(rates.iter().zip(&loss_factors).map(|(rate, factor)| rate * factor));
+                for _ in 0..poisson(&mut loss_rng, losses.total() * WEEKDAYS[weekday] * self.loss_share) {
+                    let loss = Event::Loss {
+                        item: losses.draw(&mut loss_rng),
+                        qty: sizes[loss_rng.usize(..sizes.len())],
+                    };
+                    events.push((trading_time(&mut loss_rng), store, loss));
+                }
+            }
+        }
+        events.sort_by_key(|&(time, ..)| time);
+        events
+    }
+}
+
+/// A store orders four days of demand and one and a half Poisson deviations more. It knows the true rate, promotions included.
+fn supply(rng: &mut Rng, units_per_day: f64) -> Supply {
+    let demand = 4.0 * units_per_day;
+    let (is_wrong, is_over) = (rng.f64() < WRONG_DELIVERY_SHARE, rng.u8(..4) == 0);
+    Supply {
+        level: (demand + 1.5 * demand.sqrt()).ceil().max(2.0) as i64,
+        case: if units_per_day < 3.0 { 6 } else { 12 },
+        error: i64::from(is_wrong) * if is_over { 1 } else { -1 },
+    }
+}
+
+/// Cumulative weights, from which a position is drawn.
+struct Weights(Vec<f64>);
+
+impl Weights {
+    fn new(weights: impl IntoIterator<Item = f64>) -> Self {
+        let accumulate = |sum: &mut f64, weight| {
+            *sum += weight;
+            Some(*sum)
+        };
+        Self(weights.into_iter().scan(0.0, accumulate).collect())
+    }
+
+    fn total(&self) -> f64 {
+        self.0[self.0.len() - 1]
+    }
+
+    fn draw(&self, rng: &mut Rng) -> usize {
+        let point = rng.f64() * self.total();
+        self.0.partition_point(|&sum| sum < point)
+    }
+}
+
+fn exponential(rng: &mut Rng) -> f64 {
+    -(1.0 - rng.f64()).ln()
+}
+
+/// A factor with a median of 1, by the Box-Muller transform.
+fn log_normal(rng: &mut Rng, spread: f64) -> f64 {
+    (spread * (2.0 * exponential(rng)).sqrt() * (std::f64::consts::TAU * rng.f64()).cos()).exp()
+}
+
+fn poisson(rng: &mut Rng, mean: f64) -> usize {
+    std::iter::successors(Some(exponential(rng)), |sum| Some(sum + exponential(rng)))
+        .take_while(|&sum| sum < mean)
+        .count()
+}
