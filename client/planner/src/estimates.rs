@@ -77,6 +77,8 @@ pub struct Estimate<'a> {
     /// The till sales a day, and the mean and the mean square of their sizes.
     sales_per_day: f64,
     size: (f64, f64),
+    /// The till sales a day without the extra weight on the last days, since a promotion may just have ended.
+    usual_sales_per_day: f64,
     pub lost_per_day: f64,
     pub uncounted_days: f64,
     /// For how long the store has been selling while this row has not.
@@ -148,7 +150,8 @@ impl<'a> Planner<'a> {
     }
 
     fn size(&self, key: Key, row: &RowHistory) -> (f64, f64) {
-        let item = self.items[key.item()].sizes;
+        // A few sales show their size, and another store's huge one must not change that.
+        let item = if row.sizes.sales < 3.0 { self.items[key.item()].sizes } else { row.sizes };
         let moment = |own: f64, pooled: f64| {
             ((own + pooled / item.sales.max(1.0)) / (row.sizes.sales.max(0.0) + 1.0)).max(1.0)
         };
@@ -174,6 +177,7 @@ impl<'a> Planner<'a> {
             // Few recent sales may only mean an empty shelf.
             sales_per_day: update(usual, sales[1], days[1], RECENT_SALES_PRIOR).max(usual),
             size,
+            usual_sales_per_day: usual,
             lost_per_day: update(share, lost, audited_sales, ROW_LOSS_PRIOR) * self.turnover(row) * size.0,
             uncounted_days: (self.today - row.counted.unwrap_or(row.since)).max(0.0),
             quiet_days: (self.history.stores[key.store()].last_sale - row.seen).max(0.0),
@@ -217,16 +221,21 @@ impl Estimate<'_> {
 
     /// The probability that a stocked shelf would have sold nothing for so long.
     pub fn chance_of_silence(&self) -> f64 {
-        (1.0 + RATE_VARIATION * self.sales_per_day * self.quiet_days).powf(-1.0 / RATE_VARIATION)
+        (1.0 + RATE_VARIATION * self.usual_sales_per_day * self.quiet_days).powf(-1.0 / RATE_VARIATION)
     }
 
-    /// The probability that none of the available units is there, given the loss rate and the time without a sale.
+    /// The available units that were already on record when the row last sold.
+    pub fn doubtful_units(&self) -> u64 {
+        self.stock.available.saturating_sub(self.row.added_unseen).max(0).unsigned_abs()
+    }
+
+    /// The probability that none of the doubtful units is there, given the loss rate and the time without a sale.
     pub fn chance_of_empty_shelf(&self) -> f64 {
-        if self.stock.available <= 0 {
+        if self.doubtful_units() == 0 {
             return 0.0;
         }
         // Whatever the loss rate says, goods are sometimes misplaced as a whole.
-        let before = self.lost_within(0.0).exceeds(self.stock.available as f64 - 1.0).max(0.001);
+        let before = self.lost_within(0.0).exceeds(self.doubtful_units() as f64 - 1.0).max(0.001);
         before / (before + (1.0 - before) * self.chance_of_silence())
     }
 }

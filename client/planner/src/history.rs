@@ -9,6 +9,9 @@ const DAY_MS: f64 = 86_400_000.0;
 /// The ages at which a sale's weight has fallen to 1/e: one for the usual rate, and one that notices a promotion.
 const DECAY_DAYS: [f64; 2] = [28.0, 3.0];
 
+/// A sale of this many times a row's mean size is a keying error or a trade order, unless a tenth of its sales are that large.
+const OUTLIER_FACTOR: f64 = 20.0;
+
 /// A sum in which recent days weigh more, once for each of [`DECAY_DAYS`]. Terms can be added in any order.
 #[derive(Default, Clone, Copy)]
 pub struct Decayed([f64; 2]);
@@ -70,11 +73,14 @@ pub struct RowHistory {
     /// The units that were sold in any way.
     pub demand: Decayed,
     pub sizes: Sizes,
+    outliers: f64,
     /// The time without stock, as a negative sum. Nothing sells then, whatever the demand.
     empty_days: Decayed,
     empty_since: Option<f64>,
     /// The last evidence of goods on the shelf: a sale, a count or a refill.
     pub seen: f64,
+    /// The units that have arrived since then on a shelf that had stock on record.
+    pub added_unseen: i64,
     pub counted: Option<f64>,
     counted_before: Option<f64>,
     /// The net units that counts have found missing.
@@ -91,9 +97,16 @@ impl RowHistory {
         days.as_of(today).map(|days| if self.sizes.sales > 0.0 { days.max(1.0) } else { days })
     }
 
-    fn sell(&mut self, day: f64, units: f64, is_at_till: bool) {
+    fn sell(&mut self, day: f64, mut units: f64, is_at_till: bool) {
         let sign = units.signum();
-        self.since = self.since.min(day);
+        let mean = self.sizes.units / self.sizes.sales;
+        if self.sizes.sales >= 3.0
+            && units.abs() > OUTLIER_FACTOR * mean
+            && (self.outliers + sign.min(0.0)) * 10.0 < self.sizes.sales
+        {
+            (units, self.outliers) = (sign * mean, self.outliers + sign);
+        }
+        (self.since, self.added_unseen) = (self.since.min(day), 0);
         // Until a row has sold, its creation stands in. That can be later than sales that are loaded afterwards.
         self.seen = if self.sizes.sales == 0.0 && self.counted.is_none() { day } else { self.seen.max(day) };
         self.demand.add(day, units);
@@ -110,6 +123,7 @@ impl RowHistory {
         } else if !movement.already_counted && self.counted.is_none_or(|latest| latest <= day) {
             self.counted_before = self.counted.replace(day);
             (self.since, self.seen) = (self.since.min(day), self.seen.max(day));
+            self.added_unseen = 0;
             self.short_picked.take_if(|picked| *picked <= day);
         }
     }
@@ -120,7 +134,7 @@ impl RowHistory {
             self.empty_since.get_or_insert(day);
         } else if let Some(start) = self.empty_since.take() {
             self.empty_days.add_days(day.max(start), start);
-            self.seen = self.seen.max(day);
+            (self.seen, self.added_unseen) = (self.seen.max(day), 0);
         }
     }
 }
@@ -206,6 +220,9 @@ impl History {
                 store.last_sale = store.last_sale.max(day);
             }
             "CONFIRMED" => row.sell(day, -movement.goods_moved() as f64, false),
+            "RECEIVED" | "TRANSFER_IN" if day >= row.seen => {
+                row.added_unseen = row.added_unseen.saturating_add(movement.qty).max(0)
+            }
             "COUNTED" => row.count(movement, day),
             "RELEASED" if movement.order_id.is_some() => {
                 if self.released.0 != movement.order_id {

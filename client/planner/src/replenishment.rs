@@ -96,10 +96,12 @@ impl<'a> Planner<'a> {
         let sold_per_day = if row.sizes.sales > 0.0 { row.demand.as_of(self.today)[0] / days } else { 0.0 };
         // Walk-in customers still buy a planned buffer, and units that the records owe are no demand.
         let on_shelf = (stock.available - stock.on_hand.min(0) * i64::from(stock.is_oversold)) as f64;
+        let on_shelf = on_shelf
+            - if estimate.chance_of_empty_shelf() > 0.5 { estimate.doubtful_units() as f64 } else { 0.0 };
         let units = on_shelf - stock.minimum as f64 + stock.incoming as f64;
         let is_short = units < sold_per_day * cover.minimum_days;
-        // A row that is too new to have shown its demand, or whose shelf may be empty, gives nothing away.
-        let can_give = self.today - row.since >= cover.minimum_days && estimate.chance_of_empty_shelf() < 0.5;
+        // A row that is too new to have shown its demand gives nothing away.
+        let can_give = self.today - row.since >= cover.minimum_days;
         let spare = on_shelf - stock.safety_stock as f64 - SURPLUS_FACTOR * sold_per_day * cover.target_days;
         Position {
             key,

@@ -10,7 +10,7 @@ use serde::Serialize;
 use crate::Planner;
 
 /// The risk that `holdfast plan safety-stock` takes unless it is given another. It was chosen on the simulation's tuning seeds.
-pub const DEFAULT_RISK: f64 = 0.1;
+pub const DEFAULT_RISK: f64 = 0.035;
 /// A plan is made nightly, so an average promise is made this long after it.
 const PLAN_AGE_DAYS: f64 = 0.5;
 
@@ -56,7 +56,7 @@ impl Buffer<'_> {
             _ if self.safety_stock > *planned => format!("set by a person; the plan needs only {planned}"),
             Some(days) => format!("no sale for {days:.1} days, so the shelf may be empty; count it"),
             None => format!(
-                "tills take {sold_before_pick:.1} before a pick; {lost_unseen:.1} lost in {uncounted_days:.1} days without a count"
+                "on average tills take {sold_before_pick:.1} before a pick, and {lost_unseen:.1} go missing in {uncounted_days:.1} days uncounted"
             ),
         }
     }
@@ -70,12 +70,11 @@ impl<'a> Planner<'a> {
         self.estimates().map(move |estimate| {
             let sold = estimate.sold_in(trading_days[estimate.key.store()]);
             let lost = estimate.lost_within(PLAN_AGE_DAYS + hours / 24.0);
-            let (usual, available) =
-                (sold.plus(lost).quantile(policy.risk), estimate.stock.available.max(0).unsigned_abs());
-            let is_quiet = available > usual
+            let (usual, doubtful) = (sold.plus(lost).quantile(policy.risk), estimate.doubtful_units());
+            let is_quiet = doubtful > usual
                 && estimate.chance_of_silence() < 0.5
                 && estimate.chance_of_empty_shelf() > policy.risk;
-            let planned = if is_quiet { available } else { usual.min(holdfast_model::MAX_TOTAL) };
+            let planned = if is_quiet { doubtful } else { usual.min(holdfast_model::MAX_TOTAL) };
             let (store_id, item_id) = self.history.table.ids(estimate.key);
             Buffer {
                 store_id,

@@ -3,16 +3,18 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 
-use holdfast_model::{Movement, MovementKind, Reason, Seq, StoreId, UtcMillis};
+use holdfast_model::{Movement, MovementKind, Reason, StoreId, UtcMillis};
 
 use crate::day::occurred;
 use crate::totals::Totals;
 use crate::{Day, Lookup};
 
-/// A row's latest count. A sale that is reported later can still explain its difference.
+/// Enough for a row that is counted daily and a store that reports two weeks late.
+const KEPT_COUNTS: usize = 16;
+
+/// A count. A sale that is reported later can still explain its difference.
 #[derive(Clone, Copy)]
 struct Count {
-    seq: Seq,
     at: UtcMillis,
     difference: i64,
 }
@@ -30,8 +32,8 @@ impl Count {
 
 #[derive(Default)]
 pub struct Losses {
-    /// The last two counts of each row, the latest first. The key is a hash of the row's ids, which would take more memory than the rest.
-    counts: HashMap<u64, [Option<Count>; 2]>,
+    /// The last counts of each row, oldest first. The key is a hash of the row's ids, which would take more memory than the rest.
+    counts: HashMap<u64, Vec<Count>>,
     hasher: RandomState,
 }
 
@@ -53,28 +55,31 @@ impl Losses {
 
     fn count(&mut self, movement: &Movement, lookup: &impl Lookup, totals: &mut Totals) {
         let store = &movement.store;
-        let [latest, previous] =
-            self.counts.entry(self.hasher.hash_one((store, &movement.item))).or_default();
-        if let Some(reversal) = movement.reversal() {
-            if let Some(withdrawn) = latest.take_if(|count| count.seq == reversal.of) {
+        let counts = self.counts.entry(self.hasher.hash_one((store, &movement.item))).or_default();
+        if movement.withdraws_count() {
+            if let Some(withdrawn) = counts.pop_if(|count| count.at == occurred(movement)) {
                 withdrawn.book(totals, store, -1);
-                *latest = previous.take();
             }
         } else if movement.is_already_counted_correction() {
-            // The late change explains the first count after it.
-            let is_after_change = |count: &&mut Count| {
-                lookup.movement(movement.prev_seq).is_some_and(|change| occurred(&change) <= count.at)
-            };
-            if let Some(count) = previous.as_mut().filter(is_after_change).or(latest.as_mut()) {
+            // The late change explains the first count after it. If that may have been dropped, no other must take the blame.
+            let first = lookup
+                .movement(movement.prev_seq)
+                .map(|change| counts.partition_point(|count| count.at < occurred(&change)));
+            let first = first.filter(|&first| first > 0 || counts.len() < KEPT_COUNTS);
+            if let Some(count) = first.and_then(|first| counts.get_mut(first)) {
                 count.book(totals, store, -1);
                 count.difference = count.difference.saturating_add(movement.qty);
                 count.book(totals, store, 1);
             }
-        } else if movement.qty != 0 || latest.is_none_or(|count| count.at <= occurred(movement)) {
+        } else if movement.qty != 0 || counts.last().is_none_or(|count| count.at <= occurred(movement)) {
             // A superseded count is booked with a difference of 0, which says nothing about the records.
-            let count = Count { seq: movement.seq, at: occurred(movement), difference: movement.qty };
+            let count = Count { at: occurred(movement), difference: movement.qty };
             count.book(totals, store, 1);
-            *previous = latest.replace(count);
+            if counts.len() == KEPT_COUNTS {
+                counts.remove(0);
+            }
+            counts.reserve_exact(1);
+            counts.push(count);
         }
     }
 }

@@ -14,7 +14,7 @@ pub type Curve = (&'static str, Vec<(String, Policy)>);
 
 pub fn curves() -> [Curve; 4] {
     let flat = |policy: Policy| (0..=3).map(|units| (units.to_string(), policy.with_flat(units))).collect();
-    let planned = [0.5, 0.3, 0.2, DEFAULT_RISK, 0.05, 0.02, 0.01]
+    let planned = [0.5, 0.3, 0.2, 0.1, DEFAULT_RISK, 0.02, 0.01]
         .map(|risk| (format!("risk {risk}"), Policy::planned(risk)));
     [
         ("nightly upload", flat(Policy::NIGHTLY)),

@@ -39,7 +39,12 @@ impl Input {
 
     pub async fn read(&self, client: &Client, out: &Output) -> Result<History, Failure> {
         let mut scan = match LedgerScan::open(client, None, None).await {
-            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden && self.store.is_some() => {
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
+                if self.store.is_none() {
+                    return Err(Failure::Check(
+                        "this API key may not read all stores; pass --store".to_owned(),
+                    ));
+                }
                 LedgerScan::open(client, self.store.clone(), None).await?
             }
             scan => scan?,

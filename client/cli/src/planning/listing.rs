@@ -53,7 +53,7 @@ impl Listing {
             let cells = listed.iter().map(|line| columns.iter().map(|(name, _)| cell(&line[name])).collect());
             out.line(&sparse_table(titles, &[], cells.collect()).trim_fmt())?;
         }
-        if total > listed.len() {
+        if total > listed.len() && self.limit > 0 {
             out.note(&format!(
                 "showing the first {} of {total} lines; raise --limit, or save all with --to",
                 listed.len()

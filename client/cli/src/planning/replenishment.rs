@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use clap::Args;
 use holdfast_planner::{Cover, Planner};
-use holdfast_sdk::Client;
+use holdfast_sdk::api::ErrorCode;
+use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
 use super::input::{DAY_SECONDS, Input, period_up_to};
@@ -49,7 +50,12 @@ impl ReplenishmentArgs {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let (history, groups) = (self.input.read(client, out).await?, client.groups().await?);
+        let history = self.input.read(client, out).await?;
+        let groups = match client.groups().await {
+            // A key that is scoped to stores has read only one, so there is nothing to transfer from.
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
+            groups => groups?,
+        };
         let mut memberships = HashMap::<&str, Vec<usize>>::new();
         for (number, group) in groups.iter().enumerate() {
             for store in &group.store_ids {

@@ -30,7 +30,7 @@ const BATCH_ROWS: usize = 500;
 #[derive(Debug, Args)]
 pub struct SafetyStockArgs {
     /// Accepted chance that a row's last sellable unit is missing at the pick, such as 0.05 or 5%. Lower values break fewer promises
-    /// and refuse more orders
+    /// and refuse more orders. The default suits groups of stores; where orders have only one store, start with 20%
     #[arg(long, default_value_t = DEFAULT_RISK, value_parser = risk)]
     risk: f64,
     /// Usual time from an order to its pick, up to 30d

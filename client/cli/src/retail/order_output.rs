@@ -28,6 +28,9 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     if order.fulfillment == "DEFERRED" {
         out.line(&format!("deferred fulfillment, hold {}", order.hold_id))?;
     }
+    if let Some(group) = &order.reroute_group_id {
+        out.line(&format!("may be rerouted within the group {group}"))?;
+    }
     let times = [("placed", &order.created_at), ("committed", &order.committed_at), ("paid", &order.paid_at)];
     let times = times.iter().filter_map(|(name, at)| Some(format!("{name} at {}", at.as_ref()?)));
     let times = Vec::from_iter(times).join(", ");

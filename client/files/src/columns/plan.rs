@@ -100,6 +100,8 @@ pub struct Plan {
     /// Empty if only the catalog is read.
     pub slots: Vec<Slot>,
     pub safety_stock: Option<usize>,
+    /// In Holdfast's own export, the columns of the planned safety stock and of its buffer.
+    pub planned: Option<(usize, usize)>,
     pub backorder_limit: Option<usize>,
     pub low_stock_at: Option<usize>,
     pub retired: Option<usize>,
@@ -181,6 +183,7 @@ impl Plan {
             item_fallback: item_fallback(header, layout, item),
             slots: Vec::new(),
             safety_stock: None,
+            planned: None,
             backorder_limit: None,
             low_stock_at: None,
             retired: None,
@@ -268,6 +271,7 @@ impl Plan {
             item,
             item_fallback: item_fallback(header, layout, item),
             safety_stock: header.find(&SAFETY_STOCK)?,
+            planned: header.position("plannedsafetystock").zip(header.position("plannedbuffer")),
             backorder_limit: header.find(&BACKORDER_LIMIT)?,
             low_stock_at: header.find(&LOW_STOCK_AT)?,
             retired: header.find(&RETIRED)?,

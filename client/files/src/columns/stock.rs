@@ -303,7 +303,8 @@ impl StockReader {
             on_hand,
             safety_stock: filled(source, plan.safety_stock)
                 .map(|column| source.unsigned(column))
-                .transpose()?,
+                .transpose()?
+                .map(|units| without_planned_buffer(source, plan, units)),
             backorder_limit: filled(source, plan.backorder_limit)
                 .map(|column| source.unsigned(column))
                 .transpose()?,
@@ -380,6 +381,13 @@ fn warn_of_row(source: &mut Source, plan: &Plan, on_hand: i64) {
             )
         });
     }
+}
+
+/// A planned safety stock that comes back unedited must not become the row's minimum.
+fn without_planned_buffer(source: &Source, plan: &Plan, safety_stock: u64) -> u64 {
+    let number = |column: usize| source.text(column).parse::<u64>().ok();
+    let unedited = plan.planned.filter(|&(planned, _)| number(planned) == Some(safety_stock));
+    safety_stock.saturating_sub(unedited.and_then(|(_, buffer)| number(buffer)).unwrap_or(0))
 }
 
 fn mapping(plan: &Plan) -> Mapping {

@@ -269,7 +269,7 @@ impl NewOrder {
             let lines = self.lines.as_deref().unwrap_or_default();
             if let Some(position) = lines.iter().position(|line| line.group_id.as_ref() != Some(&group)) {
                 return Err(format!(
-                    "lines[{position}] must name the group {group} to be rerouted; a line that names a store, as for click-and-collect, never moves"
+                    "lines[{position}] must have the same group as rerouteGroupId, which is {group}, and no store: a click-and-collect line never moves"
                 ));
             }
             let splits = lines.iter().map(|line| line.allow_split.unwrap_or(self.allow_split));

@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
-use holdfast_sdk::api::HoldLine;
 use holdfast_sdk::api::time::Timestamp;
+use holdfast_sdk::api::{HoldLine, Row};
 use holdfast_sdk::model::{ItemId, StoreId};
 use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
@@ -70,6 +70,8 @@ const ROW: &[Column] = &[
     ("incoming", Number),
     ("lowStockAt", Number),
     ("incomingTransfers", Json),
+    ("plannedBuffer", Number),
+    ("plannedSafetyStock", Number),
 ];
 
 /// The columns of a row at a past time.
@@ -241,7 +243,10 @@ impl Export {
                 let mut rows = client.snapshot(store.as_ref()).await?.into_rows();
                 while let Some(row) = rows.try_next().await? {
                     if is_selected(&row.item_id) {
-                        lines.put(&row)?;
+                        lines.put(&ExportedRow {
+                            planned_safety_stock: row.planned_buffer.map(|_| row.safety_stock),
+                            row,
+                        })?;
                     }
                 }
             }
@@ -283,12 +288,15 @@ impl Export {
     }
 }
 
-/// Writes `values` to a file in the format that its extension names, or else as CSV.
+/// Writes `values` to a file in the format that its extension names, or as CSV if it has none.
 pub fn save<T: Serialize>(
     path: &Path,
     columns: &'static [Column],
     values: impl Iterator<Item = T>,
 ) -> CliResult {
+    if path.extension().is_some() && Form::of_path(path).is_none() {
+        return Err(Failure::file(path, &"the name must end in .csv, .jsonl or .parquet"));
+    }
     let (target, partial) = open(path)?;
     write_all(ExportWriter::new(target, Form::of_path(path).unwrap_or(Form::Csv), columns, false)?, values)?;
     if let Some(file) = partial {
@@ -321,6 +329,16 @@ fn open(path: &Path) -> Result<(Target, Option<AtomicFile>), Failure> {
     };
     let target = Box::new(partial.file().try_clone().map_err(failed)?) as Target;
     Ok((target, Some(partial)))
+}
+
+/// A row, with a copy of a planned safety stock by which an import can tell whether a person has edited it.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ExportedRow {
+    #[serde(flatten)]
+    row: Row,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    planned_safety_stock: Option<u64>,
 }
 
 /// One line of an open hold, together with the hold's own fields.

@@ -18,6 +18,7 @@ use crate::output::row_name::RowId;
 #[serde(rename_all = "camelCase")]
 pub struct RowState {
     pub on_hand: i64,
+    /// Without the planned buffer, which a file neither states nor changes.
     pub safety_stock: u64,
     pub backorder_limit: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -29,7 +30,7 @@ impl From<&RowView> for RowState {
     fn from(view: &RowView) -> Self {
         Self {
             on_hand: view.on_hand(),
-            safety_stock: view.policy.safety_stock,
+            safety_stock: view.policy.safety_stock.saturating_sub(view.detail.planned_buffer),
             backorder_limit: view.policy.backorder_limit,
             low_stock_at: view.detail.low_stock_at,
             retired: view.retired,
@@ -41,7 +42,7 @@ impl From<&Row> for RowState {
     fn from(row: &Row) -> Self {
         Self {
             on_hand: row.on_hand,
-            safety_stock: row.safety_stock,
+            safety_stock: row.safety_stock.saturating_sub(row.planned_buffer.unwrap_or(0)),
             backorder_limit: row.backorder_limit,
             low_stock_at: row.low_stock_at,
             retired: row.retired,

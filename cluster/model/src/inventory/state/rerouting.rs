@@ -67,14 +67,23 @@ impl Inventory {
         (after != before).then_some(after)
     }
 
-    /// The lines that move with that of `row`. An order does not record its kits, so a store's components all stay together.
+    /// The lines that move with that of `row`. An order does not record its kits, so any lines of a store that make up one stay together.
     fn bundle(&self, row: u32, open: &Units) -> Vec<(u32, u64)> {
-        let is_component = |row: u32| self.catalog.is_component(self.items.text(self.rows.get(row).item));
-        let belongs = |other: u32| {
-            other == row
-                || (is_component(row) && is_component(other) && self.store_of(other) == self.store_of(row))
-        };
-        open.iter().map(|(&row, &qty)| (row, qty)).filter(|&(other, _)| belongs(other)).collect()
+        let ordered = |item| self.find_row(self.store_of(row), item).filter(|found| open.contains_key(found));
+        let (mut bundle, mut pending) = (Units::new(), vec![row]);
+        while let Some(next) = pending.pop() {
+            if open.get(&next).is_some_and(|&qty| bundle.insert(next, qty).is_none()) {
+                for kit in self.catalog.kits_with(self.items.text(self.rows.get(next).item)) {
+                    pending.extend(
+                        kit.iter()
+                            .map(|(item, _)| ordered(item))
+                            .collect::<Option<Vec<_>>>()
+                            .unwrap_or_default(),
+                    );
+                }
+            }
+        }
+        bundle.into_iter().collect()
     }
 
     /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.

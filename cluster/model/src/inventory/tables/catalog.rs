@@ -3,7 +3,7 @@
 //! An entry keeps all its text in one allocation, because a catalog has millions. A deleted entry keeps its slot, so that a slot is
 //! the same on every member and can serve as a cursor.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use xxhash_rust::xxh3::xxh3_64;
@@ -79,8 +79,8 @@ pub struct Catalog {
     entries: CatalogPages,
     by_item: Index,
     by_code: Index,
-    /// For each item that is a component, the number of kits that have it.
-    kits_with: BTreeMap<ItemId, u32>,
+    /// For each item that is a component, the slots of the kits that have it.
+    kits_with: BTreeMap<ItemId, BTreeSet<u32>>,
     live: u64,
     /// The sums of the digests of all entries, and of the kits.
     digests: (u128, u128),
@@ -109,6 +109,15 @@ impl Catalog {
     #[inline]
     pub fn components(&self, item: &ItemId) -> Option<&Components> {
         if self.has_kits() { self.entries.get(self.slot(item)?).components.as_ref() } else { None }
+    }
+
+    /// The components of each kit that has `item`.
+    pub fn kits_with(&self, item: &ItemId) -> impl Iterator<Item = &Components> {
+        self.kits_with
+            .get(item)
+            .into_iter()
+            .flatten()
+            .filter_map(|&ix| self.entries.get(ix).components.as_ref())
     }
 
     pub fn is_component(&self, item: &ItemId) -> bool {
@@ -146,7 +155,9 @@ impl Catalog {
         self.digests.0 = self.digests.0.wrapping_add(entry.digest());
         let Some(components) = &entry.components else { return };
         self.digests.1 = self.digests.1.wrapping_add(entry.digest());
-        components.iter().for_each(|(item, _)| *self.kits_with.entry(item.clone()).or_default() += 1);
+        components
+            .iter()
+            .for_each(|(item, _)| _ = self.kits_with.entry(item.clone()).or_default().insert(ix));
     }
 
     fn remove_from_indexes(&mut self, ix: u32) {
@@ -158,7 +169,7 @@ impl Catalog {
         self.digests.1 = self.digests.1.wrapping_sub(entry.digest());
         for (item, _) in components.iter() {
             match self.kits_with.get_mut(item) {
-                Some(kits) if *kits > 1 => *kits -= 1,
+                Some(kits) if kits.len() > 1 => _ = kits.remove(&ix),
                 _ => _ = self.kits_with.remove(item),
             }
         }

@@ -118,8 +118,53 @@ async fn replenishment_takes_a_surplus_within_the_group_and_counts_incoming_unit
     assert_eq!(suggested().await, json!([["S1", null, 120]]));
     shell
         .node()
-        .post("/transfers", json!({"toStoreId": "S1", "itemId": "FAST", "qty": 120}))
+        .post("/transfers", json!({"toStoreId": "S1", "itemId": "FAST", "qty": 120, "supplier": "Dairy"}))
         .await
         .expect(201);
     assert_eq!(suggested().await, json!([]));
+}
+
+#[tokio::test]
+async fn a_file_sets_a_minimum_but_an_exported_buffer_does_not() {
+    let shell = trading().await;
+    for file in ["rows.csv", "rows.jsonl", "rows.parquet"] {
+        run_all(
+            &shell,
+            &[
+                "plan safety-stock --apply",
+                &format!("export rows --to {file}"),
+                "plan safety-stock --clear --apply",
+            ],
+        )
+        .await;
+        shell.json(&format!("import {file} --mode set")).await;
+        assert_eq!(safety_stock(&shell, "S1/FAST").await, 0, "{file}");
+    }
+    shell.json("plan safety-stock --apply").await;
+    let planned = safety_stock(&shell, "S1/FAST").await;
+    assert!(planned > 0);
+    std::fs::write(
+        shell.dir.path().join("own.csv"),
+        format!("storeId,itemId,available,safetyStock\nS1,FAST,48,{planned}\n"),
+    )
+    .unwrap();
+    run_all(&shell, &["import own.csv --mode set", "plan safety-stock --clear --apply"]).await;
+    assert_eq!(safety_stock(&shell, "S1/FAST").await, planned);
+}
+
+#[tokio::test]
+async fn neither_a_keying_error_nor_a_delivery_to_a_quiet_row_changes_a_buffer() {
+    let shell = trading().await;
+    shell.json("plan safety-stock --apply").await;
+    let buffers = async || {
+        [
+            safety_stock(&shell, "S1/FAST").await,
+            safety_stock(&shell, "S2/FAST").await,
+            safety_stock(&shell, "S1/QUIET").await,
+        ]
+    };
+    let before = buffers().await;
+    run_all(&shell, &["sku sale S2/FAST 5000", "sku receive S1/QUIET 200", "plan safety-stock --apply"])
+        .await;
+    assert_eq!(buffers().await, before);
 }

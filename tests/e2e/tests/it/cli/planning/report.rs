@@ -85,6 +85,13 @@ async fn late_reports_and_reversals_correct_the_counts_and_losses() {
         report["losses"],
         json!([{"reason": "damaged", "units": 2}, {"reason": "missing at a count", "units": 1}])
     );
+    shell.json("sku create S2/A 50").await;
+    for (line, minutes) in
+        [("count S2/A 40", 3), ("count S2/A 40", 2), ("count S2/A 40", 1), ("sale S2/A 10", 4)]
+    {
+        shell.json(&format!("sku {line} --occurred-at {}", minutes_ago(minutes))).await;
+    }
+    assert_eq!(totals(&shell.json("report --store S2").await["total"], ["exactCounts", "lostUnits"]), [3, 0]);
     shell.shows("report --from 2001-01-01", 1, &["reaches back 365 days"]).await;
     shell.shows("report --to yesterday", 1, &["must be a date"]).await;
 }
