@@ -88,7 +88,9 @@ pub struct Estimate<'a> {
 impl<'a> Planner<'a> {
     /// Estimates the rates of the stores and items as of `now`.
     #[must_use]
-    pub fn new(history: &'a History, now: UtcMillis) -> Self {
+    pub fn new(history: &'a mut History, now: UtcMillis) -> Self {
+        history.backdate_opening_rows();
+        let history = &*history;
         let items = vec![ItemEvidence::default(); history.table.items.len()];
         let mut planner =
             Self { history, today: history.day(now), till_rates: Vec::new(), loss_shares: Vec::new(), items };
@@ -139,7 +141,7 @@ impl<'a> Planner<'a> {
     fn audited(&self, key: Key, row: &RowHistory) -> (f64, f64) {
         let Some(counted) = row.counted else { return (0.0, 0.0) };
         // The first count of an older row also covers an unknown time before the history.
-        let days = counted - row.since + if row.is_whole { 0.0 } else { self.today / 2.0 };
+        let days = counted - row.since + if row.created.is_some() { 0.0 } else { self.today / 2.0 };
         let sales = self.turnover(row) * days.max(0.0);
         ((row.missing / self.size(key, row).0).clamp(0.0, sales + MAX_EXCESS_LOSS), sales)
     }

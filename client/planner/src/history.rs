@@ -65,9 +65,9 @@ pub struct Stock {
 #[derive(Default)]
 pub struct RowHistory {
     pub stock: Option<Stock>,
-    /// When the row's history begins, and whether that is its creation.
+    /// When the row's history begins.
     pub since: f64,
-    pub is_whole: bool,
+    pub created: Option<f64>,
     /// The number of sales that took no reservation.
     pub till_sales: Decayed,
     /// The units that were sold in any way.
@@ -195,6 +195,22 @@ impl History {
         }
     }
 
+    /// A store's old sales may be loaded after its rows were created. The rows of its first day are then as old as its oldest sale,
+    /// and not as their own first one, which would make a slow seller look fast.
+    pub(crate) fn backdate_opening_rows(&mut self) {
+        let mut stores = vec![(f64::MAX, f64::MAX); self.stores.len()];
+        for (key, row) in &self.table.rows {
+            let (opened, oldest) = &mut stores[key.store()];
+            (*opened, *oldest) = (opened.min(row.created.unwrap_or(0.0)), oldest.min(row.since));
+        }
+        for (key, row) in &mut self.table.rows {
+            let (opened, oldest) = stores[key.store()];
+            if row.created.is_some_and(|created| created < opened + 1.0) {
+                row.since = oldest;
+            }
+        }
+    }
+
     fn add_movement(&mut self, movement: &Movement) {
         let day = self.day_of(movement.occurred_at.as_ref().unwrap_or(&movement.at));
         let (key, row) = self.table.entry(&movement.store_id, &movement.item_id);
@@ -209,7 +225,7 @@ impl History {
                     stock: row.stock,
                     since: day,
                     seen: day,
-                    is_whole: true,
+                    created: Some(day),
                     ..RowHistory::default()
                 }
             }

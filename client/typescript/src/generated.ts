@@ -145,7 +145,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -1073,6 +1073,8 @@ export interface components {
       refundDue: boolean;
       /** The refunds for units that were cancelled after payment, oldest first. Absent if there are none. */
       refunds?: Refund[];
+      /** The group within which its lines move if their rows become oversold. Absent if they never do. */
+      rerouteGroupId?: string | null;
       /** The returns, oldest first. Absent if there are none. */
       returns?: Return[];
       /** `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `COMMITTED` or `FULFILLED`. */
@@ -1248,6 +1250,8 @@ export interface components {
       owner?: Owner | null;
       /** An external reference by which the order can be found, such as the shop's order number. */
       reference?: Reference | null;
+      /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that are shipped: it needs `DEFERRED`, and every line must name this group. */
+      rerouteGroupId?: GroupId | null;
       /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
       ttlSeconds?: number | null;
     };
@@ -1259,6 +1263,8 @@ export interface components {
       expectedVersion?: number | null;
       /** The sellable quantity at or below which the row is low on stock. Null removes the level. */
       lowStockAt?: number | null;
+      /** Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs. */
+      plannedSafetyStock?: number | null;
       /** The number of units that holds may not reserve. */
       safetyStock?: number | null;
       /** What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit. */
@@ -1534,6 +1540,100 @@ export interface components {
       letterId: string;
       /** The result of applying the letter's event or delivering its webhook message. */
       result: ReplayResult;
+    };
+    /** Promises, counts and losses over a range of days. */
+    Report: {
+      /** Whether the node has read its whole ledger. If not, the figures are partial: repeat the request. */
+      complete: boolean;
+      /** Every day of the range. */
+      days: ReportDay[];
+      /** The first day, in UTC, such as `2026-11-24`. */
+      from: string;
+      /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier figures may be missing. */
+      ledgerStartsAt?: string | null;
+      /** The lost units by reason, largest first. */
+      losses: ReportLoss[];
+      /** The stores that have any figure, by id. */
+      stores: ReportStore[];
+      /** The last day. */
+      to: string;
+      /** The sums over all days and stores. */
+      total: ReportFigures;
+      /** The ledger records that the node has yet to read. */
+      unreadRecords: number;
+    };
+    /** One day of a report. */
+    ReportDay: {
+      /** The lines of which units were cancelled or substituted for lack of goods. */
+      broken: number;
+      /** The counts of rows. */
+      counts: number;
+      /** The day, in UTC. */
+      date: string;
+      /** The counts that agreed with the records. */
+      exactCounts: number;
+      /** The units that counts found beyond the records. */
+      foundUnits: number;
+      /** The lines that were fulfilled without a shortage. */
+      kept: number;
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      lostUnits: number;
+      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      moved: number;
+      /** The part of `broken` for which the buyer got another item. */
+      substituted: number;
+    };
+    /** The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order. */
+    ReportFigures: {
+      /** The lines of which units were cancelled or substituted for lack of goods. */
+      broken: number;
+      /** The counts of rows. */
+      counts: number;
+      /** The counts that agreed with the records. */
+      exactCounts: number;
+      /** The units that counts found beyond the records. */
+      foundUnits: number;
+      /** The lines that were fulfilled without a shortage. */
+      kept: number;
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      lostUnits: number;
+      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      moved: number;
+      /** The part of `broken` for which the buyer got another item. */
+      substituted: number;
+    };
+    /** The units that were lost for one reason. */
+    ReportLoss: {
+      /** The reason as it was entered, or `missing at a count`, `lost in transit` or `other`. */
+      reason: string;
+      /** The units. */
+      units: number;
+    };
+    /** One store of a report. */
+    ReportStore: {
+      /** The lines of which units were cancelled or substituted for lack of goods. */
+      broken: number;
+      /** The counts of rows. */
+      counts: number;
+      /** The counts that agreed with the records. */
+      exactCounts: number;
+      /** The units that counts found beyond the records. */
+      foundUnits: number;
+      /** The lines that were fulfilled without a shortage. */
+      kept: number;
+      /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+      lostUnits: number;
+      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      moved: number;
+      /** The store. */
+      storeId: string;
+      /** The part of `broken` for which the buyer got another item. */
+      substituted: number;
+    };
+    /** Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is. */
+    RerouteOrder: {
+      /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
+      holdId?: HoldId | null;
     };
     /** Creates a single-line hold. The store and item are in the path. */
     Reserve: {
@@ -1849,7 +1949,7 @@ export interface components {
       };
       "GET /openapi.json": { response: unknown; };
       "GET /orders": {
-        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
+        query?: { status?: "PLACED" | "PAID" | "CANCELLED" | "EXPIRED" | "FULFILLED" | "COMMITTED" | "REFUND_DUE" | "AWAITING_FULFILLMENT" | "OPEN" | "READY_TO_PICK" | "READY" | "REROUTABLE"; storeId?: StoreId; itemId?: ItemId; reference?: Reference; owner?: Owner; createdBefore?: string; readyBefore?: string; after?: number; limit?: number; consistency?: Consistency; };
         response: OrderPage;
       };
       "POST /orders": { body: PlaceOrder; response: Order; };
@@ -1898,6 +1998,11 @@ export interface components {
         body: RefundOrder;
         response: Order;
       };
+      "POST /orders/{orderId}/reroute": {
+        path: { orderId: OrderId; };
+        body?: RerouteOrder;
+        response: Order;
+      };
       "POST /orders/{orderId}/returns": {
         path: { orderId: OrderId; };
         body: NewReturn;
@@ -1914,6 +2019,10 @@ export interface components {
       "GET /refusals": {
         query?: { limit?: number; };
         response: Refusals;
+      };
+      "GET /report": {
+        query?: { storeId?: StoreId; from?: string; to?: string; consistency?: Consistency; };
+        response: Report;
       };
       "GET /stocktakes": {
         query?: { storeId?: StoreId; status?: "OPEN" | "POSTING" | "POSTED" | "CANCELLED"; after?: StocktakeId; limit?: number; consistency?: Consistency; };
@@ -2082,6 +2191,8 @@ export interface components {
       opening: number;
       /** Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover. */
       oversold: boolean;
+      /** The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0. */
+      plannedBuffer?: number | null;
       /** The promised units that rest on dated deliveries. Absent if there are none. */
       preordered?: number | null;
       /** The total received from deliveries and returns. */
@@ -2914,6 +3025,12 @@ export type ReleaseHold = components['schemas']['ReleaseHold'];
 export type ReplaceOrderLines = components['schemas']['ReplaceOrderLines'];
 export type ReplayResult = components['schemas']['ReplayResult'];
 export type Replayed = components['schemas']['Replayed'];
+export type Report = components['schemas']['Report'];
+export type ReportDay = components['schemas']['ReportDay'];
+export type ReportFigures = components['schemas']['ReportFigures'];
+export type ReportLoss = components['schemas']['ReportLoss'];
+export type ReportStore = components['schemas']['ReportStore'];
+export type RerouteOrder = components['schemas']['RerouteOrder'];
 export type Reserve = components['schemas']['Reserve'];
 export type ResetBody = components['schemas']['ResetBody'];
 export type ResetMessage = components['schemas']['ResetMessage'];

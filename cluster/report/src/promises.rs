@@ -83,6 +83,24 @@ impl Promises {
         let blames_all = names_shortage(event)
             && !changes.values().any(|change| change.promised < 0 && change.was_oversold);
         let mut lines = BTreeMap::from_iter(self.orders.remove(&event.order).unwrap_or_default());
+        // A substitute, or the rest of a broken line in another store, is no new promise that could still be kept.
+        let continues_broken = |item: &ItemId| {
+            let mut reduced = changes.iter().filter(|(_, change)| change.promised < 0);
+            reduced.any(|(row, change)| {
+                let breaks_now = (change.was_oversold || blames_all) && by_item[&row.1] < 0;
+                if row.1 == *item {
+                    breaks_now || lines.get(row).is_some_and(|line| line.is_broken)
+                } else {
+                    breaks_now && by_item[item] > 0
+                }
+            })
+        };
+        let continued = Vec::from_iter(
+            changes.iter().filter(|(row, change)| change.promised > 0 && continues_broken(&row.1)),
+        );
+        for (row, _) in continued {
+            lines.entry(row.clone()).or_insert(Line { is_broken: true, ..Line::default() });
+        }
         for (row, change) in &changes {
             let figures = &mut totals.of(&row.0, change.day.unwrap_or(Day::of(event.at_utc))).figures;
             // Reversing a fulfillment reopens a line that was kept.

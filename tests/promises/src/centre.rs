@@ -65,7 +65,7 @@ impl Centre {
             self.history.add(&api::Record::from(record));
         }
         self.records_read = self.ledger.len();
-        Planner::new(&self.history, utc(self.now))
+        Planner::new(&mut self.history, utc(self.now))
     }
 
     pub fn plan_safety_stock(&mut self, stores: &[StoreId], policy: RiskPolicy) {

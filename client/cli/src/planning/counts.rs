@@ -40,8 +40,8 @@ pub struct CountsArgs {
 
 impl CountsArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let history = self.input.read(client, out).await?;
-        let mut stores = Planner::new(&history, clock::now()).counts(self.rows.into());
+        let mut history = self.input.read(client, out, false).await?;
+        let mut stores = Planner::new(&mut history, clock::now()).counts(self.rows.into());
         stores.retain(|counts| self.input.selects(counts[0].store_id));
         let lines = Vec::from_iter(stores.iter().flatten());
         self.listing.save(COLUMNS, lines.iter())?;

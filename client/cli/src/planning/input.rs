@@ -15,6 +15,8 @@ use crate::output::failure::Failure;
 use crate::{clock, duration};
 
 pub const DAY_SECONDS: u64 = 86_400;
+/// A plan from less would take away the buffers of most rows, only because their sales are trimmed.
+const MIN_TRIMMED_HISTORY_MS: i64 = 6 * 86_400_000;
 
 #[derive(Debug, Args)]
 pub struct Input {
@@ -37,7 +39,8 @@ impl Input {
         self.store.as_ref().is_none_or(|wanted| wanted.as_str() == store)
     }
 
-    pub async fn read(&self, client: &Client, out: &Output) -> Result<History, Failure> {
+    /// With `is_applied`, a ledger that is trimmed too far to learn from is an error.
+    pub async fn read(&self, client: &Client, out: &Output, is_applied: bool) -> Result<History, Failure> {
         let mut scan = match LedgerScan::open(client, None, None).await {
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
                 if self.store.is_none() {
@@ -51,6 +54,12 @@ impl Input {
         };
         let mut start = UtcMillis(clock::now().0 - self.history.as_millis() as i64);
         if let Some(oldest) = scan.trimmed_until.filter(|&oldest| oldest > start) {
+            if is_applied && clock::now().0 - oldest.0 < MIN_TRIMMED_HISTORY_MS {
+                return Err(Failure::Check(format!(
+                    "the ledger is trimmed, and reaches back only to {}, so nothing was changed; to apply a plan from so little, pass a --history that short",
+                    rfc3339(oldest)
+                )));
+            }
             out.note(&format!(
                 "warning: the ledger is trimmed, so the plan learns only from the time since {}",
                 rfc3339(oldest)

@@ -1,6 +1,6 @@
 //! `holdfast plan replenishment`.
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
 use clap::Args;
@@ -50,12 +50,20 @@ impl ReplenishmentArgs {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let history = self.input.read(client, out).await?;
+        let mut history = self.input.read(client, out, false).await?;
         let groups = match client.groups().await {
             // A key that is scoped to stores has read only one, so there is nothing to transfer from.
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
             groups => groups?,
         };
+        let silent = BTreeSet::from_iter(
+            client.store_statuses(true).await?.iter().map(|store| store.store_id.to_string()),
+        );
+        for store in &silent {
+            out.note(&format!(
+                "warning: {store} is silent, so its figures are out of date and it gives nothing away"
+            ));
+        }
         let mut memberships = HashMap::<&str, Vec<usize>>::new();
         for (number, group) in groups.iter().enumerate() {
             for store in &group.store_ids {
@@ -65,12 +73,13 @@ impl ReplenishmentArgs {
         let may_transfer = |from: &str, to: &str| {
             let both = memberships.get(from).zip(memberships.get(to));
             !self.no_transfers
+                && !silent.contains(from)
                 && (groups.is_empty()
                     || both.is_some_and(|(from, to)| from.iter().any(|group| to.contains(group))))
         };
         let [minimum_days, target_days] =
             [self.min_cover, self.cover].map(|time| time.as_secs_f64() / DAY_SECONDS as f64);
-        let mut lines = Planner::new(&history, clock::now())
+        let mut lines = Planner::new(&mut history, clock::now())
             .replenishment(Cover { minimum_days, target_days }, may_transfer);
         lines.retain(|line| self.input.selects(line.store_id));
         self.listing.save(COLUMNS, lines.iter())?;

@@ -64,10 +64,10 @@ fn risk(text: &str) -> Result<f64, &'static str> {
 
 impl SafetyStockArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let history = self.input.read(client, out).await?;
+        let mut history = self.input.read(client, out, self.apply && !self.clear).await?;
         let policy =
             RiskPolicy { risk: if self.clear { 1.0 } else { self.risk }, time_to_pick: self.time_to_pick };
-        let planner = Planner::new(&history, clock::now());
+        let planner = Planner::new(&mut history, clock::now());
         let mut buffers =
             Vec::from_iter(planner.safety_stock(policy).filter(|row| self.input.selects(row.store_id)));
         buffers.sort_unstable_by_key(|row| {

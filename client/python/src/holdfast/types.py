@@ -865,6 +865,94 @@ class Release(TypedDict):
 
 
 @final
+class ReportDay(TypedDict):
+    """One day of a report."""
+
+    broken: int
+    """The lines of which units were cancelled or substituted for lack of goods."""
+    counts: int
+    """The counts of rows."""
+    date: str
+    """The day, in UTC."""
+    exactCounts: int
+    """The counts that agreed with the records."""
+    foundUnits: int
+    """The units that counts found beyond the records."""
+    kept: int
+    """The lines that were fulfilled without a shortage."""
+    lostUnits: int
+    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
+    moved: int
+    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    substituted: int
+    """The part of `broken` for which the buyer got another item."""
+
+
+@final
+class ReportFigures(TypedDict):
+    """The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order."""
+
+    broken: int
+    """The lines of which units were cancelled or substituted for lack of goods."""
+    counts: int
+    """The counts of rows."""
+    exactCounts: int
+    """The counts that agreed with the records."""
+    foundUnits: int
+    """The units that counts found beyond the records."""
+    kept: int
+    """The lines that were fulfilled without a shortage."""
+    lostUnits: int
+    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
+    moved: int
+    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    substituted: int
+    """The part of `broken` for which the buyer got another item."""
+
+
+@final
+class ReportLoss(TypedDict):
+    """The units that were lost for one reason."""
+
+    reason: str
+    """The reason as it was entered, or `missing at a count`, `lost in transit` or `other`."""
+    units: int
+    """The units."""
+
+
+@final
+class ReportStore(TypedDict):
+    """One store of a report."""
+
+    broken: int
+    """The lines of which units were cancelled or substituted for lack of goods."""
+    counts: int
+    """The counts of rows."""
+    exactCounts: int
+    """The counts that agreed with the records."""
+    foundUnits: int
+    """The units that counts found beyond the records."""
+    kept: int
+    """The lines that were fulfilled without a shortage."""
+    lostUnits: int
+    """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
+    moved: int
+    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    storeId: str
+    """The store."""
+    substituted: int
+    """The part of `broken` for which the buyer got another item."""
+
+
+@final
+class RerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: NotRequired[HoldId | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
 class Reserve(TypedDict):
     """Creates a single-line hold. The store and item are in the path."""
 
@@ -954,6 +1042,8 @@ class Row(TypedDict):
     """The quantity on hand when the row was created."""
     oversold: bool
     """Whether more is reserved or sold than the stock, the backorder limit and `preordered` cover."""
+    plannedBuffer: NotRequired[int | None]
+    """The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0."""
     preordered: NotRequired[int | None]
     """The promised units that rest on dated deliveries. Absent if there are none."""
     received: int
@@ -1581,6 +1671,8 @@ class BatchCommandPolicy(TypedDict):
     lowStockAt: NotRequired[int | None]
     """The sellable quantity at or below which the row is low on stock. Null removes the level."""
     op: Literal["policy"]
+    plannedSafetyStock: NotRequired[int | None]
+    """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
@@ -1696,6 +1788,17 @@ class BatchCommandCommitOrder(TypedDict):
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     op: Literal["commitOrder"]
+    orderId: OrderId
+
+
+@final
+class BatchCommandRerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: NotRequired[HoldId | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["rerouteOrder"]
     orderId: OrderId
 
 
@@ -2566,6 +2669,8 @@ class Policy(TypedDict):
     """If set, the request is refused unless the row has this version."""
     lowStockAt: NotRequired[int | None]
     """The sellable quantity at or below which the row is low on stock. Null removes the level."""
+    plannedSafetyStock: NotRequired[int | None]
+    """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
@@ -2726,6 +2831,22 @@ class ReleaseHold(TypedDict):
     """The lines to release. If absent, everything still reserved is released."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
+
+
+Report = TypedDict(
+    "Report",
+    {
+        "complete": bool,
+        "days": list[ReportDay],
+        "from": str,
+        "ledgerStartsAt": NotRequired[str | None],
+        "losses": list[ReportLoss],
+        "stores": list[ReportStore],
+        "to": str,
+        "total": ReportFigures,
+        "unreadRecords": int,
+    },
+)
 
 
 @final
@@ -3090,6 +3211,11 @@ class BatchCommandPlaceOrder(TypedDict):
     """The caller's label for the order's owner."""
     reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
+    rerouteGroupId: NotRequired[GroupId | None]
+    """
+    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    are shipped: it needs `DEFERRED`, and every line must name this group.
+    """
     ttlSeconds: NotRequired[int | None]
     """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 
@@ -3255,6 +3381,7 @@ BatchCommand: TypeAlias = (
     | BatchCommandFulfilOrder
     | BatchCommandReturnOrder
     | BatchCommandCommitOrder
+    | BatchCommandRerouteOrder
     | BatchCommandPickOrder
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
@@ -3464,6 +3591,8 @@ class Order(TypedDict):
     """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
     refunds: NotRequired[list[Refund]]
     """The refunds for units that were cancelled after payment, oldest first. Absent if there are none."""
+    rerouteGroupId: NotRequired[str | None]
+    """The group within which its lines move if their rows become oversold. Absent if they never do."""
     returns: NotRequired[list[Return]]
     """The returns, oldest first. Absent if there are none."""
     status: str
@@ -3531,6 +3660,11 @@ class PlaceOrder(TypedDict):
     """The caller's label for the order's owner."""
     reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
+    rerouteGroupId: NotRequired[GroupId | None]
+    """
+    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    are shipped: it needs `DEFERRED`, and every line must name this group.
+    """
     ttlSeconds: NotRequired[int | None]
     """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 

@@ -7,7 +7,7 @@ import { dayChart } from "./operator-bars.js";
 import { PagedTable } from "./operator-table.js";
 
 /**
- * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts" | "lostUnits", number>} Figures
+ * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts" | "lostUnits" | "foundUnits", number>} Figures
  * @typedef {Figures & { storeId: string }} StoreFigures
  * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, total: Figures, days: (Figures & { date: string })[],
  *   stores: StoreFigures[], losses: { reason: string, units: number }[] }} Report
@@ -30,6 +30,7 @@ const MEASURES = {
   Counts: ({ counts }) => counts,
   "Exact counts, %": ({ counts, exactCounts }) => share(exactCounts, counts, 100),
   "Units lost": ({ lostUnits }) => lostUnits,
+  "Units found": ({ foundUnits }) => foundUnits,
 };
 const CHARTS = { "Promises kept": { tone: "good" }, "Broken per 1,000": { tone: "bad" }, "Exact counts, %": { tone: "plain", top: 100 }, "Units lost": { tone: "warn" } };
 

@@ -38,6 +38,13 @@ class Ledger(Base):
         call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
         return self._send(types.Row, call)
 
+    def report(
+        self, *, store_id: str | None = None, first_day: str | None = None, last_day: str | None = None
+    ) -> types.Report:
+        """Reports promises, counts and losses by store and day. Repeat the call until it is `complete`."""
+        query = {"storeId": store_id, "from": first_day, "to": last_day}
+        return self._send(types.Report, self._read("/report", query))
+
     def subscribe(
         self,
         after: str | int | None = None,

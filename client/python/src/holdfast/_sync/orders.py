@@ -81,6 +81,13 @@ class Orders(Base):
         call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
+    def reroute_order(
+        self, order_id: str, body: types.RerouteOrder | None = None, *, idempotency_key: str | None = None
+    ) -> types.Order:
+        """Moves the lines of an order that allows it off oversold rows, as the order service does."""
+        call = write("POST", route("/orders/{}/reroute", order_id), body, idempotency_key)
+        return self._send(types.Order, call)
+
     def pick_order(
         self, order_id: str, body: types.OrderPicks | None = None, *, idempotency_key: str | None = None
     ) -> types.Order:

@@ -69,6 +69,7 @@ async fn a_buffer_follows_the_risk_and_the_time_to_pick_and_keeps_a_persons_mini
     )
     .await;
     assert_eq!([safety_stock(&shell, "S1/FAST").await, safety_stock(&shell, "S1/QUIET").await], [2, 0]);
+    shell.shows("plan safety-stock --apply", 1, &["trimmed", "nothing was changed"]).await;
     shell.shows("plan safety-stock --risk 95%", 2, &["0.1% to 50%"]).await;
     shell.shows("plan safety-stock --store S9", 1, &["S9 has no rows"]).await;
 }
@@ -109,7 +110,9 @@ async fn planned_counts_are_ranked_by_symptom_and_open_one_stocktake() {
 #[tokio::test]
 async fn replenishment_takes_a_surplus_within_the_group_and_counts_incoming_units() {
     let shell = trading().await;
-    shell.json("sku retire S1/QUIET").await;
+    // One basket in the store's two weeks makes a slow seller, although it is the row's first record.
+    let basket = format!("sku sale S1/ONCE 4 --occurred-at {}", minutes_ago(600));
+    run_all(&shell, &["sku retire S1/QUIET", "sku create S1/ONCE 8", &basket]).await;
     let suggested =
         async || columns(&shell.json("plan replenishment").await, ["storeId", "fromStoreId", "qty"]);
     // A week of S1 is 168 units, of which it has 48. S2 keeps two weeks of its own sales, which is 14 of 64.

@@ -45,6 +45,11 @@ async fn each_order_line_is_kept_broken_moved_or_withdrawn_once() {
     shell.shows("report --store S1", 0, &["S1 1 1 500.0 █"]).await;
     shell.shows("plan counts --store S2 --dry-run", 0, &["B 9 SHORT_PICKED"]).await;
 
+    let id = committed(&shell, "S1/A=1").await;
+    run_all(&shell, &[&format!("order edit {id} S2/B=1 --reason substitute"), &format!("order fulfil {id}")])
+        .await;
+    assert_eq!(promises().await, [1, 3, 2, 1]);
+
     let key = shell
         .node()
         .post("/keys", json!({"name": "s2", "roles": ["read"], "stores": ["S2"]}))
