@@ -1,5 +1,5 @@
 // The part of the client that is the same for every route: it makes a request safe to retry, once, and sends it.
-import { randomUUID } from "node:crypto";
+import { v4 as randomUUID } from "uuid";
 import { type Call, Cluster } from "./cluster.js";
 import { type Query, buildPath, serialize } from "./encoding.js";
 import { HoldfastError, InvalidArgumentError, type RequestIds } from "./errors.js";
@@ -52,7 +52,8 @@ export class BaseClient {
 
   /** Aborts the calls in flight, ends the feeds and closes all connections. An idle client never keeps a process alive. */
   close(): Promise<void> {
-    return this.cluster.close();
+    this.cluster.close();
+    return Promise.resolve();
   }
 
   /**

@@ -4,7 +4,7 @@ import type * as api from "./generated.js";
 
 type RowOp = "createSku" | "adjust" | "count" | "sale" | "receive" | "policy" | "retire" | "reactivate" | "remove";
 type HoldOp = "reserve" | "replaceHoldLines" | "confirm" | "release" | "extend" | "block" | "releaseBlock" | "writeOff";
-type OrderVerb = "place" | "commit" | "pay" | "pick" | "cancel" | "refund" | "extend" | "fulfil" | "return";
+type OrderVerb = "place" | "commit" | "pay" | "pick" | "cancel" | "refund" | "extend" | "fulfil" | "return" | "reroute";
 
 type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &

@@ -1,5 +1,6 @@
 // The typed methods for holds, orders, batches, the ledger, webhooks and devices. Each write declares what makes it safe
 // to retry.
+import { platform } from "#platform";
 import { type ListQuery, keyUnless } from "./base-client.js";
 import { type Outcomes, outcomesOf } from "./batch.js";
 import { buildPath } from "./encoding.js";
@@ -29,7 +30,7 @@ export class Client extends StocktakeClient {
    */
   static fromEnv(
     overrides: Partial<ClientOptions> = {},
-    env: Record<string, string | undefined> = process.env,
+    env: Record<string, string | undefined> = platform.env(),
   ): Client {
     return new Client(optionsFromEnv(overrides, env));
   }

@@ -14,7 +14,7 @@ import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
 import { type ApiResponse, type Attempt, type Failure, classify } from "./response.js";
 import { Semaphore } from "./semaphore.js";
-import { Backoff, Scope } from "./timing.js";
+import { Backoff, Lifetime, Scope } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
 
 /** Redirects that are followed without a delay. Nodes that disagree about the leader could cause a tight loop. */
@@ -34,10 +34,9 @@ export interface Call {
 }
 
 export class Cluster {
-  readonly #closer = new AbortController();
   readonly #callTimeoutMs: number;
   readonly #inFlight: Semaphore;
-  readonly closed: AbortSignal = this.#closer.signal;
+  readonly closed = new Lifetime();
   readonly attemptTimeoutMs: number;
   readonly nodes: Nodes;
   readonly transport: Transport;
@@ -68,10 +67,10 @@ export class Cluster {
     }
   }
 
-  async close(): Promise<void> {
-    this.#closer.abort(new Error("the client is closed"));
+  close(): void {
+    this.closed.end();
     this.discovery.stop();
-    await this.transport.close();
+    this.transport.close();
   }
 
   async #retry(

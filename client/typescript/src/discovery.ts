@@ -1,9 +1,9 @@
 // Probes `GET /livez` to learn the cluster's members, and to notice that a request is waiting for the wrong node.
-import { once } from "node:events";
+import { platform } from "#platform";
 import { parseObject } from "./encoding.js";
 import { type Nodes, parseTopology } from "./nodes.js";
 import { isProblem } from "./response.js";
-import { Scope } from "./timing.js";
+import { type Lifetime, Scope, whenAborted } from "./timing.js";
 import { type Transport, transportFailure } from "./transport.js";
 
 /** The pause between two rounds of background probes. */
@@ -25,7 +25,7 @@ export class Discovery {
     private readonly nodes: Nodes,
     private readonly transport: Transport,
     private readonly probeTimeoutMs: number,
-    private readonly closed: AbortSignal,
+    private readonly closed: Lifetime,
   ) {}
 
   /**
@@ -35,7 +35,7 @@ export class Discovery {
   async bootstrap(signal: AbortSignal, timeoutMs: number): Promise<void> {
     if (this.nodes.hasConnected || signal.aborted) return;
     const scope = new Scope(signal).setTimeout(Math.min(timeoutMs, this.probeTimeoutMs), "timed out");
-    const done = once(scope.signal, "abort");
+    const done = whenAborted(scope.signal);
     const probes = this.nodes.seeds.map(async (seed) => {
       await this.probe(seed);
       if (this.nodes.hasConnected) scope.abort();
@@ -46,7 +46,7 @@ export class Discovery {
 
   /** Starts following the membership in the background, unless that has started already. */
   track(): void {
-    if (this.#isTracking) return;
+    if (this.#isTracking || !platform.isLongLived) return;
     this.#isTracking = true;
     void this.#refresh();
   }
@@ -73,6 +73,7 @@ export class Discovery {
 
   /** Probes one address, or joins its probe in flight. It never rejects. */
   probe(node: string): Promise<void> {
+    if (!platform.isLongLived) return Promise.resolve();
     let probe = this.#inFlight.get(node);
     if (!probe) {
       probe = this.#send(node).finally(() => this.#inFlight.delete(node));

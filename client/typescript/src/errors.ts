@@ -162,6 +162,36 @@ export class CursorError extends RefusedError {
   declare readonly code: "cursor_compacted" | "cursor_ahead" | "cursor_other_epoch";
 }
 
+// One program may load several builds, such as the ES module and CommonJS. `instanceof` must hold across them, or a
+// caller would miss an `OutcomeUnknownError`.
+for (const [name, type] of Object.entries({
+  HoldfastError,
+  InvalidArgumentError,
+  UnavailableError,
+  OutcomeUnknownError,
+  ProtocolError,
+  AbortError,
+  WebhookVerificationError,
+  RefusedError,
+  AuthError,
+  NotFoundError,
+  ConflictError,
+  InsufficientStockError,
+  StockBlockedError,
+  RecordChangedError,
+  BatchAbortedError,
+  CursorError,
+})) {
+  const brand = Symbol.for(`holdfast-sdk.${name}`);
+  Object.defineProperty(type.prototype, brand, { value: true });
+  Object.defineProperty(type, Symbol.hasInstance, {
+    value(this: unknown, value: unknown): boolean {
+      // A caller's subclass inherits this method, but has no brand of its own.
+      return this === type ? brand in Object(value) : Function.prototype[Symbol.hasInstance].call(this, value);
+    },
+  });
+}
+
 /** Wraps a problem in the most specific subclass of `RefusedError`. */
 export function refusal(problem: Problem): RefusedError {
   switch (problem.code) {

@@ -1,7 +1,6 @@
 // The options of a client and of a call, and their validation.
-import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
-import { InvalidArgumentError, messageOf } from "./errors.js";
+import { platform } from "#platform";
+import { InvalidArgumentError } from "./errors.js";
 
 export interface ClientOptions {
   /** Some of the cluster's nodes, or a load balancer, as `host:port` or a URL. The other members are discovered. */
@@ -80,7 +79,7 @@ export function resolveOptions(options: ClientOptions): Config {
   if (apiKey !== undefined && !/^[ -~]+$/.test(apiKey)) {
     throw new InvalidArgumentError("an API key must be printable ASCII, and not empty");
   }
-  const { maxConcurrentRequests = 64 } = options;
+  const { maxConcurrentRequests = platform.isLongLived ? 64 : Number.MAX_SAFE_INTEGER } = options;
   if (!Number.isInteger(maxConcurrentRequests) || maxConcurrentRequests < 1) {
     throw new InvalidArgumentError(`maxConcurrentRequests must be a positive integer, got ${maxConcurrentRequests}`);
   }
@@ -88,7 +87,7 @@ export function resolveOptions(options: ClientOptions): Config {
     maxConcurrentRequests,
     seeds: [...new Set(seeds)],
     tls,
-    ca: options.ca === undefined ? undefined : loadCa(options.ca),
+    ca: options.ca === undefined ? undefined : platform.loadCa(options.ca),
     apiKey,
     callTimeoutMs: checkTimeout("callTimeoutMs", options.callTimeoutMs ?? 15_000),
     attemptTimeoutMs: checkTimeout("attemptTimeoutMs", options.attemptTimeoutMs ?? 6_000),
@@ -108,7 +107,8 @@ export function optionsFromEnv(
     // An empty HOLDFAST_CA is an error and not "unset", so that a failed substitution cannot turn TLS off.
     ca: overrides.ca ?? env.HOLDFAST_CA,
     apiKey:
-      overrides.apiKey ?? (env.HOLDFAST_API_KEY || (keyFile ? readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
+      overrides.apiKey ??
+      (env.HOLDFAST_API_KEY || (keyFile ? platform.readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
   };
 }
 
@@ -124,24 +124,4 @@ export function parseAddress(text: string): string | undefined {
 export function checkTimeout(name: string, ms: number): number {
   if (typeof ms === "number" && ms > 0 && ms <= MAX_TIMEOUT_MS) return ms;
   throw new InvalidArgumentError(`${name} must be above 0 and at most ${MAX_TIMEOUT_MS}, got ${ms}`);
-}
-
-function loadCa(ca: string | Uint8Array): string {
-  if (ca.length === 0) throw new InvalidArgumentError("ca (HOLDFAST_CA) is empty: name a PEM file, or unset it");
-  let pem = typeof ca === "string" ? ca : new TextDecoder().decode(ca);
-  if (typeof ca === "string" && !ca.includes("-----BEGIN")) pem = readText("ca (HOLDFAST_CA)", ca);
-  try {
-    new X509Certificate(pem);
-  } catch (cause) {
-    throw new InvalidArgumentError("ca (HOLDFAST_CA) contains no PEM certificate", { cause });
-  }
-  return pem;
-}
-
-function readText(setting: string, path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch (cause) {
-    throw new InvalidArgumentError(`cannot read the file in ${setting}: ${messageOf(cause)}`, { cause });
-  }
 }

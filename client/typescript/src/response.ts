@@ -2,7 +2,7 @@
 import { parseObject } from "./encoding.js";
 import type { Problem } from "./generated.js";
 import { parseAddress } from "./options.js";
-import type { HttpResponse } from "./transport.js";
+import type { HttpResponse } from "./platform/types.js";
 
 /** The longest part of a foreign response that an error message quotes. */
 const MAX_EXCERPT_LENGTH = 200;

@@ -1,5 +1,4 @@
 // The typed methods for stocktakes. Each write declares what makes it safe to retry.
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ListQuery } from "./base-client.js";
 import { InvalidArgumentError } from "./errors.js";
 import type * as api from "./generated.js";
@@ -7,7 +6,7 @@ import { newStocktakeId } from "./ids.js";
 import type { CallOptions, ReadOptions, WriteOptions } from "./options.js";
 import type { Paginated } from "./pages.js";
 import { StockClient } from "./stock-client.js";
-import { Scope } from "./timing.js";
+import { Scope, sleep } from "./timing.js";
 
 /** The interval at which `awaitStocktake` polls. */
 const POLL_MS = 250;
@@ -81,9 +80,7 @@ export class StocktakeClient extends StockClient {
         const remainingMs = deadline - performance.now();
         if (stocktake.status !== "POSTING" || remainingMs <= 0) return stocktake;
         // After an abort, the next read throws `AbortError`.
-        await sleep(Math.ceil(Math.min(POLL_MS, remainingMs)), undefined, { signal: scope.signal }).catch(
-          () => undefined,
-        );
+        await sleep(Math.ceil(Math.min(POLL_MS, remainingMs)), scope.signal);
       }
     } finally {
       scope.dispose();

@@ -1,6 +1,5 @@
 // Cancellation and backoff.
-import { setMaxListeners } from "node:events";
-import { setTimeout as sleep } from "node:timers/promises";
+import { platform } from "#platform";
 
 /** The upper bound of the random delay before the first retry. It doubles with each retry. */
 const FIRST_BACKOFF_MS = 10;
@@ -8,22 +7,42 @@ const FIRST_BACKOFF_MS = 10;
 /** The cap on the backoff, not counting `Retry-After`. It is short because an election takes less than a second. */
 const MAX_BACKOFF_MS = 400;
 
+/** Aborts when the client is closed. workerd would tie an `AbortSignal` to one request, and a client may serve many. */
+export class Lifetime {
+  readonly #listeners = new Set<() => void>();
+  aborted = false;
+  reason: unknown;
+
+  end(): void {
+    this.aborted = true;
+    this.reason = new Error("the client is closed");
+    for (const listener of this.#listeners) listener();
+  }
+
+  addEventListener(_: "abort", listener: () => void): void {
+    this.#listeners.add(listener);
+  }
+
+  removeEventListener(_: "abort", listener: () => void): void {
+    this.#listeners.delete(listener);
+  }
+}
+
 /**
  * An abort controller that follows other signals until it is disposed. `AbortSignal.any` has no way to detach, and on
  * Node 20 it leaks memory for every call that shares a long-lived signal.
  */
 export class Scope {
   readonly #controller = new AbortController();
-  readonly #parents: AbortSignal[];
+  readonly #parents: (AbortSignal | Lifetime)[];
   readonly #follow = (): void => this.abort(this.#parents.find((parent) => parent.aborted)?.reason);
   #timer: ReturnType<typeof setTimeout> | undefined;
   readonly signal: AbortSignal = this.#controller.signal;
 
-  constructor(...parents: (AbortSignal | undefined)[]) {
+  constructor(...parents: (AbortSignal | Lifetime | undefined)[]) {
     this.#parents = parents.filter((parent) => parent !== undefined);
     for (const parent of this.#parents) {
-      // Any number of concurrent calls may share a signal, which Node would report as a listener leak.
-      setMaxListeners(0, parent);
+      if (!(parent instanceof Lifetime)) platform.allowManyListeners(parent);
       parent.addEventListener("abort", this.#follow);
     }
     if (this.#parents.some((parent) => parent.aborted)) this.#follow();
@@ -68,7 +87,19 @@ export class Backoff {
     const ms = atLeastMs + Math.random() * this.#boundMs;
     if (ms >= this.remainingMs) return false;
     this.#boundMs = Math.min(this.#boundMs * 2, MAX_BACKOFF_MS);
-    await sleep(Math.ceil(ms), undefined, { signal }).catch(() => undefined);
+    await sleep(Math.ceil(ms), signal);
     return this.remainingMs > 0;
   }
+}
+
+export function whenAborted(signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return Promise.resolve();
+  return new Promise((resolve) => signal.addEventListener("abort", () => resolve()));
+}
+
+/** Resolves after `ms`, or as soon as `signal` aborts. */
+export async function sleep(ms: number, signal: AbortSignal | undefined): Promise<void> {
+  const scope = new Scope(signal).setTimeout(ms, "elapsed");
+  await whenAborted(scope.signal);
+  scope.dispose();
 }

@@ -1,28 +1,13 @@
 // Sends HTTP requests. It owns the connection pool, the TLS settings and the credential, and never retries.
-import type { Socket } from "node:net";
-import { createSecureContext } from "node:tls";
-// Node 20's global fetch cannot be given a CA. This is the same implementation, with its connection pool exposed.
-import { Agent, buildConnector, fetch } from "undici";
+import { platform } from "#platform";
 import { messageOf } from "./errors.js";
 import type { Config } from "./options.js";
+import { ConnectError, type Connections, type HttpMessage, type HttpResponse } from "./platform/types.js";
 
-/** Shorter than a node's 20 s, so that no request is sent on a connection that the node is closing. */
-const IDLE_CONNECTION_MS = 10_000;
-
-export interface HttpRequest {
-  method: string;
+export interface HttpRequest extends HttpMessage {
   path: string;
-  headers?: Record<string, string>;
-  body?: string | undefined;
   /** Omits the API key. */
   anonymous?: boolean;
-}
-
-export interface HttpResponse {
-  status: number;
-  headers: { get(name: string): string | null };
-  body: AsyncIterable<Uint8Array> | null;
-  text(): Promise<string>;
 }
 
 /** Why no complete response arrived. `misconfigured` is a `not-sent` that a retry will not change. */
@@ -31,37 +16,15 @@ export interface TransportFailure {
   detail: string;
 }
 
-/** Marks an error that occurred before any byte of the request was written. */
-class ConnectError extends Error {}
-
 export class Transport {
-  readonly #agent: Agent;
+  readonly #connections: Connections;
   readonly #scheme: string;
   readonly #apiKey: string | undefined;
-  /** Destroying the agent does not end connections that are still being established. */
-  readonly #connecting = new Set<Socket>();
 
-  constructor({ tls, ca, apiKey, connectTimeoutMs }: Config) {
-    this.#scheme = tls ? "https" : "http";
-    this.#apiKey = apiKey;
-    // Without a shared context, every connection would parse the CA certificates again.
-    const trust = tls && { secureContext: createSecureContext({ ca }) };
-    const connector = buildConnector({ ...trust, rejectUnauthorized: true, timeout: connectTimeoutMs });
-    this.#agent = new Agent({
-      keepAliveTimeout: IDLE_CONNECTION_MS,
-      keepAliveMaxTimeout: IDLE_CONNECTION_MS,
-      headersTimeout: 0,
-      bodyTimeout: 0,
-      connect: (options, callback) => {
-        // The connector returns its socket, although its declared type does not say so.
-        const socket = connector(options, (cause, connected) => {
-          this.#connecting.delete(socket);
-          if (cause) callback(new ConnectError(cause.message, { cause }), null);
-          else callback(null, connected);
-        }) as unknown as Socket;
-        this.#connecting.add(socket);
-      },
-    });
+  constructor(config: Config) {
+    this.#scheme = config.tls ? "https" : "http";
+    this.#apiKey = config.apiKey;
+    this.#connections = platform.connect(config);
   }
 
   /** Resolves when the response's headers have arrived. Aborting `signal` closes the connection. */
@@ -70,19 +33,11 @@ export class Transport {
     if (this.#apiKey !== undefined && !request.anonymous) headers.authorization = `Bearer ${this.#apiKey}`;
     if (request.body !== undefined) headers["content-type"] = "application/json";
     // The scheme is always the client's own, so neither a redirect nor an advertised address can turn TLS off.
-    return fetch(`${this.#scheme}://${node}${request.path}`, {
-      method: request.method,
-      headers,
-      body: request.body ?? null,
-      redirect: "manual",
-      dispatcher: this.#agent,
-      signal,
-    });
+    return this.#connections.send(`${this.#scheme}://${node}${request.path}`, { ...request, headers }, signal);
   }
 
-  async close(): Promise<void> {
-    for (const socket of this.#connecting) socket.destroy(new Error("the client is closed"));
-    await this.#agent.destroy();
+  close(): void {
+    this.#connections.close();
   }
 }
 

@@ -1,5 +1,4 @@
 // Verifies the signed messages that the sync service delivers to a subscription.
-import { randomBytes } from "node:crypto";
 import { Webhook } from "standardwebhooks";
 import { InvalidArgumentError, WebhookVerificationError, messageOf } from "./errors.js";
 import type { WebhookEvent } from "./generated.js";
@@ -9,7 +8,7 @@ export type WebhookHeaders = Record<string, string | string[] | undefined> | { g
 
 /** Generates a signing secret for `Client.addSubscription`. */
 export function newWebhookSecret(): string {
-  return `whsec_${randomBytes(32).toString("base64")}`;
+  return `whsec_${btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(32))))}`;
 }
 
 /**
@@ -17,7 +16,8 @@ export function newWebhookSecret(): string {
  * `body` must be the bytes that were received: JSON that was parsed and serialized again does not verify.
  */
 export function verifyWebhook(secret: string, body: string | Uint8Array, headers: WebhookHeaders): WebhookEvent {
-  if (typeof body !== "string" && !(body instanceof Uint8Array)) {
+  // Under Jest, bytes come from another realm and fail `instanceof`.
+  if (typeof body !== "string" && !ArrayBuffer.isView(body)) {
     throw new InvalidArgumentError("a webhook's body must be the raw string or bytes, not parsed JSON");
   }
   let webhook;
@@ -29,7 +29,8 @@ export function verifyWebhook(secret: string, body: string | Uint8Array, headers
   const names = ["webhook-id", "webhook-timestamp", "webhook-signature"];
   const signed = Object.fromEntries(names.map((name) => [name, headerOf(headers, name)]));
   try {
-    return webhook.verify(typeof body === "string" ? body : Buffer.from(body), signed) as WebhookEvent;
+    const text = typeof body === "string" ? body : new TextDecoder("utf-8", { ignoreBOM: true }).decode(body);
+    return webhook.verify(text, signed) as WebhookEvent;
   } catch (cause) {
     throw new WebhookVerificationError(`the webhook message cannot be verified: ${messageOf(cause)}`, { cause });
   }

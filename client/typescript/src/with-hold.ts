@@ -1,4 +1,5 @@
 // Holds stock for the duration of a block of code.
+import { platform } from "#platform";
 import { InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
 import type { ErrorCode, Hold, NewHold } from "./generated.js";
 import type { CallOptions } from "./options.js";
@@ -76,5 +77,5 @@ function report(callback: (error: unknown, holdId: string) => void, error: unkno
 }
 
 function warn(error: unknown, holdId: string): void {
-  process.emitWarning(`${holdId} could not be released: ${messageOf(error)}`, "HoldfastWarning");
+  platform.warn(`${holdId} could not be released: ${messageOf(error)}`);
 }

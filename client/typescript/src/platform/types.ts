@@ -1,0 +1,48 @@
+// What the SDK needs from its runtime. The build resolves `#platform` to node.ts, or to fetch.ts for the core.
+
+export interface Platform {
+  /**
+   * Whether the client runs in a process in which it owns its connections and may work in the background. An edge
+   * runtime drops timers and I/O when the request that started them ends, so no call may wait for another's.
+   */
+  isLongLived: boolean;
+  env(): Record<string, string | undefined>;
+  /** `setting` names the option in an error message. */
+  readText(setting: string, path: string): string;
+  /** Returns validated PEM. */
+  loadCa(ca: string | Uint8Array): string;
+  connect(settings: ConnectionSettings): Connections;
+  /** Any number of concurrent calls may share a signal, which Node would report as a listener leak. */
+  allowManyListeners(signal: AbortSignal): void;
+  warn(message: string): void;
+}
+
+export interface ConnectionSettings {
+  tls: boolean;
+  ca: string | undefined;
+  connectTimeoutMs: number;
+}
+
+export interface Connections {
+  /** Resolves when the headers have arrived, and follows no redirect. Aborting `signal` closes the connection. */
+  send(url: string, request: HttpMessage, signal: AbortSignal): Promise<HttpResponse>;
+  close(): void;
+}
+
+export interface HttpMessage {
+  method: string;
+  headers?: Record<string, string>;
+  body?: string | undefined;
+  /** Bypasses the pool where possible, so that a TCP load balancer chooses a node again. */
+  newConnection?: boolean;
+}
+
+export interface HttpResponse {
+  status: number;
+  headers: { get(name: string): string | null };
+  body: AsyncIterable<Uint8Array> | null;
+  text(): Promise<string>;
+}
+
+/** Marks an error that occurred before any byte of the request was written. */
+export class ConnectError extends Error {}
