@@ -18,6 +18,8 @@ SCRIPTS = {
     "typescript": ("sdk-typescript", []),
     "python": ("sdk-python", []),
     "python-async": ("sdk-python", ["--async"]),
+    "java": ("sdk-java", []),
+    "java-async": ("sdk-java", ["--async"]),
 }
 COLUMNS = [
     "paid",

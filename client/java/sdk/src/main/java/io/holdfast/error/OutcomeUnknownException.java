@@ -1,0 +1,29 @@
+package io.holdfast.error;
+
+import io.holdfast.model.Problem;
+import java.time.Duration;
+
+/** The write may or may not have been applied. Repeat the call with {@link #idempotencyKey} to find out. */
+public class OutcomeUnknownException extends HoldfastException {
+  private static final long serialVersionUID = 1;
+
+  public OutcomeUnknownException(String detail, Problem problem, int status, Duration retryAfter) {
+    super(detail, problem, status, retryAfter);
+  }
+
+  @Override
+  public boolean mayHaveApplied() {
+    return true;
+  }
+
+  @Override
+  public String code() {
+    return "outcome_unknown";
+  }
+
+  @Override
+  public String getMessage() {
+    return "the write may have been applied: " + super.getMessage()
+        + (idempotencyKey() == null ? "" : "; repeat the call with the idempotency key " + idempotencyKey());
+  }
+}

@@ -1,0 +1,230 @@
+package io.holdfast.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.error.HoldfastException;
+import io.holdfast.error.ProtocolException;
+import io.holdfast.error.TlsException;
+import io.holdfast.json.Json;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/**
+ * One call's attempts: retries, redirects, failover and hedging. Every method runs on the session's loop.
+ *
+ * <p>A load balancer hides which node has a silent request, so a copy is sent while the original stays in flight. The first verdict
+ * wins: a stuck node costs little, a slow request still finishes, and the idempotency key makes the copies count once.
+ */
+final class Invocation {
+  /** Far above a healthy request's latency, and just above an election's duration. */
+  private static final long STALL_MS = 250;
+  private static final long CHECK_INTERVAL_MS = 100;
+  /** Without evidence of a stuck node, copies would only add load to a slow cluster. */
+  private static final int MAX_COPIES = 2;
+  /** With one stuck node in three, all of these reach it in about one call of 60,000. */
+  private static final int MAX_COPIES_WHEN_DEGRADED = 10;
+  /** Nodes that disagree about the leader would otherwise keep a client in a tight loop. */
+  private static final int MAX_REDIRECTS = 3;
+  /** A node's own limit is far lower. */
+  private static final long MAX_HEADER_TIMEOUT_MS = 3_600_000;
+
+  private record Attempt(String node, long sentAt, boolean followsRefresh, CompletableFuture<HttpResponse<byte[]>> exchange) {}
+
+  final CompletableFuture<JsonNode> result = new CompletableFuture<>();
+
+  private final Session session;
+  private final Nodes nodes;
+  private final Call call;
+  private final String traceparent;
+  private final boolean needsJson;
+  private final Retries retries;
+  private final List<Attempt> inFlight = new ArrayList<>();
+  private Future<?> timer;
+  /** Whether the next attempt is waiting for its backoff or its token, or must never start. */
+  private boolean isHeldBack;
+  private boolean mustForward;
+  private boolean needsFreshToken;
+  private boolean hasRefreshed;
+  private int redirects;
+
+  Invocation(Caller caller, Call call, boolean needsJson) {
+    session = caller.session();
+    nodes = session.nodes;
+    traceparent = caller.traceparent();
+    this.call = call;
+    this.needsJson = needsJson;
+    retries = new Retries(call, caller.timeoutMs());
+  }
+
+  void start() {
+    timer = session.after(Math.min(STALL_MS, retries.leftMs()), this::check);
+    if (session.isClosed()) {
+      fail(Session.closed());
+    } else {
+      session.admit(this);
+    }
+  }
+
+  void launch() {
+    if (result.isDone()) {
+      return;
+    }
+    isHeldBack = true;
+    boolean isRefresh = needsFreshToken && !hasRefreshed;
+    hasRefreshed |= isRefresh;
+    session.token(isRefresh).whenCompleteAsync((token, error) -> {
+      isHeldBack = false;
+      if (error != null) {
+        fail((HoldfastException) Caller.unwrap(error));
+      } else if (!result.isDone()) {
+        send(token);
+      }
+    }, session.loop);
+  }
+
+  void fail(HoldfastException error) {
+    if (!result.isDone()) {
+      inFlight.forEach(it -> retries.note(silence(it)));
+      finish();
+      result.completeExceptionally(retries.conclude(error));
+    }
+  }
+
+  private void send(String token) {
+    String node = nodes.target();
+    var request = session.request(node, call, token, traceparent);
+    if (call.isWrite()) {
+      long timeoutMs = Math.min(Math.min(retries.leftMs(), session.settings.attemptTimeoutMs()), MAX_HEADER_TIMEOUT_MS);
+      request.header("holdfast-redirect", mustForward || nodes.mustForward() ? "0" : "1");
+      request.header("holdfast-timeout-ms", Long.toString(Math.max(1, timeoutMs)));
+    }
+    var attempt = new Attempt(node, Session.nowMs(), hasRefreshed, session.send(request, HttpResponse.BodyHandlers.ofByteArray()));
+    inFlight.add(attempt);
+    attempt.exchange.whenCompleteAsync((response, error) -> {
+      if (!inFlight.remove(attempt)) {
+        return;
+      }
+      if (error == null) {
+        receive(attempt, response);
+      } else {
+        nodes.unreachable(node, error);
+        backOff(Failure.ofNetwork(node, error));
+      }
+    }, session.loop);
+  }
+
+  private void receive(Attempt attempt, HttpResponse<byte[]> response) {
+    String node = attempt.node;
+    int status = response.statusCode();
+    String leader = response.headers().firstValue("holdfast-leader").map(Settings::address).orElse(null);
+    JsonNode body = Json.parse(response.body());
+    if (status == 307) {
+      redirect(node, response.headers().firstValue("location").orElse(""));
+    } else if (status / 100 != 2) {
+      refused(attempt, leader, Failure.ofResponse(node, status, response.headers(), body));
+    } else if (needsJson && !body.isObject()) {
+      nodes.unreachable(node, null);
+      backOff(Failure.of(node + ": status " + status + " without a JSON object", true));
+    } else {
+      if (!inFlight.isEmpty() && Session.nowMs() - attempt.sentAt < STALL_MS) {
+        // A copy was fast where the original is silent.
+        nodes.markDegraded();
+      }
+      nodes.served(node, leader);
+      finish();
+      boolean isJson = needsJson || response.headers().firstValue("content-type").orElse("").startsWith("application/json");
+      result.complete(isJson ? body : Json.tree(response.body()));
+    }
+  }
+
+  private void refused(Attempt attempt, String leader, Failure failure) {
+    if (failure.status() == 401 && session.settings.canRefresh() && !attempt.followsRefresh) {
+      needsFreshToken = true;
+      retries.note(failure);
+      launchAfter(0);
+    } else if (failure.rejection() != null) {
+      nodes.served(attempt.node, leader);
+      fail(failure.rejection());
+    } else {
+      if (failure.mayHaveApplied()) {
+        nodes.unreachable(attempt.node, null);
+      } else {
+        nodes.declined(attempt.node);
+      }
+      backOff(failure);
+    }
+  }
+
+  private void redirect(String node, String location) {
+    String leader = Settings.address(location.replaceFirst("(://[^/]*)/.*", "$1"));
+    if (leader == null) {
+      fail(new ProtocolException(node + ": the redirect has no valid Location header", 307));
+      return;
+    }
+    nodes.served(node, leader);
+    mustForward |= ++redirects > MAX_REDIRECTS || leader.equals(node);
+    if (redirects > MAX_REDIRECTS) {
+      backOff(Failure.of(node + ": redirected to the leader " + leader, false));
+    } else {
+      launchAfter(0);
+    }
+  }
+
+  private void backOff(Failure failure) {
+    long delayMs = retries.delayMsAfter(failure);
+    String tlsError = nodes.tlsError();
+    redirects = 0;
+    if (tlsError != null) {
+      fail(new TlsException(tlsError));
+    } else if (delayMs >= 0) {
+      launchAfter(delayMs);
+    } else if (inFlight.isEmpty()) {
+      fail(retries.exhausted());
+    } else {
+      isHeldBack = true;
+    }
+  }
+
+  private void launchAfter(long delayMs) {
+    if (!isHeldBack) {
+      isHeldBack = true;
+      session.after(delayMs, this::launch);
+    }
+  }
+
+  private void check() {
+    if (retries.leftMs() <= 0) {
+      fail(retries.exhausted());
+      return;
+    }
+    timer = session.after(Math.min(CHECK_INTERVAL_MS, retries.leftMs()), this::check);
+    if (inFlight.isEmpty() || Session.nowMs() - inFlight.get(0).sentAt < STALL_MS) {
+      return;
+    }
+    session.probeAll();
+    Attempt oldest = inFlight.get(0);
+    boolean isTimedOut = Session.nowMs() - oldest.sentAt >= session.settings.attemptTimeoutMs();
+    if (isTimedOut || call.canRetry() && nodes.failOver(oldest.node, oldest.sentAt + STALL_MS)) {
+      inFlight.remove(0).exchange.cancel(true);
+      nodes.unreachable(oldest.node, null);
+      backOff(silence(oldest));
+    } else if (call.canHedge() && nodes.mayBeBalancer(oldest.node)
+        && inFlight.size() < (nodes.isDegraded(oldest.node) ? MAX_COPIES_WHEN_DEGRADED : MAX_COPIES)) {
+      nodes.declined(oldest.node);
+      launchAfter(0);
+    }
+  }
+
+  private void finish() {
+    timer.cancel(false);
+    inFlight.forEach(it -> it.exchange.cancel(true));
+    inFlight.clear();
+    session.release(this);
+  }
+
+  private static Failure silence(Attempt attempt) {
+    return Failure.of(attempt.node + ": no response", true);
+  }
+}

@@ -1,0 +1,171 @@
+package io.holdfast.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.holdfast.error.ClientClosedException;
+import io.holdfast.error.TokenProviderException;
+import io.holdfast.json.Json;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/** The connections, threads and membership discovery that the views of one client share. */
+public final class Session {
+  private static final long REFRESH_MS = 1000;
+  /** The first request waits this long for the members, because the only seed may die right after it. */
+  private static final long DISCOVERY_MS = 300;
+  /** Each call in flight takes a connection. Further calls wait, within their timeout. */
+  private static final int MAX_CALLS_IN_FLIGHT = 128;
+
+  final Settings settings;
+  final Nodes nodes;
+  /** Runs every {@link Invocation}, which therefore needs no lock. Application code never runs here. */
+  final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1, Session::daemon);
+  /** Runs token providers, callbacks and anything else that may block. */
+  final Executor workers = Executors.newCachedThreadPool(Session::daemon);
+
+  private final Set<Invocation> running = new HashSet<>();
+  private final Set<Invocation> waiting = new LinkedHashSet<>();
+  private final CompletableFuture<Void> discovered = new CompletableFuture<>();
+  private final AtomicBoolean isStarted = new AtomicBoolean();
+  private volatile HttpClient http;
+
+  public Session(Settings settings) {
+    this.settings = settings;
+    nodes = new Nodes(settings.seeds());
+    // With HTTP/2, a hedged request would share the stalled request's connection.
+    var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(workers)
+        .connectTimeout(Duration.ofMillis(settings.connectTimeoutMs()));
+    http = (settings.tls() == null ? builder : builder.sslContext(settings.tls())).build();
+    // Idle threads end by themselves, so the executors need no shutdown and never reject a late callback.
+    loop.setRemoveOnCancelPolicy(true);
+    loop.setKeepAliveTime(REFRESH_MS, TimeUnit.MILLISECONDS);
+    loop.allowCoreThreadTimeOut(true);
+  }
+
+  public void close() {
+    // Before Java 21 an HttpClient has no close method, and closes its idle connections once it is unreachable.
+    http = null;
+    loop.execute(() -> Stream.concat(waiting.stream(), running.stream()).toList().forEach(it -> it.fail(closed())));
+  }
+
+  boolean isClosed() {
+    return http == null;
+  }
+
+  static ClientClosedException closed() {
+    return new ClientClosedException("the client is closed");
+  }
+
+  static long nowMs() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  Future<?> after(long delayMs, Runnable task) {
+    return loop.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+  }
+
+  void admit(Invocation call) {
+    if (running.size() < MAX_CALLS_IN_FLIGHT) {
+      running.add(call);
+      discover().thenRunAsync(call::launch, loop);
+    } else {
+      waiting.add(call);
+    }
+  }
+
+  void release(Invocation call) {
+    waiting.remove(call);
+    if (running.remove(call) && !waiting.isEmpty()) {
+      Invocation next = waiting.iterator().next();
+      waiting.remove(next);
+      admit(next);
+    }
+  }
+
+  CompletableFuture<Void> discover() {
+    if (!isStarted.getAndSet(true)) {
+      loop.execute(this::trackMembership);
+      after(DISCOVERY_MS, () -> discovered.complete(null));
+    }
+    return discovered;
+  }
+
+  /** Yields null without credentials, and fails only with a {@link TokenProviderException}. */
+  CompletableFuture<String> token(boolean mustBeFresh) {
+    if (settings.tokens() == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return CompletableFuture.supplyAsync(() -> Settings.token(settings.tokens().apply(mustBeFresh)), workers).exceptionally(error -> {
+      var failure = new TokenProviderException("the token provider failed: " + Caller.unwrap(error));
+      failure.initCause(Caller.unwrap(error));
+      throw failure;
+    });
+  }
+
+  HttpRequest.Builder request(String node, Call call, String token, String traceparent) {
+    var request = HttpRequest.newBuilder(URI.create((settings.tls() == null ? "http://" : "https://") + node + call.target()));
+    request.method(call.method(), call.body() == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(call.body()));
+    Optional.ofNullable(call.body()).ifPresent(it -> request.header("content-type", "application/json"));
+    Optional.ofNullable(call.key()).ifPresent(it -> request.header("idempotency-key", it));
+    Optional.ofNullable(token).ifPresent(it -> request.header("authorization", "Bearer " + it));
+    Optional.ofNullable(traceparent).ifPresent(it -> request.header("traceparent", it));
+    return request;
+  }
+
+  <T> CompletableFuture<HttpResponse<T>> send(HttpRequest.Builder request, HttpResponse.BodyHandler<T> handler) {
+    HttpClient client = http;
+    return client == null
+        ? CompletableFuture.failedFuture(new ConnectException("the client is closed")) : client.sendAsync(request.build(), handler);
+  }
+
+  void probeAll() {
+    nodes.beginProbes().forEach(this::probe);
+  }
+
+  private void probe(String node) {
+    // Probes carry no credentials: the address may belong to something else by now.
+    var exchange = send(request(node, Call.read("/livez"), null, null), HttpResponse.BodyHandlers.discarding());
+    Future<?> timeout = after(settings.connectTimeoutMs(), () -> exchange.cancel(true));
+    exchange.whenCompleteAsync((response, error) -> {
+      timeout.cancel(false);
+      nodes.endProbe(node);
+      if (error != null || response.statusCode() >= 500) {
+        nodes.unreachable(node, error);
+        return;
+      }
+      nodes.probed(node, Json.parse(response.headers().firstValue("holdfast-topology").orElse("").getBytes(UTF_8)));
+      if (discovered.complete(null)) {
+        probeAll();
+      }
+    }, loop);
+  }
+
+  private void trackMembership() {
+    if (!isClosed()) {
+      probeAll();
+      after(REFRESH_MS, this::trackMembership);
+    }
+  }
+
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "holdfast-client");
+    thread.setDaemon(true);
+    return thread;
+  }
+}

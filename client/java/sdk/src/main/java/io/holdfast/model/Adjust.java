@@ -1,0 +1,53 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Adjusts a row's available stock. */
+public final class Adjust extends JsonModel {
+  public Adjust(JsonNode json) { super(json); }
+
+  /** The number of units to add, or to remove if negative. It must not be 0. */
+  public long delta() { return at("delta").asLong(); }
+
+  /** If given, the request is refused unless the row is at this version. May be null. */
+  public Long expectedVersion() { return read("expectedVersion", JsonNode::asLong); }
+
+  /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** A free-text reason. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The number of units to add, or to remove if negative. It must not be 0. */
+    public Builder delta(long value) { set("delta", value, false); return this; }
+
+    /** If given, the request is refused unless the row is at this version. */
+    public Builder expectedVersion(long value) { set("expectedVersion", value, true); return this; }
+
+    /** If given, the request is refused unless the row is at this version. */
+    public Builder expectedVersion(Long value) { set("expectedVersion", value, true); return this; }
+
+    /** When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    /** An external reference, such as a document number. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    public Adjust build() { return new Adjust(finish("Adjust", "delta", "reason")); }
+  }
+}

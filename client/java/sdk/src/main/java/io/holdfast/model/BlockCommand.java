@@ -1,0 +1,55 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Takes units off sale until they are released or written off. It is never refused for lack of stock. */
+public final class BlockCommand extends JsonModel implements BatchCommand {
+  public BlockCommand(JsonNode json) { super(json); }
+
+  /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** The units to block. */
+  public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The business document behind the block, such as a recall notice. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "block", false); }
+
+    /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. */
+    public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The units to block. */
+    public Builder lines(List<LineBody> value) { set("lines", value, false); return this; }
+
+    /** The units to block. */
+    public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** Why the units must not be sold, such as "damaged", "quarantined" or "recalled". */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    /** The business document behind the block, such as a recall notice. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    public BlockCommand build() { return new BlockCommand(finish("BlockCommand", "lines", "reason", "op")); }
+  }
+}

@@ -1,0 +1,32 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Cancels a transfer. */
+public final class Cancel extends JsonModel {
+  public Cancel(JsonNode json) { super(json); }
+
+  /** When the goods were back in the source store, in RFC 3339. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** When the goods were back in the source store, in RFC 3339. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    public Cancel build() { return new Cancel(finish("Cancel")); }
+  }
+}

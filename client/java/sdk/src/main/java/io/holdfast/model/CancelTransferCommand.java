@@ -1,0 +1,43 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Cancels a transfer. */
+public final class CancelTransferCommand extends JsonModel implements BatchCommand {
+  public CancelTransferCommand(JsonNode json) { super(json); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** When the goods were back in the source store, in RFC 3339. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "cancelTransfer", false); }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** When the goods were back in the source store, in RFC 3339. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    public Builder transferId(String value) { set("transferId", value, false); return this; }
+
+    public CancelTransferCommand build() { return new CancelTransferCommand(finish("CancelTransferCommand", "op", "transferId")); }
+  }
+}

@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A part of a kit in the catalog. */
+public final class CatalogComponent extends JsonModel {
+  public CatalogComponent(JsonNode json) { super(json); }
+
+  /** The item that is stocked. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Its number of units in one kit. */
+  public long qty() { return at("qty").asLong(); }
+}

@@ -1,0 +1,23 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** An item's catalog entry. */
+public final class CatalogItem extends JsonModel {
+  public CatalogItem(JsonNode json) { super(json); }
+
+  /** The barcodes, as they were put. */
+  public List<CatalogCode> codes() { return readList("codes", CatalogCode::new); }
+
+  /** The contents of a kit. It is empty for an item that is stocked itself. */
+  public List<CatalogComponent> components() { return readList("components", CatalogComponent::new); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The name, or null if it has none. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+}

@@ -1,0 +1,54 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class CatalogQuery extends JsonModel {
+  public CatalogQuery(JsonNode json) { super(json); }
+
+  /** Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link. May be null. */
+  public String code() { return read("code", JsonNode::asText); }
+
+  /** Only items with a word in their name that starts with each of these words. May be null. */
+  public String q() { return read("q", JsonNode::asText); }
+
+  /** Only items that this store has a row for. It excludes the other filters. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Only kits. */
+  public boolean kits() { return at("kits").asBoolean(false); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link. */
+    public Builder code(String value) { set("code", value, false); return this; }
+
+    /** Only items with a word in their name that starts with each of these words. */
+    public Builder q(String value) { set("q", value, false); return this; }
+
+    /** Only items that this store has a row for. It excludes the other filters. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Only kits. */
+    public Builder kits(boolean value) { set("kits", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public CatalogQuery build() { return new CatalogQuery(finish("CatalogQuery")); }
+  }
+}

@@ -1,0 +1,37 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Changes an open transfer or delivery. */
+public final class ChangeTransferCommand extends JsonModel implements BatchCommand {
+  public ChangeTransferCommand(JsonNode json) { super(json); }
+
+  /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
+  public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "changeTransfer", false); }
+
+    /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
+    public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    public Builder transferId(String value) { set("transferId", value, false); return this; }
+
+    public ChangeTransferCommand build() { return new ChangeTransferCommand(finish("ChangeTransferCommand", "expectedAt", "op", "transferId")); }
+  }
+}

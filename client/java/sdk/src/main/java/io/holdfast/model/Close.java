@@ -1,0 +1,34 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Closes a transfer whose remaining units will not arrive. */
+public final class Close extends JsonModel {
+  public Close(JsonNode json) { super(json); }
+
+  /** If given, the request is refused unless this many units are in transit. May be null. */
+  public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** The reason for the shortfall. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the request is refused unless this many units are in transit. */
+    public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this many units are in transit. */
+    public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** The reason for the shortfall. */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    public Close build() { return new Close(finish("Close", "reason")); }
+  }
+}

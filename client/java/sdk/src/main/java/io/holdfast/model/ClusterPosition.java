@@ -1,0 +1,22 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** What a store needs to know of the cluster to keep its clock and its copies current. */
+public final class ClusterPosition extends JsonModel {
+  public ClusterPosition(JsonNode json) { super(json); }
+
+  /** An opaque value that changes whenever the catalog does. */
+  public String catalogDigest() { return read("catalogDigest", JsonNode::asText); }
+
+  /** The feed's epoch. It changes when the cluster is restored, and events may then have to be sent again. */
+  public String epoch() { return read("epoch", JsonNode::asText); }
+
+  /** The responding node's wall clock, in RFC 3339. */
+  public String now() { return read("now", JsonNode::asText); }
+
+  /** The sequence number of the last ledger record. */
+  public long seq() { return at("seq").asLong(); }
+}

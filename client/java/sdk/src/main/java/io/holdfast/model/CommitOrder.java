@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Commits a deferred order without a payment, as for cash on delivery or an invoice. */
+public final class CommitOrder extends JsonModel {
+  public CommitOrder(JsonNode json) { super(json); }
+
+  /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
+   * null. */
+  public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
+    public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    public CommitOrder build() { return new CommitOrder(finish("CommitOrder")); }
+  }
+}

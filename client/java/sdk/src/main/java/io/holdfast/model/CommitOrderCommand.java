@@ -1,0 +1,37 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Commits a deferred order without a payment, as for cash on delivery or an invoice. */
+public final class CommitOrderCommand extends JsonModel implements BatchCommand {
+  public CommitOrderCommand(JsonNode json) { super(json); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
+   * null. */
+  public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "commitOrder", false); }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
+    public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    public CommitOrderCommand build() { return new CommitOrderCommand(finish("CommitOrderCommand", "op", "orderId")); }
+  }
+}

@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** A part of a kit. */
+public final class Component extends JsonModel {
+  public Component(JsonNode json) { super(json); }
+
+  /** The item that is stocked. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Its number of units in one kit. */
+  public long qty() { return at("qty").asLong(); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The item that is stocked. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** Its number of units in one kit. */
+    public Builder qty(long value) { set("qty", value, false); return this; }
+
+    public Component build() { return new Component(finish("Component", "itemId", "qty")); }
+  }
+}

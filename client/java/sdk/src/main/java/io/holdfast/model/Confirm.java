@@ -1,0 +1,54 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Confirms a hold's line as sold. The store and item are in the path. */
+public final class Confirm extends JsonModel {
+  public Confirm(JsonNode json) { super(json); }
+
+  /** Whether the sale may take blocked units. */
+  public boolean force() { return at("force").asBoolean(false); }
+
+  /** The hold to confirm. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. May be
+   * null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** The quantity to confirm. If absent, the whole hold is confirmed. May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
+
+  /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
+  public boolean reacquire() { return at("reacquire").asBoolean(false); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Whether the sale may take blocked units. */
+    public Builder force(boolean value) { set("force", value, false); return this; }
+
+    /** The hold to confirm. */
+    public Builder holdId(String value) { set("holdId", value, false); return this; }
+
+    /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** The quantity to confirm. If absent, the whole hold is confirmed. */
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    /** The quantity to confirm. If absent, the whole hold is confirmed. */
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
+    public Builder reacquire(boolean value) { set("reacquire", value, false); return this; }
+
+    public Confirm build() { return new Confirm(finish("Confirm", "holdId")); }
+  }
+}

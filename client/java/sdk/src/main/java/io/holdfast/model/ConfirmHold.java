@@ -1,0 +1,50 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** Confirms all or part of a hold as sold. */
+public final class ConfirmHold extends JsonModel {
+  public ConfirmHold(JsonNode json) { super(json); }
+
+  /** Whether the sale may take blocked units. */
+  public boolean force() { return at("force").asBoolean(false); }
+
+  /** The lines to confirm. If absent, everything still reserved is confirmed. */
+  public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. May be
+   * null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
+  public boolean reacquire() { return at("reacquire").asBoolean(false); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Whether the sale may take blocked units. */
+    public Builder force(boolean value) { set("force", value, false); return this; }
+
+    /** The lines to confirm. If absent, everything still reserved is confirmed. */
+    public Builder lines(List<LineBody> value) { set("lines", value, true); return this; }
+
+    /** The lines to confirm. If absent, everything still reserved is confirmed. */
+    public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** If the hold has expired, try to reserve its stock again. Defaults to <code>false</code>. */
+    public Builder reacquire(boolean value) { set("reacquire", value, false); return this; }
+
+    public ConfirmHold build() { return new ConfirmHold(finish("ConfirmHold")); }
+  }
+}

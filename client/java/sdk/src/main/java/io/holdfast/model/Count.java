@@ -1,0 +1,64 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Records a physical stock count. */
+public final class Count extends JsonModel {
+  public Count(JsonNode json) { super(json); }
+
+  /** The sequence number of the last movement that the count reflects. Later movements without their own
+   * <code>occurredAt</code> are treated as happening after the count. May be null. */
+  public Long asOfSeq() { return read("asOfSeq", JsonNode::asLong); }
+
+  /** The quantity that was counted. */
+  public long counted() { return at("counted").asLong(); }
+
+  /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires
+   * <code>occurredAt</code>. May be null. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The sequence number of the last movement that the count reflects. Later movements without their own
+     * <code>occurredAt</code> are treated as happening after the count. */
+    public Builder asOfSeq(long value) { set("asOfSeq", value, true); return this; }
+
+    /** The sequence number of the last movement that the count reflects. Later movements without their own
+     * <code>occurredAt</code> are treated as happening after the count. */
+    public Builder asOfSeq(Long value) { set("asOfSeq", value, true); return this; }
+
+    /** The quantity that was counted. */
+    public Builder counted(long value) { set("counted", value, false); return this; }
+
+    /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires
+     * <code>occurredAt</code>. */
+    public Builder eventId(String value) { set("eventId", value, true); return this; }
+
+    /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** An external reference, such as a document number. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    public Count build() { return new Count(finish("Count", "counted")); }
+  }
+}

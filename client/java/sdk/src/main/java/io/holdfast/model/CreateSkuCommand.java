@@ -1,0 +1,44 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Creates a stock row. */
+public final class CreateSkuCommand extends JsonModel implements BatchCommand {
+  public CreateSkuCommand(JsonNode json) { super(json); }
+
+  /** The opening quantity on hand, 0 or more. */
+  public long available() { return at("available").asLong(); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** The item that the new row counts. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The store in which to create the row. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "createSku", false); }
+
+    /** The opening quantity on hand, 0 or more. */
+    public Builder available(long value) { set("available", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The item that the new row counts. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The store in which to create the row. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public CreateSkuCommand build() { return new CreateSkuCommand(finish("CreateSkuCommand", "storeId", "itemId", "available", "op")); }
+  }
+}

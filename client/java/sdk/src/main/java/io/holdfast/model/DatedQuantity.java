@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The quantity that is expected at one time. */
+public final class DatedQuantity extends JsonModel {
+  public DatedQuantity(JsonNode json) { super(json); }
+
+  /** When they are expected, in RFC 3339. Absent if the sender stated no time. May be null. */
+  public String expectedAt() { return read("expectedAt", JsonNode::asText); }
+
+  /** The number of units. */
+  public long qty() { return at("qty").asLong(); }
+}

@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A message that could not be delivered. */
+public final class DeadLetter extends JsonModel {
+  public DeadLetter(JsonNode json) { super(json); }
+
+  /** When the dead letter was first stored, in RFC 3339. */
+  public String at() { return read("at", JsonNode::asText); }
+
+  /** The message as base64. */
+  public String bodyBase64() { return read("bodyBase64", JsonNode::asText); }
+
+  /** The id that identifies this dead letter when it is read, requeued or deleted. */
+  public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
+
+  /** <code>TO_STORE</code> or <code>FROM_STORE</code>. */
+  public String direction() { return read("direction", JsonNode::asText); }
+
+  /** The most recent reason why delivery failed. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** <code>DEAD</code> or <code>REQUEUED</code>. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** The store that the message was addressed to or came from. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

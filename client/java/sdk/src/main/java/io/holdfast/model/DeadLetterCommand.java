@@ -1,0 +1,58 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Stores an undeliverable message as a dead letter. */
+public final class DeadLetterCommand extends JsonModel implements BatchCommand {
+  public DeadLetterCommand(JsonNode json) { super(json); }
+
+  /** The message as base64. It may contain arbitrary bytes. */
+  public String bodyBase64() { return read("bodyBase64", JsonNode::asText); }
+
+  /** The dead letter id. Generated if absent. May be null. */
+  public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
+
+  /** <code>TO_STORE</code> or <code>FROM_STORE</code>. */
+  public String direction() { return read("direction", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** Why the message could not be delivered. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The store that the message was addressed to or came from. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public enum Direction { TO_STORE, FROM_STORE }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "deadLetter", false); }
+
+    /** The message as base64. It may contain arbitrary bytes. */
+    public Builder bodyBase64(String value) { set("bodyBase64", value, false); return this; }
+
+    /** The dead letter id. Generated if absent. */
+    public Builder deadLetterId(String value) { set("deadLetterId", value, true); return this; }
+
+    /** <code>TO_STORE</code> or <code>FROM_STORE</code>. */
+    public Builder direction(Direction value) { set("direction", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** Why the message could not be delivered. */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    /** The store that the message was addressed to or came from. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public DeadLetterCommand build() { return new DeadLetterCommand(finish("DeadLetterCommand", "storeId", "direction", "reason", "bodyBase64", "op")); }
+  }
+}

@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A device that has redeemed its enrolment. */
+public final class EnrolledDevice extends JsonModel {
+  public EnrolledDevice(JsonNode json) { super(json); }
+
+  /** The name of its key. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** Its store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,22 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** An enrolment that is not yet redeemed. */
+public final class Enrolment extends JsonModel {
+  public Enrolment(JsonNode json) { super(json); }
+
+  /** Whether that time has passed. */
+  public boolean expired() { return at("expired").asBoolean(false); }
+
+  /** When its code expires, in RFC 3339. */
+  public String expiresAt() { return read("expiresAt", JsonNode::asText); }
+
+  /** The name of the device's key. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The device's store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,22 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The response to creating an enrolment. */
+public final class EnrolmentCode extends JsonModel {
+  public EnrolmentCode(JsonNode json) { super(json); }
+
+  /** The code, which works once. It is never returned again. */
+  public String code() { return read("code", JsonNode::asText); }
+
+  /** When the code expires, in RFC 3339. */
+  public String expiresAt() { return read("expiresAt", JsonNode::asText); }
+
+  /** The name of the device's key. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The device's store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,36 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Extends a hold's deadline. */
+public final class ExtendOrderCommand extends JsonModel implements BatchCommand {
+  public ExtendOrderCommand(JsonNode json) { super(json); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
+  public long ttlSeconds() { return at("ttlSeconds").asLong(); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "extendOrder", false); }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
+    public Builder ttlSeconds(long value) { set("ttlSeconds", value, false); return this; }
+
+    public ExtendOrderCommand build() { return new ExtendOrderCommand(finish("ExtendOrderCommand", "ttlSeconds", "op", "orderId")); }
+  }
+}

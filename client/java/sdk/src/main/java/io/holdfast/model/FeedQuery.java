@@ -1,0 +1,62 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+public final class FeedQuery extends JsonModel {
+  public FeedQuery(JsonNode json) { super(json); }
+
+  /** Resume after this cursor. By default only new records are sent. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** Only these stores; at most 1,000 different ones. */
+  public List<String> storeId() { return readList("storeId", JsonNode::asText); }
+
+  /** Only these items; at most 1,000 different ones. */
+  public List<String> itemId() { return readList("itemId", JsonNode::asText); }
+
+  /** Only these kinds; may be separated by commas. */
+  public List<String> kind() { return readList("kind", JsonNode::asText); }
+
+  /** Only movements with one of these signals; may be separated by commas. */
+  public List<String> signal() { return readList("signal", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Resume after this cursor. By default only new records are sent. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** Only these stores; at most 1,000 different ones. */
+    public Builder storeId(List<String> value) { set("storeId", value, false); return this; }
+
+    /** Only these stores; at most 1,000 different ones. */
+    public Builder storeId(String... values) { return storeId(Arrays.asList(values)); }
+
+    /** Only these items; at most 1,000 different ones. */
+    public Builder itemId(List<String> value) { set("itemId", value, false); return this; }
+
+    /** Only these items; at most 1,000 different ones. */
+    public Builder itemId(String... values) { return itemId(Arrays.asList(values)); }
+
+    /** Only these kinds; may be separated by commas. */
+    public Builder kind(List<String> value) { set("kind", value, false); return this; }
+
+    /** Only these kinds; may be separated by commas. */
+    public Builder kind(String... values) { return kind(Arrays.asList(values)); }
+
+    /** Only movements with one of these signals; may be separated by commas. */
+    public Builder signal(List<String> value) { set("signal", value, false); return this; }
+
+    /** Only movements with one of these signals; may be separated by commas. */
+    public Builder signal(String... values) { return signal(Arrays.asList(values)); }
+
+    public FeedQuery build() { return new FeedQuery(finish("FeedQuery")); }
+  }
+}

@@ -1,0 +1,77 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** Records that units of a paid order have left their stores. */
+public final class FulfilOrderCommand extends JsonModel implements BatchCommand {
+  public FulfilOrderCommand(JsonNode json) { super(json); }
+
+  /** Whether the fulfillment may take blocked units. */
+  public boolean force() { return at("force").asBoolean(false); }
+
+  /** The caller's id for the shipment or pick-up, which makes retries idempotent. */
+  public String fulfillmentId() { return read("fulfillmentId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
+   * null. */
+  public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
+   * be null. */
+  public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** The units that left. Without it, all open units. */
+  public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "fulfilOrder", false); }
+
+    /** Whether the fulfillment may take blocked units. */
+    public Builder force(boolean value) { set("force", value, false); return this; }
+
+    /** The caller's id for the shipment or pick-up, which makes retries idempotent. */
+    public Builder fulfillmentId(String value) { set("fulfillmentId", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
+    public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
+    public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
+    public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** The units that left. Without it, all open units. */
+    public Builder lines(List<LineBody> value) { set("lines", value, true); return this; }
+
+    /** The units that left. Without it, all open units. */
+    public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    public FulfilOrderCommand build() { return new FulfilOrderCommand(finish("FulfilOrderCommand", "fulfillmentId", "op", "orderId")); }
+  }
+}

@@ -1,0 +1,20 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** Units of an order that left their stores together. */
+public final class Fulfillment extends JsonModel {
+  public Fulfillment(JsonNode json) { super(json); }
+
+  /** The caller's id for the fulfillment. */
+  public String fulfillmentId() { return read("fulfillmentId", JsonNode::asText); }
+
+  /** The units that left. A reversal removes its lines, so the list can be empty. */
+  public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
+
+  /** The sequence number of the order event that recorded it. */
+  public long seq() { return at("seq").asLong(); }
+}

@@ -1,0 +1,60 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Says that a store has delivered all of its events up to some time. */
+public final class HeartbeatCommand extends JsonModel implements BatchCommand {
+  public HeartbeatCommand(JsonNode json) { super(json); }
+
+  /** An id of the sending process, by which the cluster notices two agents for one store. May be null. */
+  public String agentId() { return read("agentId", JsonNode::asText); }
+
+  /** The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to
+   * <code>0</code>. May be null. */
+  public Long backlog() { return read("backlog", JsonNode::asLong); }
+
+  /** That time, in RFC 3339. A time in the future counts as now. */
+  public Instant completeThrough() { return read("completeThrough", node -> Instant.parse(node.asText())); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. May be null. */
+  public Long silentAfterSeconds() { return read("silentAfterSeconds", JsonNode::asLong); }
+
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "heartbeat", false); }
+
+    /** An id of the sending process, by which the cluster notices two agents for one store. */
+    public Builder agentId(String value) { set("agentId", value, true); return this; }
+
+    /** The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to
+     * <code>0</code>. */
+    public Builder backlog(long value) { set("backlog", value, false); return this; }
+
+    /** That time, in RFC 3339. A time in the future counts as now. */
+    public Builder completeThrough(Instant value) { set("completeThrough", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. */
+    public Builder silentAfterSeconds(long value) { set("silentAfterSeconds", value, true); return this; }
+
+    /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. */
+    public Builder silentAfterSeconds(Long value) { set("silentAfterSeconds", value, true); return this; }
+
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public HeartbeatCommand build() { return new HeartbeatCommand(finish("HeartbeatCommand", "completeThrough", "op", "storeId")); }
+  }
+}

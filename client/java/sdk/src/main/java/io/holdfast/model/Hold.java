@@ -1,0 +1,40 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires. */
+public final class Hold extends JsonModel {
+  public Hold(JsonNode json) { super(json); }
+
+  /** The deadline in RFC 3339, or null if the hold never expires. May be null. */
+  public String expiresAt() { return read("expiresAt", JsonNode::asText); }
+
+  /** Milliseconds until the deadline. This is exact, whereas <code>expiresAt</code> is approximate. May be null. */
+  public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }
+
+  /** The id that identifies this hold when it is confirmed, released or extended. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** <code>COMMITTED</code> for a paid order with deferred fulfillment, or <code>BLOCK</code>. Absent for an ordinary
+   * reservation. May be null. */
+  public String kind() { return read("kind", JsonNode::asText); }
+
+  /** The hold's quantities, one line per stock row. */
+  public List<HoldLine> lines() { return readList("lines", HoldLine::new); }
+
+  /** The order that the hold belongs to. Such a hold can only be ended through its order. May be null. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The owner that the stock is reserved for. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** Why a block's units must not be sold. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** <code>HELD</code>, <code>CONFIRMED</code>, <code>RELEASED</code>, <code>EXPIRED</code> or, for a block,
+   * <code>WRITTEN_OFF</code>. */
+  public String status() { return read("status", JsonNode::asText); }
+}

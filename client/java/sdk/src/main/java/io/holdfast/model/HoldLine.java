@@ -1,0 +1,51 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted. */
+public final class HoldLine extends JsonModel {
+  public HoldLine(JsonNode json) { super(json); }
+
+  /** For an order, the part of <code>reserved</code> for which there are no goods yet. Absent if there are goods for all of
+   * it. May be null. */
+  public Long backordered() { return read("backordered", JsonNode::asLong); }
+
+  /** The quantity confirmed as sold. */
+  public long confirmed() { return at("confirmed").asLong(); }
+
+  /** When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover
+   * them. May be null. */
+  public String expectedAt() { return read("expectedAt", JsonNode::asText); }
+
+  /** The quantity freed when the hold expired. */
+  public long expired() { return at("expired").asLong(); }
+
+  /** The quantity that was actually reserved. It is less than <code>requested</code> if the hold was only partly filled. */
+  public long granted() { return at("granted").asLong(); }
+
+  /** The item that this line reserves. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** For an order, the part of <code>reserved</code> that is set aside. Absent if none is. May be null. */
+  public Long picked() { return read("picked", JsonNode::asLong); }
+
+  /** The quantity released. */
+  public long released() { return at("released").asLong(); }
+
+  /** The quantity that the client asked to reserve. */
+  public long requested() { return at("requested").asLong(); }
+
+  /** The quantity still reserved. */
+  public long reserved() { return at("reserved").asLong(); }
+
+  /** For an order, the part of <code>confirmed</code> that has come back. Absent if none has. May be null. */
+  public Long returned() { return read("returned", JsonNode::asLong); }
+
+  /** The store in which this line reserves stock. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** For a block, the quantity that was written off. May be null. */
+  public Long writtenOff() { return read("writtenOff", JsonNode::asLong); }
+}

@@ -1,0 +1,64 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class HoldsQuery extends JsonModel {
+  public HoldsQuery(JsonNode json) { super(json); }
+
+  /** Only holds with a line in this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Only holds with a line of this item. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Filter by status. Defaults to <code>HELD</code>. May be null. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** Filter by kind. May be null. */
+  public String kind() { return read("kind", JsonNode::asText); }
+
+  /** Only holds with exactly this owner. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public enum Status { HELD, CONFIRMED, RELEASED, EXPIRED, WRITTEN_OFF }
+
+  public enum Kind { RESERVATION, COMMITTED, BLOCK }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only holds with a line in this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Only holds with a line of this item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** Filter by status. Defaults to <code>HELD</code>. */
+    public Builder status(Status value) { set("status", value, false); return this; }
+
+    /** Filter by kind. */
+    public Builder kind(Kind value) { set("kind", value, false); return this; }
+
+    /** Only holds with exactly this owner. */
+    public Builder owner(String value) { set("owner", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public HoldsQuery build() { return new HoldsQuery(finish("HoldsQuery")); }
+  }
+}

@@ -1,0 +1,20 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** The availability of one item. */
+public final class ItemAvailability extends JsonModel {
+  public ItemAvailability(JsonNode json) { super(json); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The stores that have a row for the item, in request or group order. */
+  public List<StoreAvailability> stores() { return readList("stores", StoreAvailability::new); }
+
+  /** The sum of <code>sellable</code> over the stores where it is positive. */
+  public long total() { return at("total").asLong(); }
+}

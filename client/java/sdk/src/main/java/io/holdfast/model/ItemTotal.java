@@ -1,0 +1,19 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** An item whose total in the new lines differs from the order's. */
+public final class ItemTotal extends JsonModel {
+  public ItemTotal(JsonNode json) { super(json); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The order's open units. */
+  public long open() { return at("open").asLong(); }
+
+  /** The total in the new lines. */
+  public long requested() { return at("requested").asLong(); }
+}

@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonValue;
+
+/** One of {@link Movement}, {@link OrderEvent}. */
+public interface LedgerRecord extends JsonValue {
+  String actor();
+
+  String at();
+
+  String holdId();
+
+  String kind();
+
+  String orderId();
+
+  String reason();
+
+  String reference();
+
+  long seq();
+
+  static LedgerRecord of(JsonNode json) { return json.has("itemId") ? new Movement(json) : new OrderEvent(json); }
+}

@@ -1,0 +1,37 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** A quantity of one item in one store. */
+public final class LineBody extends JsonModel {
+  public LineBody(JsonNode json) { super(json); }
+
+  /** The item that this line refers to. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The number of units of the item. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** The store whose stock this line refers to. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The item that this line refers to. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The number of units of the item. */
+    public Builder qty(long value) { set("qty", value, false); return this; }
+
+    /** The store whose stock this line refers to. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public LineBody build() { return new LineBody(finish("LineBody", "storeId", "itemId", "qty")); }
+  }
+}

@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The response to creating an API key. */
+public final class MadeApiKey extends JsonModel {
+  public MadeApiKey(JsonNode json) { super(json); }
+
+  /** The name of the key that the request concerned. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The secret, if the node generated it. It is never returned again. May be null. */
+  public String secret() { return read("secret", JsonNode::asText); }
+}

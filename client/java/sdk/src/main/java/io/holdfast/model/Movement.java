@@ -1,0 +1,115 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** A ledger record of one change to one stock row. */
+public final class Movement extends JsonModel implements LedgerRecord {
+  public Movement(JsonNode json) { super(json); }
+
+  /** The actor that sent the command. May be null. */
+  public String actor() { return read("actor", JsonNode::asText); }
+
+  /** For <code>COUNTED</code>: true if this is no count, but cancels a late change that the latest count already includes. */
+  public boolean alreadyCounted() { return at("alreadyCounted").asBoolean(false); }
+
+  /** When it was committed, in RFC 3339. <code>seq</code> gives the order. */
+  public String at() { return read("at", JsonNode::asText); }
+
+  /** The row's available quantity after the movement. */
+  public long available() { return at("available").asLong(); }
+
+  /** The backorder limit that a policy change set. May be null. */
+  public Long backorderLimit() { return read("backorderLimit", JsonNode::asLong); }
+
+  /** The row's blocked quantity after the movement. Absent if it is 0. May be null. */
+  public Long blocked() { return read("blocked", JsonNode::asLong); }
+
+  /** The row's committed quantity after the movement. Absent if it is 0. May be null. */
+  public Long committed() { return read("committed", JsonNode::asLong); }
+
+  /** The id that the store assigned to the event that caused the movement. May be null. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** The hold that caused the movement. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** For a movement of a transfer, what is still in transit, and to which store. May be null. */
+  public IncomingTransfer incoming() { return read("incoming", IncomingTransfer::new); }
+
+  /** The item of the row that changed. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** <code>CREATED</code>, <code>RESERVED</code>, <code>CONFIRMED</code>, <code>RELEASED</code>, <code>EXPIRED</code>,
+   * <code>EXTENDED</code>, <code>SOLD</code>, <code>RECEIVED</code>, <code>ADJUSTED</code>, <code>COUNTED</code>,
+   * <code>TRANSFER_OUT</code>, <code>TRANSFER_IN</code>, <code>SHORTFALL</code>, <code>POLICY</code>, <code>RETIRED</code>,
+   * <code>REACTIVATED</code>, <code>COMMITTED</code>, <code>BLOCKED</code>, <code>WRITTEN_OFF</code>, <code>EXPECTED</code>
+   * or <code>REVERSED</code>. */
+  public String kind() { return read("kind", JsonNode::asText); }
+
+  /** The row's low-stock level after the movement. Absent if it has none. May be null. */
+  public Long lowStockAt() { return read("lowStockAt", JsonNode::asLong); }
+
+  /** When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case
+   * <code>at</code> applies. A reversal has the time of its original. May be null. */
+  public String occurredAt() { return read("occurredAt", JsonNode::asText); }
+
+  /** The row's quantity on hand after the movement. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** The order that the hold belongs to, or that the units were returned from. May be null. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The row's pre-ordered quantity after the movement. Absent if it is 0. May be null. */
+  public Long preordered() { return read("preordered", JsonNode::asLong); }
+
+  /** The sequence number of the row's previous movement, or 0 if this is the first. */
+  public long prevSeq() { return at("prevSeq").asLong(); }
+
+  /** The number of units that the movement concerns. Its meaning depends on <code>kind</code>. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version
+   * 3. May be null. */
+  public String receiptKind() { return read("receiptKind", JsonNode::asText); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The row's reserved quantity after the movement. */
+  public long reserved() { return at("reserved").asLong(); }
+
+  /** For <code>REVERSED</code>: the kind of that movement. May be null. */
+  public String reversedKind() { return read("reversedKind", JsonNode::asText); }
+
+  /** For <code>REVERSED</code>: the sequence number of the movement that never happened. <code>qty</code> is the change to on
+   * hand. May be null. */
+  public Long reversesSeq() { return read("reversesSeq", JsonNode::asLong); }
+
+  /** The safety stock that a policy change set. May be null. */
+  public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
+
+  /** The record's sequence number in the ledger. */
+  public long seq() { return at("seq").asLong(); }
+
+  /** <code>SHELF</code> if the row's signals leave out its backorder limit after the movement. Absent otherwise. May be null. */
+  public String signalBasis() { return read("signalBasis", JsonNode::asText); }
+
+  /** The thresholds that the command took the row's sellable quantity across: <code>LOW_STOCK</code>,
+   * <code>OUT_OF_STOCK</code>, <code>BACK_IN_STOCK</code> or <code>LOW_STOCK_CLEARED</code>. Absent if there are none. */
+  public List<String> signals() { return readList("signals", JsonNode::asText); }
+
+  /** The store of the row that changed. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The transfer that caused the movement. May be null. */
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  /** The row's version after the movement. */
+  public long version() { return at("version").asLong(); }
+}

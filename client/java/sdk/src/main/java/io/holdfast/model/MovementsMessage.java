@@ -1,0 +1,17 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The <code>stock.movements</code> webhook message. */
+public final class MovementsMessage extends JsonModel implements WebhookMessage {
+  public MovementsMessage(JsonNode json) { super(json); }
+
+  public MovementsBody data() { return read("data", MovementsBody::new); }
+
+  /** When the message was built, in RFC 3339. */
+  public String timestamp() { return read("timestamp", JsonNode::asText); }
+
+  public String type() { return read("type", JsonNode::asText); }
+}

@@ -1,0 +1,48 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class MovementsQuery extends JsonModel {
+  public MovementsQuery(JsonNode json) { super(json); }
+
+  /** Start after this sequence number. Defaults to 0. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** Filter by store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Filter by item. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Only records with exactly this reference. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Start after this sequence number. Defaults to 0. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** Filter by store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Filter by item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** Only records with exactly this reference. */
+    public Builder reference(String value) { set("reference", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public MovementsQuery build() { return new MovementsQuery(finish("MovementsQuery")); }
+  }
+}

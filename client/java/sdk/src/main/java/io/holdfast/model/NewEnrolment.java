@@ -1,0 +1,31 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Creates a code with which one device gets an API key that has the <code>stock</code> role in one store. */
+public final class NewEnrolment extends JsonModel {
+  public NewEnrolment(JsonNode json) { super(json); }
+
+  /** The name of the device's key, which is recorded as the actor of its commands. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The device's store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The name of the device's key, which is recorded as the actor of its commands. */
+    public Builder name(String value) { set("name", value, false); return this; }
+
+    /** The device's store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public NewEnrolment build() { return new NewEnrolment(finish("NewEnrolment", "name", "storeId")); }
+  }
+}

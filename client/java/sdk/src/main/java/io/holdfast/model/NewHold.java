@@ -1,0 +1,76 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** Reserves stock in a new hold. Each line names a store or a group of stores. */
+public final class NewHold extends JsonModel {
+  public NewHold(JsonNode json) { super(json); }
+
+  /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. May be null. */
+  public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }
+
+  /** Whether to reserve as much of each line as is available, instead of all or nothing. */
+  public boolean allowPartial() { return at("allowPartial").asBoolean(false); }
+
+  /** Whether several stores may share a group line that no single store can supply. */
+  public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
+
+  /** The caller's id for the hold, which makes retries idempotent. Without it, one is generated. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** The lines to reserve. */
+  public List<SourcedLineBody> lines() { return readList("lines", SourcedLineBody::new); }
+
+  /** Whether to take no stock from a store that is silent. */
+  public boolean liveOnly() { return at("liveOnly").asBoolean(false); }
+
+  /** The caller's label for the hold's owner, such as a cart id. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** The time to live in seconds. Without it, the hold never expires. May be null. */
+  public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+    public Builder acceptUntil(Instant value) { set("acceptUntil", value, true); return this; }
+
+    /** Whether to reserve as much of each line as is available, instead of all or nothing. */
+    public Builder allowPartial(boolean value) { set("allowPartial", value, false); return this; }
+
+    /** Whether several stores may share a group line that no single store can supply. */
+    public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
+
+    /** The caller's id for the hold, which makes retries idempotent. Without it, one is generated. */
+    public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    /** The lines to reserve. */
+    public Builder lines(List<SourcedLineBody> value) { set("lines", value, false); return this; }
+
+    /** The lines to reserve. */
+    public Builder lines(SourcedLineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** Whether to take no stock from a store that is silent. */
+    public Builder liveOnly(boolean value) { set("liveOnly", value, false); return this; }
+
+    /** The caller's label for the hold's owner, such as a cart id. */
+    public Builder owner(String value) { set("owner", value, true); return this; }
+
+    /** The time to live in seconds. Without it, the hold never expires. */
+    public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
+
+    /** The time to live in seconds. Without it, the hold never expires. */
+    public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
+
+    public NewHold build() { return new NewHold(finish("NewHold", "lines")); }
+  }
+}

@@ -1,0 +1,61 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** Takes back units that have left with an order. */
+public final class NewReturn extends JsonModel {
+  public NewReturn(JsonNode json) { super(json); }
+
+  /** Whether the units are not sellable. They then arrive in a new block. */
+  public boolean blocked() { return at("blocked").asBoolean(false); }
+
+  /** The returned units, each under the store that it left from. */
+  public List<LineBody> lines() { return readList("lines", LineBody::new); }
+
+  /** When the units came back, in RFC 3339. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** A free-text reason, which is also the reason of the block. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The caller's id for the return, which makes retries idempotent. */
+  public String returnId() { return read("returnId", JsonNode::asText); }
+
+  /** The store that receives the units. Without it, each goes back to the store that it left from. May be null. */
+  public String toStoreId() { return read("toStoreId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Whether the units are not sellable. They then arrive in a new block. */
+    public Builder blocked(boolean value) { set("blocked", value, false); return this; }
+
+    /** The returned units, each under the store that it left from. */
+    public Builder lines(List<LineBody> value) { set("lines", value, false); return this; }
+
+    /** The returned units, each under the store that it left from. */
+    public Builder lines(LineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** When the units came back, in RFC 3339. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** A free-text reason, which is also the reason of the block. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** The caller's id for the return, which makes retries idempotent. */
+    public Builder returnId(String value) { set("returnId", value, false); return this; }
+
+    /** The store that receives the units. Without it, each goes back to the store that it left from. */
+    public Builder toStoreId(String value) { set("toStoreId", value, true); return this; }
+
+    public NewReturn build() { return new NewReturn(finish("NewReturn", "returnId", "lines")); }
+  }
+}

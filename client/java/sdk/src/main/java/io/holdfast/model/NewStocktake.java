@@ -1,0 +1,54 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Opens a stocktake. Without <code>itemIds</code> or <code>prefix</code> it covers the whole store. */
+public final class NewStocktake extends JsonModel {
+  public NewStocktake(JsonNode json) { super(json); }
+
+  /** Covers only these items. */
+  public List<String> itemIds() { return readList("itemIds", JsonNode::asText); }
+
+  /** Covers only the items whose id starts with this text. May be null. */
+  public String prefix() { return read("prefix", JsonNode::asText); }
+
+  /** A label, such as the aisle. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The stocktake's id, which makes retries idempotent. Without it, the cluster generates one. May be null. */
+  public String stocktakeId() { return read("stocktakeId", JsonNode::asText); }
+
+  /** The store that is counted. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Covers only these items. */
+    public Builder itemIds(List<String> value) { set("itemIds", value, true); return this; }
+
+    /** Covers only these items. */
+    public Builder itemIds(String... values) { return itemIds(Arrays.asList(values)); }
+
+    /** Covers only the items whose id starts with this text. */
+    public Builder prefix(String value) { set("prefix", value, true); return this; }
+
+    /** A label, such as the aisle. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The stocktake's id, which makes retries idempotent. Without it, the cluster generates one. */
+    public Builder stocktakeId(String value) { set("stocktakeId", value, true); return this; }
+
+    /** The store that is counted. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public NewStocktake build() { return new NewStocktake(finish("NewStocktake", "storeId")); }
+  }
+}

@@ -1,0 +1,60 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret. */
+public final class NewSubscription extends JsonModel {
+  public NewSubscription(JsonNode json) { super(json); }
+
+  /** A human-readable description. May be null. */
+  public String description() { return read("description", JsonNode::asText); }
+
+  /** The secret with which webhook messages are signed. */
+  public String secret() { return read("secret", JsonNode::asText); }
+
+  /** If not empty, only movements with one of these signals are sent. */
+  public List<String> signals() { return readList("signals", JsonNode::asText); }
+
+  /** The store whose movements are sent. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The caller's id for the subscription, which makes retries idempotent. Without it, one is generated. May be null. */
+  public String subscriptionId() { return read("subscriptionId", JsonNode::asText); }
+
+  /** The URL that webhook messages are posted to. */
+  public String url() { return read("url", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** A human-readable description. */
+    public Builder description(String value) { set("description", value, true); return this; }
+
+    /** The secret with which webhook messages are signed. */
+    public Builder secret(String value) { set("secret", value, false); return this; }
+
+    /** If not empty, only movements with one of these signals are sent. */
+    public Builder signals(List<String> value) { set("signals", value, false); return this; }
+
+    /** If not empty, only movements with one of these signals are sent. */
+    public Builder signals(String... values) { return signals(Arrays.asList(values)); }
+
+    /** The store whose movements are sent. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The caller's id for the subscription, which makes retries idempotent. Without it, one is generated. */
+    public Builder subscriptionId(String value) { set("subscriptionId", value, true); return this; }
+
+    /** The URL that webhook messages are posted to. */
+    public Builder url(String value) { set("url", value, false); return this; }
+
+    public NewSubscription build() { return new NewSubscription(finish("NewSubscription", "storeId", "url", "secret")); }
+  }
+}

@@ -1,0 +1,93 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Ships goods between two stores, or announces a supplier's delivery. A delivery has no <code>fromStoreId</code>, and
+ * needs an <code>expectedAt</code> or a <code>supplier</code>. */
+public final class NewTransfer extends JsonModel {
+  public NewTransfer(JsonNode json) { super(json); }
+
+  /** Whether the goods of a transfer between stores arrive in the same step. */
+  public boolean atOnce() { return at("atOnce").asBoolean(false); }
+
+  /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. May be null. */
+  public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
+
+  /** A block whose units are shipped. They are not incoming, and arrive in a new block. May be null. */
+  public String fromBlockId() { return read("fromBlockId", JsonNode::asText); }
+
+  /** The source store, whose stock the transfer takes. May be null. */
+  public String fromStoreId() { return read("fromStoreId", JsonNode::asText); }
+
+  /** The item to send. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** The number of units. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The business document behind the transfer, such as a purchase order. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The name of the supplier of a delivery. May be null. */
+  public String supplier() { return read("supplier", JsonNode::asText); }
+
+  /** The destination store. */
+  public String toStoreId() { return read("toStoreId", JsonNode::asText); }
+
+  /** The caller's id for the transfer, which makes retries idempotent. Without it, one is generated. May be null. */
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Whether the goods of a transfer between stores arrive in the same step. */
+    public Builder atOnce(boolean value) { set("atOnce", value, false); return this; }
+
+    /** When the goods are expected, in RFC 3339. Passing this time never makes stock arrive. */
+    public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
+
+    /** A block whose units are shipped. They are not incoming, and arrive in a new block. */
+    public Builder fromBlockId(String value) { set("fromBlockId", value, true); return this; }
+
+    /** The source store, whose stock the transfer takes. */
+    public Builder fromStoreId(String value) { set("fromStoreId", value, true); return this; }
+
+    /** The item to send. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** The number of units. */
+    public Builder qty(long value) { set("qty", value, false); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** The business document behind the transfer, such as a purchase order. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The name of the supplier of a delivery. */
+    public Builder supplier(String value) { set("supplier", value, true); return this; }
+
+    /** The destination store. */
+    public Builder toStoreId(String value) { set("toStoreId", value, false); return this; }
+
+    /** The caller's id for the transfer, which makes retries idempotent. Without it, one is generated. */
+    public Builder transferId(String value) { set("transferId", value, true); return this; }
+
+    public NewTransfer build() { return new NewTransfer(finish("NewTransfer", "itemId", "toStoreId", "qty")); }
+  }
+}

@@ -1,0 +1,80 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+import java.util.Map;
+
+/** An order as the API returns it, with its lines and payments. */
+public final class Order extends JsonModel {
+  public Order(JsonNode json) { super(json); }
+
+  /** The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none. */
+  public List<OrderCancellation> cancellations() { return readList("cancellations", OrderCancellation::new); }
+
+  /** When the order was committed without a payment, in RFC 3339. May be null. */
+  public String committedAt() { return read("committedAt", JsonNode::asText); }
+
+  /** When the order was placed, in RFC 3339. Absent on orders from before model version 7. May be null. */
+  public String createdAt() { return read("createdAt", JsonNode::asText); }
+
+  /** The edits, oldest first. Absent if there are none. */
+  public List<OrderEdit> edits() { return readList("edits", OrderEdit::new); }
+
+  /** The payment deadline in RFC 3339, or null if there is none. May be null. */
+  public String expiresAt() { return read("expiresAt", JsonNode::asText); }
+
+  /** Milliseconds until the deadline. This is exact, whereas <code>expiresAt</code> is approximate. May be null. */
+  public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }
+
+  /** <code>IMMEDIATE</code> or <code>DEFERRED</code>. Of a paid deferred order's lines, <code>reserved</code> is open,
+   * <code>confirmed</code> is fulfilled and <code>released</code> is cancelled. */
+  public String fulfillment() { return read("fulfillment", JsonNode::asText); }
+
+  /** The shipments and pick-ups, oldest first. Absent if there are none. */
+  public List<Fulfillment> fulfillments() { return readList("fulfillments", Fulfillment::new); }
+
+  /** The id of the hold that reserves the order's goods. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** The ordered items and their quantities, one line per stock row. */
+  public List<HoldLine> lines() { return readList("lines", HoldLine::new); }
+
+  /** The caller's labels. Absent if there are none. */
+  public Map<String, String> metadata() { return readMap("metadata", JsonNode::asText); }
+
+  /** The id that identifies this order in request paths. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The owner that the stock is reserved for. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** When the payment that is not <code>partial</code> was accepted, in RFC 3339. May be null. */
+  public String paidAt() { return read("paidAt", JsonNode::asText); }
+
+  /** The order's payments, in the order in which they were first reported. */
+  public List<Payment> payments() { return readList("payments", Payment::new); }
+
+  /** The stores that have picked all of their open units. Absent if there are none. */
+  public List<ReadyStore> ready() { return readList("ready", ReadyStore::new); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Whether the buyer is owed a refund, that is, whether any payment or refund has the status <code>REFUND_DUE</code>. */
+  public boolean refundDue() { return at("refundDue").asBoolean(false); }
+
+  /** The refunds for units that were cancelled after payment, oldest first. Absent if there are none. */
+  public List<Refund> refunds() { return readList("refunds", Refund::new); }
+
+  /** The group within which its lines move if their rows become oversold. Absent if they never do. May be null. */
+  public String rerouteGroupId() { return read("rerouteGroupId", JsonNode::asText); }
+
+  /** The returns, oldest first. Absent if there are none. */
+  public List<Return> returns() { return readList("returns", Return::new); }
+
+  /** <code>PLACED</code>, <code>COMMITTED</code>, <code>PAID</code>, <code>FULFILLED</code>, <code>CANCELLED</code> or
+   * <code>EXPIRED</code>. Only an order with deferred fulfillment becomes <code>COMMITTED</code> or <code>FULFILLED</code>. */
+  public String status() { return read("status", JsonNode::asText); }
+}

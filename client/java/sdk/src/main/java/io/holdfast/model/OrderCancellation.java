@@ -1,0 +1,20 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** Committed units that were cancelled without a refund. */
+public final class OrderCancellation extends JsonModel {
+  public OrderCancellation(JsonNode json) { super(json); }
+
+  /** The cancelled units. */
+  public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
+
+  /** The <code>refundId</code> of the request, by which a retry is recognised. */
+  public String refundId() { return read("refundId", JsonNode::asText); }
+
+  /** The sequence number of the order event that recorded it. */
+  public long seq() { return at("seq").asLong(); }
+}

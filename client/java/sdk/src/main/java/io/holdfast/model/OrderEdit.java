@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** A change to the open units of an order. */
+public final class OrderEdit extends JsonModel {
+  public OrderEdit(JsonNode json) { super(json); }
+
+  /** The open units that the order gained. */
+  public List<OrderUnits> added() { return readList("added", OrderUnits::new); }
+
+  /** The caller's id for the edit. */
+  public String editId() { return read("editId", JsonNode::asText); }
+
+  /** The refund that the edit made due. If it spans several payments, this is the first. May be null. */
+  public String refundId() { return read("refundId", JsonNode::asText); }
+
+  /** The open units that it lost. */
+  public List<OrderUnits> removed() { return readList("removed", OrderUnits::new); }
+
+  /** The sequence number of the order event that recorded it. */
+  public long seq() { return at("seq").asLong(); }
+}

@@ -1,0 +1,73 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** A ledger record of one change to one order. */
+public final class OrderEvent extends JsonModel implements LedgerRecord {
+  public OrderEvent(JsonNode json) { super(json); }
+
+  /** The actor that sent the command. May be null. */
+  public String actor() { return read("actor", JsonNode::asText); }
+
+  /** The payment's amount in the currency's minor units. May be null. */
+  public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
+
+  /** When it was committed, in RFC 3339. <code>seq</code> gives the order. */
+  public String at() { return read("at", JsonNode::asText); }
+
+  /** The ISO 4217 code of the payment's currency, such as <code>EUR</code>. May be null. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** The edit that the event records. May be null. */
+  public String editId() { return read("editId", JsonNode::asText); }
+
+  /** The fulfillment that the event records. May be null. */
+  public String fulfillmentId() { return read("fulfillmentId", JsonNode::asText); }
+
+  /** The id of the order's hold after the event. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** <code>ORDER_PLACED</code>, <code>ORDER_LINES_REPLACED</code>, <code>ORDER_PAID</code>,
+   * <code>ORDER_PAYMENT_FAILED</code>, <code>ORDER_CANCELLED</code>, <code>ORDER_EXPIRED</code>,
+   * <code>ORDER_REFUND_DUE</code>, <code>ORDER_REFUNDED</code>, <code>ORDER_FULFILLED</code>,
+   * <code>ORDER_LINES_CANCELLED</code>, <code>ORDER_LINES_REFUNDED</code>, <code>ORDER_RETURNED</code>,
+   * <code>ORDER_REVERSED</code>, <code>ORDER_COMMITTED</code>, <code>ORDER_PARTLY_PAID</code>, <code>ORDER_EDITED</code>,
+   * <code>ORDER_PICKED</code> or <code>ORDER_READY</code>. */
+  public String kind() { return read("kind", JsonNode::asText); }
+
+  /** The units of that fulfillment, refund or return. An edit has the open units after it, <code>ORDER_PICKED</code> all
+   * picked units, and <code>ORDER_READY</code> those of the store that is ready. */
+  public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
+
+  /** The order that changed. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The payment that the event concerns, if any. May be null. */
+  public String paymentId() { return read("paymentId", JsonNode::asText); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The order's external reference. It is present only on <code>ORDER_PLACED</code> events. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The refund for cancelled units that the event records. The event's amount is then the refund's. May be null. */
+  public String refundId() { return read("refundId", JsonNode::asText); }
+
+  /** The return that the event records. May be null. */
+  public String returnId() { return read("returnId", JsonNode::asText); }
+
+  /** The record's sequence number in the ledger. */
+  public long seq() { return at("seq").asLong(); }
+
+  /** The order's status after the event: <code>PLACED</code>, <code>COMMITTED</code>, <code>PAID</code>,
+   * <code>FULFILLED</code>, <code>CANCELLED</code> or <code>EXPIRED</code>. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** The stores in which the order has a line, or had one before this event replaced its lines. Absent before model version
+   * 7. */
+  public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
+}

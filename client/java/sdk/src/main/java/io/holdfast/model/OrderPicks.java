@@ -1,0 +1,37 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Says how many open units of a committed or paid order are set aside. No balance changes. */
+public final class OrderPicks extends JsonModel {
+  public OrderPicks(JsonNode json) { super(json); }
+
+  /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
+   * null. */
+  public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+  public List<PickLine> lines() { return readList("lines", PickLine::new); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
+    public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+    public Builder lines(List<PickLine> value) { set("lines", value, true); return this; }
+
+    /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+    public Builder lines(PickLine... values) { return lines(Arrays.asList(values)); }
+
+    public OrderPicks build() { return new OrderPicks(finish("OrderPicks")); }
+  }
+}

@@ -1,0 +1,19 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A quantity of an item in a store, in a fulfillment, refund or return. */
+public final class OrderUnits extends JsonModel {
+  public OrderUnits(JsonNode json) { super(json); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The number of units. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** The store that had the units. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

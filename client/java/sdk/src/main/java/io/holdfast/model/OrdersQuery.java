@@ -1,0 +1,81 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+public final class OrdersQuery extends JsonModel {
+  public OrdersQuery(JsonNode json) { super(json); }
+
+  /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>AWAITING_FULFILLMENT</code>
+   * paid or committed orders with open units, and <code>OPEN</code> all that reserve stock. <code>READY_TO_PICK</code>
+   * selects those that a store has yet to pick and has the goods for, and <code>READY</code> those that a store has picked.
+   * <code>REROUTABLE</code> selects those that rerouting would move now. May be null. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** Only orders with a line in this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Only orders with a line of this item. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Only orders with this external reference, including archived ones. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Only orders with this owner. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** Only orders that were placed before this time. May be null. */
+  public Instant createdBefore() { return read("createdBefore", node -> Instant.parse(node.asText())); }
+
+  /** Only orders that a store has had ready since before this time. May be null. */
+  public Instant readyBefore() { return read("readyBefore", node -> Instant.parse(node.asText())); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public enum Status { PLACED, PAID, CANCELLED, EXPIRED, FULFILLED, COMMITTED, REFUND_DUE, AWAITING_FULFILLMENT, OPEN, READY_TO_PICK, READY, REROUTABLE }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>AWAITING_FULFILLMENT</code>
+     * paid or committed orders with open units, and <code>OPEN</code> all that reserve stock. <code>READY_TO_PICK</code>
+     * selects those that a store has yet to pick and has the goods for, and <code>READY</code> those that a store has picked.
+     * <code>REROUTABLE</code> selects those that rerouting would move now. */
+    public Builder status(Status value) { set("status", value, false); return this; }
+
+    /** Only orders with a line in this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Only orders with a line of this item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** Only orders with this external reference, including archived ones. */
+    public Builder reference(String value) { set("reference", value, false); return this; }
+
+    /** Only orders with this owner. */
+    public Builder owner(String value) { set("owner", value, false); return this; }
+
+    /** Only orders that were placed before this time. */
+    public Builder createdBefore(Instant value) { set("createdBefore", value, false); return this; }
+
+    /** Only orders that a store has had ready since before this time. */
+    public Builder readyBefore(Instant value) { set("readyBefore", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public OrdersQuery build() { return new OrdersQuery(finish("OrdersQuery")); }
+  }
+}

@@ -1,0 +1,73 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Reports the result of a payment attempt. */
+public final class PayOrder extends JsonModel {
+  public PayOrder(JsonNode json) { super(json); }
+
+  /** The amount in the currency's minor units. It requires <code>currency</code>. May be null. */
+  public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
+
+  /** The currency of the amount. May be null. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
+   * <code>REFUND_DUE</code>. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** <code>SUCCEEDED</code> or <code>FAILED</code>. */
+  public String outcome() { return read("outcome", JsonNode::asText); }
+
+  /** Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund
+   * if the order ends unpaid. */
+  public boolean partial() { return at("partial").asBoolean(false); }
+
+  /** The payment provider's id for the payment. */
+  public String paymentId() { return read("paymentId", JsonNode::asText); }
+
+  /** Whether an expired order should reserve its stock again, if the stock is still there. May be null. */
+  public Boolean reacquire() { return read("reacquire", JsonNode::asBoolean); }
+
+  public enum Outcome { SUCCEEDED, FAILED }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The amount in the currency's minor units. It requires <code>currency</code>. */
+    public Builder amountMinor(long value) { set("amountMinor", value, true); return this; }
+
+    /** The amount in the currency's minor units. It requires <code>currency</code>. */
+    public Builder amountMinor(Long value) { set("amountMinor", value, true); return this; }
+
+    /** The currency of the amount. */
+    public Builder currency(String value) { set("currency", value, true); return this; }
+
+    /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
+     * <code>REFUND_DUE</code>. */
+    public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    /** <code>SUCCEEDED</code> or <code>FAILED</code>. */
+    public Builder outcome(Outcome value) { set("outcome", value, false); return this; }
+
+    /** Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund
+     * if the order ends unpaid. */
+    public Builder partial(boolean value) { set("partial", value, false); return this; }
+
+    /** The payment provider's id for the payment. */
+    public Builder paymentId(String value) { set("paymentId", value, false); return this; }
+
+    /** Whether an expired order should reserve its stock again, if the stock is still there. */
+    public Builder reacquire(boolean value) { set("reacquire", value, true); return this; }
+
+    /** Whether an expired order should reserve its stock again, if the stock is still there. */
+    public Builder reacquire(Boolean value) { set("reacquire", value, true); return this; }
+
+    public PayOrder build() { return new PayOrder(finish("PayOrder", "paymentId", "outcome")); }
+  }
+}

@@ -1,0 +1,32 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A payment of an order. */
+public final class Payment extends JsonModel {
+  public Payment(JsonNode json) { super(json); }
+
+  /** The amount in the currency's minor units. May be null. */
+  public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
+
+  /** Whether a cancellation has named it as taken back by the buyer's bank. Absent if not. */
+  public boolean chargedBack() { return at("chargedBack").asBoolean(false); }
+
+  /** The ISO 4217 code of the payment's currency, such as <code>EUR</code>. May be null. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** The key by which the payment provider must deduplicate the refund of this payment. Absent if that is the
+   * <code>paymentId</code>. May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** Whether it is a deposit or a gift card that covers only part of the price. Absent if not. */
+  public boolean partial() { return at("partial").asBoolean(false); }
+
+  /** The payment provider's id for the payment. */
+  public String paymentId() { return read("paymentId", JsonNode::asText); }
+
+  /** <code>FAILED</code>, <code>ACCEPTED</code>, <code>REFUND_DUE</code> or <code>REFUNDED</code>. */
+  public String status() { return read("status", JsonNode::asText); }
+}

@@ -1,0 +1,48 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Says how many open units of a committed or paid order are set aside. No balance changes. */
+public final class PickOrderCommand extends JsonModel implements BatchCommand {
+  public PickOrderCommand(JsonNode json) { super(json); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
+   * null. */
+  public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+  public List<PickLine> lines() { return readList("lines", PickLine::new); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "pickOrder", false); }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
+    public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+    public Builder lines(List<PickLine> value) { set("lines", value, true); return this; }
+
+    /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
+    public Builder lines(PickLine... values) { return lines(Arrays.asList(values)); }
+
+    public Builder orderId(String value) { set("orderId", value, false); return this; }
+
+    public PickOrderCommand build() { return new PickOrderCommand(finish("PickOrderCommand", "op", "orderId")); }
+  }
+}

@@ -1,0 +1,121 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** Places an order. Exactly one of <code>lines</code> and <code>fromHoldId</code> is required. */
+public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
+  public PlaceOrderCommand(JsonNode json) { super(json); }
+
+  /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. May be null. */
+  public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }
+
+  /** Whether several stores may share a group line that no single store can supply. */
+  public boolean allowSplit() { return at("allowSplit").asBoolean(false); }
+
+  /** An open hold that becomes the order's hold without releasing its stock. May be null. */
+  public String fromHoldId() { return read("fromHoldId", JsonNode::asText); }
+
+  /** <code>IMMEDIATE</code> (the default) sells the goods at payment. <code>DEFERRED</code> keeps them on hand and reserved
+   * until fulfillment. May be null. */
+  public String fulfillment() { return read("fulfillment", JsonNode::asText); }
+
+  /** The id of the order's new hold. Without it, one is generated. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** The ordered lines. */
+  public List<SourcedLineBody> lines() { return readList("lines", SourcedLineBody::new); }
+
+  /** Whether to take no stock from a store that is silent. */
+  public boolean liveOnly() { return at("liveOnly").asBoolean(false); }
+
+  /** The caller's labels, which the order keeps. */
+  public Map<String, String> metadata() { return readMap("metadata", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. May be null. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The caller's label for the order's owner. May be null. */
+  public String owner() { return read("owner", JsonNode::asText); }
+
+  /** An external reference by which the order can be found, such as the shop's order number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders
+   * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. May be null. */
+  public String rerouteGroupId() { return read("rerouteGroupId", JsonNode::asText); }
+
+  /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened.
+   * May be null. */
+  public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
+
+  public enum Fulfillment { IMMEDIATE, DEFERRED }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "placeOrder", false); }
+
+    /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. */
+    public Builder acceptUntil(Instant value) { set("acceptUntil", value, true); return this; }
+
+    /** Whether several stores may share a group line that no single store can supply. */
+    public Builder allowSplit(boolean value) { set("allowSplit", value, false); return this; }
+
+    /** An open hold that becomes the order's hold without releasing its stock. */
+    public Builder fromHoldId(String value) { set("fromHoldId", value, true); return this; }
+
+    /** <code>IMMEDIATE</code> (the default) sells the goods at payment. <code>DEFERRED</code> keeps them on hand and reserved
+     * until fulfillment. */
+    public Builder fulfillment(Fulfillment value) { set("fulfillment", value, true); return this; }
+
+    /** The id of the order's new hold. Without it, one is generated. */
+    public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The ordered lines. */
+    public Builder lines(List<SourcedLineBody> value) { set("lines", value, true); return this; }
+
+    /** The ordered lines. */
+    public Builder lines(SourcedLineBody... values) { return lines(Arrays.asList(values)); }
+
+    /** Whether to take no stock from a store that is silent. */
+    public Builder liveOnly(boolean value) { set("liveOnly", value, false); return this; }
+
+    /** The caller's labels, which the order keeps. */
+    public Builder metadata(Map<String, String> value) { set("metadata", value, true); return this; }
+
+    /** The caller's id for the order, which makes retries idempotent. Without it, one is generated. */
+    public Builder orderId(String value) { set("orderId", value, true); return this; }
+
+    /** The caller's label for the order's owner. */
+    public Builder owner(String value) { set("owner", value, true); return this; }
+
+    /** An external reference by which the order can be found, such as the shop's order number. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders
+     * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. */
+    public Builder rerouteGroupId(String value) { set("rerouteGroupId", value, true); return this; }
+
+    /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
+    public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
+
+    /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
+    public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
+
+    public PlaceOrderCommand build() { return new PlaceOrderCommand(finish("PlaceOrderCommand", "op")); }
+  }
+}

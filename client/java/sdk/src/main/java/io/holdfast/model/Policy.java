@@ -1,0 +1,77 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Changes a row's policy. An absent member stays unchanged. */
+public final class Policy extends JsonModel {
+  public Policy(JsonNode json) { super(json); }
+
+  /** The number of units that may be sold before they are in stock. May be null. */
+  public Long backorderLimit() { return read("backorderLimit", JsonNode::asLong); }
+
+  /** If set, the request is refused unless the row has this version. May be null. */
+  public Long expectedVersion() { return read("expectedVersion", JsonNode::asLong); }
+
+  /** The sellable quantity at or below which the row is low on stock. Null removes the level. May be null. */
+  public Long lowStockAt() { return read("lowStockAt", JsonNode::asLong); }
+
+  /** Sets the safety stock to this or to the last <code>safetyStock</code> that was set, whichever is larger. It is for
+   * planning jobs. May be null. */
+  public Long plannedSafetyStock() { return read("plannedSafetyStock", JsonNode::asLong); }
+
+  /** The number of units that holds may not reserve. May be null. */
+  public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
+
+  /** What signals and the low-stock list follow: <code>SELLABLE</code> (the default), or <code>SHELF</code>, which leaves out
+   * the backorder limit. May be null. */
+  public String signalBasis() { return read("signalBasis", JsonNode::asText); }
+
+  public enum SignalBasis { SELLABLE, SHELF }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The number of units that may be sold before they are in stock. */
+    public Builder backorderLimit(long value) { set("backorderLimit", value, true); return this; }
+
+    /** The number of units that may be sold before they are in stock. */
+    public Builder backorderLimit(Long value) { set("backorderLimit", value, true); return this; }
+
+    /** If set, the request is refused unless the row has this version. */
+    public Builder expectedVersion(long value) { set("expectedVersion", value, true); return this; }
+
+    /** If set, the request is refused unless the row has this version. */
+    public Builder expectedVersion(Long value) { set("expectedVersion", value, true); return this; }
+
+    /** The sellable quantity at or below which the row is low on stock. Null removes the level. */
+    public Builder lowStockAt(long value) { set("lowStockAt", value, true); return this; }
+
+    /** The sellable quantity at or below which the row is low on stock. Null removes the level. */
+    public Builder lowStockAt(Long value) { set("lowStockAt", value, true); return this; }
+
+    /** Sets the safety stock to this or to the last <code>safetyStock</code> that was set, whichever is larger. It is for
+     * planning jobs. */
+    public Builder plannedSafetyStock(long value) { set("plannedSafetyStock", value, true); return this; }
+
+    /** Sets the safety stock to this or to the last <code>safetyStock</code> that was set, whichever is larger. It is for
+     * planning jobs. */
+    public Builder plannedSafetyStock(Long value) { set("plannedSafetyStock", value, true); return this; }
+
+    /** The number of units that holds may not reserve. */
+    public Builder safetyStock(long value) { set("safetyStock", value, true); return this; }
+
+    /** The number of units that holds may not reserve. */
+    public Builder safetyStock(Long value) { set("safetyStock", value, true); return this; }
+
+    /** What signals and the low-stock list follow: <code>SELLABLE</code> (the default), or <code>SHELF</code>, which leaves out
+     * the backorder limit. */
+    public Builder signalBasis(SignalBasis value) { set("signalBasis", value, true); return this; }
+
+    public Policy build() { return new Policy(finish("Policy")); }
+  }
+}

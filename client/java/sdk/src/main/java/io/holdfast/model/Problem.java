@@ -1,0 +1,173 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** An error response, with the data that a client needs to handle it. */
+public final class Problem extends JsonModel {
+  public Problem(JsonNode json) { super(json); }
+
+  /** Why the archive cannot be read: <code>CATCHING_UP</code>, <code>UNREADABLE</code> or <code>LOST</code>. May be null. */
+  public String archive() { return read("archive", JsonNode::asText); }
+
+  /** The row's available quantity. May be null. */
+  public Long available() { return read("available", JsonNode::asLong); }
+
+  /** The capacity of the table or queue that is full. May be null. */
+  public Long capBytes() { return read("capBytes", JsonNode::asLong); }
+
+  /** The stable error code. Clients should branch on this and not on the title or detail. */
+  public String code() { return read("code", JsonNode::asText); }
+
+  /** The ISO 4217 code of the payment's currency. May be null. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** The cluster's active model version. May be null. */
+  public Long current() { return read("current", JsonNode::asLong); }
+
+  /** The row's version. May be null. */
+  public Long currentVersion() { return read("currentVersion", JsonNode::asLong); }
+
+  /** The feed cursor for <code>seq</code>. May be null. */
+  public String cursor() { return read("cursor", JsonNode::asText); }
+
+  /** The dead letter in which the sync service stored the malformed request. May be null. */
+  public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
+
+  /** The refused adjustment. May be null. */
+  public Long delta() { return read("delta", JsonNode::asLong); }
+
+  /** A human-readable explanation of this occurrence. */
+  public String detail() { return read("detail", JsonNode::asText); }
+
+  /** The cluster's current epoch. May be null. */
+  public String epoch() { return read("epoch", JsonNode::asText); }
+
+  /** The problem of each refused command of an atomic batch. */
+  public List<Problem> failures() { return readList("failures", Problem::new); }
+
+  /** The group that does not exist. May be null. */
+  public String groupId() { return read("groupId", JsonNode::asText); }
+
+  /** The order's current hold. May be null. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** The row's quantity in transit. May be null. */
+  public Long inTransit() { return read("inTransit", JsonNode::asLong); }
+
+  /** In <code>failures</code>, the command's position in the batch, from 0. May be null. */
+  public Long index() { return read("index", JsonNode::asLong); }
+
+  /** The item that the catalog lacks, or whose entry the request contradicts. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The items whose totals differ from the paid order's. */
+  public List<ItemTotal> items() { return readList("items", ItemTotal::new); }
+
+  /** How far the sync service's view is behind the cluster. May be null. */
+  public Long lagMs() { return read("lagMs", JsonNode::asLong); }
+
+  /** The ledger's last sequence number. May be null. */
+  public Long lastSeq() { return read("lastSeq", JsonNode::asLong); }
+
+  /** The <code>host:port</code> of the presumed leader. May be null. */
+  public String leader() { return read("leader", JsonNode::asText); }
+
+  /** The limit that was reached, as a count. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  /** The maximum size of a dead letter. May be null. */
+  public Long limitBytes() { return read("limitBytes", JsonNode::asLong); }
+
+  /** How long a client may leave a stream unread. May be null. */
+  public Long limitMs() { return read("limitMs", JsonNode::asLong); }
+
+  /** The lines that ask for more than there is. */
+  public List<ShortLine> lines() { return readList("lines", ShortLine::new); }
+
+  /** The highest allowed value. May be null. */
+  public Long max() { return read("max", JsonNode::asLong); }
+
+  /** The lowest allowed value. May be null. */
+  public Long min() { return read("min", JsonNode::asLong); }
+
+  /** The oldest sequence number that the ledger retains. May be null. */
+  public Long oldestSeq() { return read("oldestSeq", JsonNode::asLong); }
+
+  /** The number of entries left out of <code>lines</code>, <code>rows</code> or <code>items</code>. May be null. */
+  public Long omitted() { return read("omitted", JsonNode::asLong); }
+
+  /** The row's quantity on hand. May be null. */
+  public Long onHand() { return read("onHand", JsonNode::asLong); }
+
+  /** The open units of the order, block or transfer. May be null. */
+  public Long openQty() { return read("openQty", JsonNode::asLong); }
+
+  /** The order that the hold belongs to. May be null. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** The caller's rate limit, in requests per second. May be null. */
+  public Long perSecond() { return read("perSecond", JsonNode::asLong); }
+
+  /** The number of commands waiting on the overloaded node. May be null. */
+  public Long queued() { return read("queued", JsonNode::asLong); }
+
+  /** The transfer's units that have arrived. May be null. */
+  public Long received() { return read("received", JsonNode::asLong); }
+
+  /** The archived records that a change of settings would delete. May be null. */
+  public Long records() { return read("records", JsonNode::asLong); }
+
+  /** The transfer's units that are still in transit. May be null. */
+  public Long remaining() { return read("remaining", JsonNode::asLong); }
+
+  /** The amount that can still be refunded, in minor units of <code>currency</code>. May be null. */
+  public Long remainingMinor() { return read("remainingMinor", JsonNode::asLong); }
+
+  /** The row's reserved quantity. May be null. */
+  public Long reserved() { return read("reserved", JsonNode::asLong); }
+
+  /** Whether the same request may succeed later. */
+  public boolean retryable() { return at("retryable").asBoolean(false); }
+
+  /** The role that the caller lacks. May be null. */
+  public String role() { return read("role", JsonNode::asText); }
+
+  /** The row that is not empty, or whose total would be out of range. May be null. */
+  public RowRef row() { return read("row", RowRef::new); }
+
+  /** The rows that are unknown, retired or already exist. */
+  public List<RowRef> rows() { return readList("rows", RowRef::new); }
+
+  /** The sequence number of the sync service's view. May be null. */
+  public Long seq() { return read("seq", JsonNode::asLong); }
+
+  /** The setting that is out of range. May be null. */
+  public String setting() { return read("setting", JsonNode::asText); }
+
+  /** The status of the hold, order, payment, transfer or stocktake. May be null. */
+  public String state() { return read("state", JsonNode::asText); }
+
+  /** The HTTP status. */
+  public long status() { return at("status").asLong(); }
+
+  /** The store that is silent, or that the caller has no access to. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The highest supported model version. May be null. */
+  public Long supported() { return read("supported", JsonNode::asLong); }
+
+  /** The tally that is invalid. May be null. */
+  public String tallyId() { return read("tallyId", JsonNode::asText); }
+
+  /** A short human-readable summary of the code. */
+  public String title() { return read("title", JsonNode::asText); }
+
+  /** The problem type: <code>urn:holdfast:problem:</code> followed by the code. */
+  public String type() { return read("type", JsonNode::asText); }
+
+  /** How long store events are deduplicated. May be null. */
+  public Long windowMs() { return read("windowMs", JsonNode::asLong); }
+}

@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A store that has picked all of its open units of an order. */
+public final class ReadyStore extends JsonModel {
+  public ReadyStore(JsonNode json) { super(json); }
+
+  /** Since when, in RFC 3339. */
+  public String readyAt() { return read("readyAt", JsonNode::asText); }
+
+  /** The store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

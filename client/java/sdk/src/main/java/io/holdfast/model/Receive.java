@@ -1,0 +1,60 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Records a receipt of goods. */
+public final class Receive extends JsonModel {
+  public Receive(JsonNode json) { super(json); }
+
+  /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires
+   * <code>occurredAt</code>. May be null. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** <code>DELIVERY</code> (the default) or <code>RETURN</code>. May be null. */
+  public String kind() { return read("kind", JsonNode::asText); }
+
+  /** When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  /** The quantity received. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  public enum Kind { DELIVERY, RETURN }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires
+     * <code>occurredAt</code>. */
+    public Builder eventId(String value) { set("eventId", value, true); return this; }
+
+    /** <code>DELIVERY</code> (the default) or <code>RETURN</code>. */
+    public Builder kind(Kind value) { set("kind", value, false); return this; }
+
+    /** When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** The quantity received. */
+    public Builder qty(long value) { set("qty", value, false); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** An external reference, such as a document number. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    public Receive build() { return new Receive(finish("Receive", "qty")); }
+  }
+}

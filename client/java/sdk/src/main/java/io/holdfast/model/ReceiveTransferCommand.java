@@ -1,0 +1,61 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Records the receipt of a transfer at its destination. */
+public final class ReceiveTransferCommand extends JsonModel implements BatchCommand {
+  public ReceiveTransferCommand(JsonNode json) { super(json); }
+
+  /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+  public boolean allowExcess() { return at("allowExcess").asBoolean(false); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this many units are in transit. May be null. */
+  public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** When the goods arrived, in RFC 3339. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The quantity received. Defaults to everything still in transit. May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
+
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "receiveTransfer", false); }
+
+    /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
+    public Builder allowExcess(boolean value) { set("allowExcess", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this many units are in transit. */
+    public Builder ifOpenQty(long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this many units are in transit. */
+    public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** When the goods arrived, in RFC 3339. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** The quantity received. Defaults to everything still in transit. */
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    /** The quantity received. Defaults to everything still in transit. */
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    public Builder transferId(String value) { set("transferId", value, false); return this; }
+
+    public ReceiveTransferCommand build() { return new ReceiveTransferCommand(finish("ReceiveTransferCommand", "op", "transferId")); }
+  }
+}

@@ -1,0 +1,40 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** Releases a hold's line. The store and item are in the path. */
+public final class Release extends JsonModel {
+  public Release(JsonNode json) { super(json); }
+
+  /** The hold to release. */
+  public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** The quantity to release. If absent, the whole hold is released. May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The hold to release. */
+    public Builder holdId(String value) { set("holdId", value, false); return this; }
+
+    /** The quantity to release. If absent, the whole hold is released. */
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    /** The quantity to release. If absent, the whole hold is released. */
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    public Release build() { return new Release(finish("Release", "holdId")); }
+  }
+}

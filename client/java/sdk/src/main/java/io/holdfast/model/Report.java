@@ -1,0 +1,39 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** Promises, counts and losses over a range of days. */
+public final class Report extends JsonModel {
+  public Report(JsonNode json) { super(json); }
+
+  /** Whether the node has read its whole ledger. If not, the figures are partial: repeat the request. */
+  public boolean complete() { return at("complete").asBoolean(false); }
+
+  /** Every day of the range. */
+  public List<ReportDay> days() { return readList("days", ReportDay::new); }
+
+  /** The first day, in UTC, such as <code>2026-11-24</code>. */
+  public String from() { return read("from", JsonNode::asText); }
+
+  /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond <code>from</code>. Earlier figures may be
+   * missing. May be null. */
+  public String ledgerStartsAt() { return read("ledgerStartsAt", JsonNode::asText); }
+
+  /** The lost units by reason, largest first. */
+  public List<ReportLoss> losses() { return readList("losses", ReportLoss::new); }
+
+  /** The stores that have any figure, by id. */
+  public List<ReportStore> stores() { return readList("stores", ReportStore::new); }
+
+  /** The last day. */
+  public String to() { return read("to", JsonNode::asText); }
+
+  /** The sums over all days and stores. */
+  public ReportFigures total() { return read("total", ReportFigures::new); }
+
+  /** The ledger records that the node has yet to read. */
+  public long unreadRecords() { return at("unreadRecords").asLong(); }
+}

@@ -1,0 +1,34 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order. */
+public final class ReportFigures extends JsonModel {
+  public ReportFigures(JsonNode json) { super(json); }
+
+  /** The lines of which units were cancelled or substituted for lack of goods. */
+  public long broken() { return at("broken").asLong(); }
+
+  /** The counts of rows. */
+  public long counts() { return at("counts").asLong(); }
+
+  /** The counts that agreed with the records. */
+  public long exactCounts() { return at("exactCounts").asLong(); }
+
+  /** The units that counts found beyond the records. */
+  public long foundUnits() { return at("foundUnits").asLong(); }
+
+  /** The lines that were fulfilled without a shortage. */
+  public long kept() { return at("kept").asLong(); }
+
+  /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
+  public long lostUnits() { return at("lostUnits").asLong(); }
+
+  /** The lines that went to another store for lack of goods. They are kept or broken there. */
+  public long moved() { return at("moved").asLong(); }
+
+  /** The part of <code>broken</code> for which the buyer got another item. */
+  public long substituted() { return at("substituted").asLong(); }
+}

@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The units that were lost for one reason. */
+public final class ReportLoss extends JsonModel {
+  public ReportLoss(JsonNode json) { super(json); }
+
+  /** The reason as it was entered, or <code>missing at a count</code>, <code>lost in transit</code> or <code>other</code>. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The units. */
+  public long units() { return at("units").asLong(); }
+}

@@ -1,0 +1,36 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class ReportQuery extends JsonModel {
+  public ReportQuery(JsonNode json) { super(json); }
+
+  /** Only this store. Defaults to all of the caller's stores. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before <code>to</code>. May be null. */
+  public String from() { return read("from", JsonNode::asText); }
+
+  /** The last day. Defaults to today, in UTC. May be null. */
+  public String to() { return read("to", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only this store. Defaults to all of the caller's stores. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before <code>to</code>. */
+    public Builder from(String value) { set("from", value, false); return this; }
+
+    /** The last day. Defaults to today, in UTC. */
+    public Builder to(String value) { set("to", value, false); return this; }
+
+    public ReportQuery build() { return new ReportQuery(finish("ReportQuery")); }
+  }
+}

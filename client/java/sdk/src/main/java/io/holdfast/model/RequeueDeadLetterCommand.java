@@ -1,0 +1,30 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+/** The empty body of a request without parameters, such as retiring a row. */
+public final class RequeueDeadLetterCommand extends JsonModel implements BatchCommand {
+  public RequeueDeadLetterCommand(JsonNode json) { super(json); }
+
+  public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "requeueDeadLetter", false); }
+
+    public Builder deadLetterId(String value) { set("deadLetterId", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    public RequeueDeadLetterCommand build() { return new RequeueDeadLetterCommand(finish("RequeueDeadLetterCommand", "op", "deadLetterId")); }
+  }
+}

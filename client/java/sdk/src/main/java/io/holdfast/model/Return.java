@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** Units of an order that came back together. */
+public final class Return extends JsonModel {
+  public Return(JsonNode json) { super(json); }
+
+  /** The <code>holdId</code> of the block that has the units, if they came back blocked. May be null. */
+  public String blockId() { return read("blockId", JsonNode::asText); }
+
+  /** The returned units, each under the store that it left from. A reversal removes its lines. */
+  public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
+
+  /** The caller's id for the return. */
+  public String returnId() { return read("returnId", JsonNode::asText); }
+
+  /** The sequence number of the order event that recorded it. */
+  public long seq() { return at("seq").asLong(); }
+
+  /** The store that received the units, if the request named one. May be null. */
+  public String toStoreId() { return read("toStoreId", JsonNode::asText); }
+}

@@ -1,0 +1,92 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** The stock of one item in one store. */
+public final class Row extends JsonModel {
+  public Row(JsonNode json) { super(json); }
+
+  /** The sum of all adjustments. */
+  public long adjusted() { return at("adjusted").asLong(); }
+
+  /** The units on hand minus the units reserved. */
+  public long available() { return at("available").asLong(); }
+
+  /** The units that may be sold beyond the stock on hand. */
+  public long backorderLimit() { return at("backorderLimit").asLong(); }
+
+  /** The part of <code>reserved</code> that is blocked. */
+  public long blocked() { return at("blocked").asLong(); }
+
+  /** The part of <code>reserved</code> that paid orders have yet to fulfil. */
+  public long committed() { return at("committed").asLong(); }
+
+  /** The sum of all corrections made by stock counts. */
+  public long counted() { return at("counted").asLong(); }
+
+  /** The quantity in transit to the row, from other stores and from suppliers. */
+  public long incoming() { return at("incoming").asLong(); }
+
+  /** In <code>GET /snapshot</code> only, from model version 5 on: the transfers that make up <code>incoming</code>. */
+  public List<IncomingTransfer> incomingTransfers() { return readList("incomingTransfers", IncomingTransfer::new); }
+
+  /** The item that this row counts. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The sequence number of the row's last movement. */
+  public long lastSeq() { return at("lastSeq").asLong(); }
+
+  /** The sellable quantity at or below which the row is low on stock, if one is set. May be null. */
+  public Long lowStockAt() { return read("lowStockAt", JsonNode::asLong); }
+
+  /** The units physically present according to the records. Negative when goods are owed. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** The quantity on hand when the row was created. */
+  public long opening() { return at("opening").asLong(); }
+
+  /** Whether more is reserved or sold than the stock, the backorder limit and <code>preordered</code> cover. */
+  public boolean oversold() { return at("oversold").asBoolean(false); }
+
+  /** The part of <code>safetyStock</code> that planning has added to what was set directly. Absent if it is 0. May be null. */
+  public Long plannedBuffer() { return read("plannedBuffer", JsonNode::asLong); }
+
+  /** The promised units that rest on dated deliveries. Absent if there are none. May be null. */
+  public Long preordered() { return read("preordered", JsonNode::asLong); }
+
+  /** The total received from deliveries and returns. */
+  public long received() { return at("received").asLong(); }
+
+  /** The units reserved by open holds. */
+  public long reserved() { return at("reserved").asLong(); }
+
+  /** Whether the row is retired. A retired row accepts no new holds. */
+  public boolean retired() { return at("retired").asBoolean(false); }
+
+  /** The units that holds can never reserve. */
+  public long safetyStock() { return at("safetyStock").asLong(); }
+
+  /** The units that a new hold could reserve now. It is 0 for a retired row. */
+  public long sellable() { return at("sellable").asLong(); }
+
+  /** <code>SHELF</code> if signals and the low-stock list leave out the backorder limit. Absent otherwise. May be null. */
+  public String signalBasis() { return read("signalBasis", JsonNode::asText); }
+
+  /** The total units sold since the row was created. */
+  public long sold() { return at("sold").asLong(); }
+
+  /** The store that keeps this stock. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The total received from other stores. */
+  public long transferredIn() { return at("transferredIn").asLong(); }
+
+  /** The total shipped to other stores. */
+  public long transferredOut() { return at("transferredOut").asLong(); }
+
+  /** The row's version, which increases with every change. */
+  public long version() { return at("version").asLong(); }
+}

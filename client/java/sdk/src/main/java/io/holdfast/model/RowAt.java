@@ -1,0 +1,34 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A row as of a past sequence number. */
+public final class RowAt extends JsonModel {
+  public RowAt(JsonNode json) { super(json); }
+
+  /** The requested sequence number. */
+  public long atSeq() { return at("atSeq").asLong(); }
+
+  /** The units on hand minus the units reserved, as of <code>atSeq</code>. */
+  public long available() { return at("available").asLong(); }
+
+  /** The item that the row counts. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The sequence number of the row's last movement at that point. */
+  public long lastSeq() { return at("lastSeq").asLong(); }
+
+  /** The quantity physically present. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** The quantity reserved by holds. */
+  public long reserved() { return at("reserved").asLong(); }
+
+  /** The store that the row belongs to. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The row's version as of <code>atSeq</code>. It increases with every change. */
+  public long version() { return at("version").asLong(); }
+}

@@ -1,0 +1,64 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A stock row in the view. */
+public final class RowBody extends JsonModel {
+  public RowBody(JsonNode json) { super(json); }
+
+  /** Units on hand minus units reserved. May be negative. */
+  public long available() { return at("available").asLong(); }
+
+  /** Units that may be sold beyond the stock on hand. */
+  public long backorderLimit() { return at("backorderLimit").asLong(); }
+
+  /** The part of <code>reserved</code> that is blocked. */
+  public long blocked() { return at("blocked").asLong(); }
+
+  /** The part of <code>reserved</code> that paid orders have yet to fulfil. */
+  public long committed() { return at("committed").asLong(); }
+
+  /** Units in transit to the row, from other stores and from suppliers. Always 0 below model version 5. */
+  public long incoming() { return at("incoming").asLong(); }
+
+  /** The ID of the item whose stock this row tracks. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The sequence number of the row's last movement. Of two copies of a row, the one with the higher number is newer. */
+  public long lastSeq() { return at("lastSeq").asLong(); }
+
+  /** The sellable quantity at or below which the row is low on stock. Absent if the row has no such level. May be null. */
+  public Long lowStockAt() { return read("lowStockAt", JsonNode::asLong); }
+
+  /** Units physically in the store, according to the recorded movements. Negative when goods are owed. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** Whether reservations and sales exceed the stock, the backorder limit and <code>preordered</code> together. */
+  public boolean oversold() { return at("oversold").asBoolean(false); }
+
+  /** The promised units that rest on dated deliveries. Absent if there are none. May be null. */
+  public Long preordered() { return read("preordered", JsonNode::asLong); }
+
+  /** Units reserved by holds. */
+  public long reserved() { return at("reserved").asLong(); }
+
+  /** Whether the row is retired and accepts no new holds. */
+  public boolean retired() { return at("retired").asBoolean(false); }
+
+  /** Units kept back as a buffer, which holds may not reserve. */
+  public long safetyStock() { return at("safetyStock").asLong(); }
+
+  /** Units that a new hold could reserve. Always 0 for a retired row. */
+  public long sellable() { return at("sellable").asLong(); }
+
+  /** <code>SHELF</code> if signals and the low-stock list leave out the backorder limit. Absent otherwise. May be null. */
+  public String signalBasis() { return read("signalBasis", JsonNode::asText); }
+
+  /** The ID of the store that holds this stock. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The row's version number, which increases whenever the row changes. */
+  public long version() { return at("version").asLong(); }
+}

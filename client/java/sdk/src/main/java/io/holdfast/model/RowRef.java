@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** Identifies a stock row. */
+public final class RowRef extends JsonModel {
+  public RowRef(JsonNode json) { super(json); }
+
+  /** The row's item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The row's store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,48 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class RowsOfStoreQuery extends JsonModel {
+  public RowsOfStoreQuery(JsonNode json) { super(json); }
+
+  /** Only items whose id starts with this text. May be null. */
+  public String prefix() { return read("prefix", JsonNode::asText); }
+
+  /** Only rows at or below their <code>lowStockAt</code>. */
+  public boolean lowStock() { return at("lowStock").asBoolean(false); }
+
+  /** Only rows that have promised more than they can supply. */
+  public boolean oversold() { return at("oversold").asBoolean(false); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only items whose id starts with this text. */
+    public Builder prefix(String value) { set("prefix", value, false); return this; }
+
+    /** Only rows at or below their <code>lowStockAt</code>. */
+    public Builder lowStock(boolean value) { set("lowStock", value, false); return this; }
+
+    /** Only rows that have promised more than they can supply. */
+    public Builder oversold(boolean value) { set("oversold", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public RowsOfStoreQuery build() { return new RowsOfStoreQuery(finish("RowsOfStoreQuery")); }
+  }
+}

@@ -1,0 +1,67 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Records a sale that has already happened. */
+public final class SaleCommand extends JsonModel implements BatchCommand {
+  public SaleCommand(JsonNode json) { super(json); }
+
+  /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires
+   * <code>occurredAt</code>. May be null. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The quantity sold. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** A free-text note, such as why or where the sale happened. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** An external reference, such as a document number. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "sale", false); }
+
+    /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires
+     * <code>occurredAt</code>. */
+    public Builder eventId(String value) { set("eventId", value, true); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
+    public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
+
+    /** The quantity sold. */
+    public Builder qty(long value) { set("qty", value, false); return this; }
+
+    /** A free-text note, such as why or where the sale happened. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** An external reference, such as a document number. */
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public SaleCommand build() { return new SaleCommand(finish("SaleCommand", "qty", "op", "storeId", "itemId")); }
+  }
+}

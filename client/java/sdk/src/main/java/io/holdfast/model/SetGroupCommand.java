@@ -1,0 +1,41 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+
+/** Creates or replaces a group. */
+public final class SetGroupCommand extends JsonModel implements BatchCommand {
+  public SetGroupCommand(JsonNode json) { super(json); }
+
+  public String groupId() { return read("groupId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The stores in order of preference. A repeated store keeps its first position. */
+  public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "setGroup", false); }
+
+    public Builder groupId(String value) { set("groupId", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The stores in order of preference. A repeated store keeps its first position. */
+    public Builder storeIds(List<String> value) { set("storeIds", value, false); return this; }
+
+    /** The stores in order of preference. A repeated store keeps its first position. */
+    public Builder storeIds(String... values) { return storeIds(Arrays.asList(values)); }
+
+    public SetGroupCommand build() { return new SetGroupCommand(finish("SetGroupCommand", "storeIds", "op", "groupId")); }
+  }
+}

@@ -1,0 +1,25 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The header of a snapshot. */
+public final class SnapshotHead extends JsonModel {
+  public SnapshotHead(JsonNode json) { super(json); }
+
+  /** The time of the snapshot in RFC 3339. */
+  public String at() { return read("at", JsonNode::asText); }
+
+  /** The cursor from which to follow the feed after this snapshot. */
+  public String cursor() { return read("cursor", JsonNode::asText); }
+
+  /** The epoch that the snapshot belongs to. */
+  public String epoch() { return read("epoch", JsonNode::asText); }
+
+  /** The sequence number of the last record that the snapshot reflects. */
+  public long seq() { return at("seq").asLong(); }
+
+  /** The store that the snapshot is limited to. Absent if it covers all stores. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,55 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A stocktake, without its lines. */
+public final class Stocktake extends JsonModel {
+  public Stocktake(JsonNode json) { super(json); }
+
+  /** The number of counts in the ledger, those of zeroed rows included. */
+  public long bookedItems() { return at("bookedItems").asLong(); }
+
+  /** The number of items that have such a tally. */
+  public long countedItems() { return at("countedItems").asLong(); }
+
+  /** When it was cancelled or its posting was complete, in RFC 3339. May be null. */
+  public String endedAt() { return read("endedAt", JsonNode::asText); }
+
+  /** The number of counts that could not be booked. */
+  public long failedItems() { return at("failedItems").asLong(); }
+
+  /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
+  public boolean linesRemoved() { return at("linesRemoved").asBoolean(false); }
+
+  /** When it was opened, in RFC 3339. */
+  public String openedAt() { return read("openedAt", JsonNode::asText); }
+
+  /** Who opened it. May be null. */
+  public String openedBy() { return read("openedBy", JsonNode::asText); }
+
+  /** The prefix of the items that it covers, if it has one. May be null. */
+  public String prefix() { return read("prefix", JsonNode::asText); }
+
+  /** Its label. May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The number of items that it covers, if it lists them. May be null. */
+  public Long scopeItems() { return read("scopeItems", JsonNode::asLong); }
+
+  /** Its progress. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** Its id. */
+  public String stocktakeId() { return read("stocktakeId", JsonNode::asText); }
+
+  /** The store that is counted. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The number of tallies that are not withdrawn. */
+  public long tallies() { return at("tallies").asLong(); }
+
+  /** What posting does with uncounted rows. Absent before it is posted. May be null. */
+  public String uncounted() { return read("uncounted", JsonNode::asText); }
+}

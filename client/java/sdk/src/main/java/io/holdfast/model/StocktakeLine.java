@@ -1,0 +1,45 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** One item of a stocktake. */
+public final class StocktakeLine extends JsonModel {
+  public StocktakeLine(JsonNode json) { super(json); }
+
+  /** The sum of its tallies, or null if it has none. May be null. */
+  public Long counted() { return read("counted", JsonNode::asLong); }
+
+  /** When its count occurs, in RFC 3339. Absent if it has no tally. May be null. */
+  public String countedAt() { return read("countedAt", JsonNode::asText); }
+
+  /** What the books had at the time of the count. Absent if the count is superseded or has failed. May be null. */
+  public Long expected() { return read("expected", JsonNode::asLong); }
+
+  /** The item. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice. */
+  public long moved() { return at("moved").asLong(); }
+
+  /** Its name in the catalog. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The units on hand now. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** What posting did. Before that, it is present only if posting would not book the count. May be null. */
+  public String result() { return read("result", JsonNode::asText); }
+
+  /** The sequence number of the booked count. May be null. */
+  public Long seq() { return read("seq", JsonNode::asLong); }
+
+  /** Its tallies that are not withdrawn, oldest first. */
+  public List<Tally> tallies() { return readList("tallies", Tally::new); }
+
+  /** What posting adds or has added to the units on hand. For an uncounted row, it is what <code>ZERO</code> does. May be
+   * null. */
+  public Long variance() { return read("variance", JsonNode::asLong); }
+}

@@ -1,0 +1,42 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class StocktakeLinesQuery extends JsonModel {
+  public StocktakeLinesQuery(JsonNode json) { super(json); }
+
+  /** Only these lines. May be null. */
+  public String filter() { return read("filter", JsonNode::asText); }
+
+  /** Only the line of this item. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only these lines. */
+    public Builder filter(String value) { set("filter", value, false); return this; }
+
+    /** Only the line of this item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public StocktakeLinesQuery build() { return new StocktakeLinesQuery(finish("StocktakeLinesQuery")); }
+  }
+}

@@ -1,0 +1,44 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class StocktakesQuery extends JsonModel {
+  public StocktakesQuery(JsonNode json) { super(json); }
+
+  /** Only those of this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Filter by status. May be null. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public String after() { return read("after", JsonNode::asText); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public enum Status { OPEN, POSTING, POSTED, CANCELLED }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only those of this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Filter by status. */
+    public Builder status(Status value) { set("status", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(String value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public StocktakesQuery build() { return new StocktakesQuery(finish("StocktakesQuery")); }
+  }
+}

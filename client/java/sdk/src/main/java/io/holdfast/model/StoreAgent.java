@@ -1,0 +1,16 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** A process that has sent heartbeats for a store. */
+public final class StoreAgent extends JsonModel {
+  public StoreAgent(JsonNode json) { super(json); }
+
+  /** The id in its heartbeats. */
+  public String agentId() { return read("agentId", JsonNode::asText); }
+
+  /** When its last heartbeat arrived, in RFC 3339. */
+  public String lastHeartbeatAt() { return read("lastHeartbeatAt", JsonNode::asText); }
+}

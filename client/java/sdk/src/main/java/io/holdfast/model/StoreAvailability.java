@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** The availability of an item in one store. */
+public final class StoreAvailability extends JsonModel {
+  public StoreAvailability(JsonNode json) { super(json); }
+
+  /** The quantities in transit to the store, earliest first and the undated one last. Absent if there are none. */
+  public List<DatedQuantity> incoming() { return readList("incoming", DatedQuantity::new); }
+
+  /** The quantity that is physically present according to the books. */
+  public long onHand() { return at("onHand").asLong(); }
+
+  /** The quantity that a new hold could reserve. It is negative if the row is overcommitted. */
+  public long sellable() { return at("sellable").asLong(); }
+
+  /** Whether the store's events are overdue, so that it may have less. Absent if not. */
+  public boolean silent() { return at("silent").asBoolean(false); }
+
+  /** The store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

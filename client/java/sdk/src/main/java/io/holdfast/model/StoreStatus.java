@@ -1,0 +1,47 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** What the cluster knows from a store's heartbeats. */
+public final class StoreStatus extends JsonModel {
+  public StoreStatus(JsonNode json) { super(json); }
+
+  /** The last four processes that sent heartbeats, oldest first. Absent if there are none. */
+  public List<StoreAgent> agents() { return readList("agents", StoreAgent::new); }
+
+  /** The number of undelivered events in its last heartbeat. Absent unless it is monitored. May be null. */
+  public Long backlog() { return read("backlog", JsonNode::asLong); }
+
+  /** In <code>GET /stores/{storeId}</code> only: the state of the cluster at the time of the read. May be null. */
+  public ClusterPosition cluster() { return read("cluster", ClusterPosition::new); }
+
+  /** The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored. May be null. */
+  public String completeThrough() { return read("completeThrough", JsonNode::asText); }
+
+  /** Whether the heartbeats of several agents alternate. */
+  public boolean duplicateAgents() { return at("duplicateAgents").asBoolean(false); }
+
+  /** When its last heartbeat arrived, in RFC 3339. Absent unless it is monitored. May be null. */
+  public String lastHeartbeatAt() { return read("lastHeartbeatAt", JsonNode::asText); }
+
+  /** Whether the store sends heartbeats. One that does not is never silent. */
+  public boolean monitored() { return at("monitored").asBoolean(false); }
+
+  /** The last ten silences that are over, oldest first. Absent if there are none. */
+  public List<Silence> silences() { return readList("silences", Silence::new); }
+
+  /** Whether the store's events are overdue, so that it may have less stock than the cluster believes. */
+  public boolean silent() { return at("silent").asBoolean(false); }
+
+  /** The limit in its last heartbeat. Absent unless it is monitored. May be null. */
+  public Long silentAfterSeconds() { return read("silentAfterSeconds", JsonNode::asLong); }
+
+  /** When the store became silent, in RFC 3339. Absent while it is live. May be null. */
+  public String silentSince() { return read("silentSince", JsonNode::asText); }
+
+  /** The store. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+}

@@ -1,0 +1,29 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** A webhook subscription, which has one store's movements posted to a URL. */
+public final class Subscription extends JsonModel {
+  public Subscription(JsonNode json) { super(json); }
+
+  /** A human-readable description. May be null. */
+  public String description() { return read("description", JsonNode::asText); }
+
+  /** The webhook signing secrets, current one first. Present only if the request asked for them. */
+  public List<String> secrets() { return readList("secrets", JsonNode::asText); }
+
+  /** If present, only movements with one of these signals are sent. */
+  public List<String> signals() { return readList("signals", JsonNode::asText); }
+
+  /** The store whose movements are sent. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The id that identifies this subscription in request paths. */
+  public String subscriptionId() { return read("subscriptionId", JsonNode::asText); }
+
+  /** The URL that webhooks are posted to. */
+  public String url() { return read("url", JsonNode::asText); }
+}

@@ -1,0 +1,42 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+
+public final class SubscriptionsQuery extends JsonModel {
+  public SubscriptionsQuery(JsonNode json) { super(json); }
+
+  /** Filter by store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** Includes the signing secrets. */
+  public boolean secrets() { return at("secrets").asBoolean(false); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Filter by store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** Includes the signing secrets. */
+    public Builder secrets(boolean value) { set("secrets", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public SubscriptionsQuery build() { return new SubscriptionsQuery(finish("SubscriptionsQuery")); }
+  }
+}

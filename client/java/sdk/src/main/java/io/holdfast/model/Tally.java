@@ -1,0 +1,28 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+
+/** The units of an item that were found in one place. */
+public final class Tally extends JsonModel {
+  public Tally(JsonNode json) { super(json); }
+
+  /** Who sent it. May be null. */
+  public String by() { return read("by", JsonNode::asText); }
+
+  /** When they were counted, in RFC 3339. */
+  public String occurredAt() { return read("occurredAt", JsonNode::asText); }
+
+  /** Where they were found. May be null. */
+  public String place() { return read("place", JsonNode::asText); }
+
+  /** The units. */
+  public long qty() { return at("qty").asLong(); }
+
+  /** The caller's revision. */
+  public long revision() { return at("revision").asLong(); }
+
+  /** The caller's id. */
+  public String tallyId() { return read("tallyId", JsonNode::asText); }
+}

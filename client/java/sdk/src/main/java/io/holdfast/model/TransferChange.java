@@ -1,0 +1,26 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+/** Changes an open transfer or delivery. */
+public final class TransferChange extends JsonModel {
+  public TransferChange(JsonNode json) { super(json); }
+
+  /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
+  public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
+    public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
+
+    public TransferChange build() { return new TransferChange(finish("TransferChange", "expectedAt")); }
+  }
+}

@@ -1,0 +1,82 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+
+public final class TransfersQuery extends JsonModel {
+  public TransfersQuery(JsonNode json) { super(json); }
+
+  /** Only transfers from or to this store. May be null. */
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Only transfers from this store. May be null. */
+  public String fromStoreId() { return read("fromStoreId", JsonNode::asText); }
+
+  /** Only transfers to this store. May be null. */
+  public String toStoreId() { return read("toStoreId", JsonNode::asText); }
+
+  /** Filter by item. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** Filter by status. May be null. */
+  public String status() { return read("status", JsonNode::asText); }
+
+  /** Only transfers created with exactly this reference. A page can then be short and still have a <code>next</code>. May be
+   * null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Only transfers that are expected before this time. May be null. */
+  public Instant expectedBefore() { return read("expectedBefore", node -> Instant.parse(node.asText())); }
+
+  /** Whether each transfer shows its <code>reference</code>, which costs a read of the ledger. */
+  public boolean withReference() { return at("withReference").asBoolean(false); }
+
+  /** The <code>next</code> value of the previous page. May be null. */
+  public Long after() { return read("after", JsonNode::asLong); }
+
+  /** The maximum page size. Defaults to 100. May be null. */
+  public Long limit() { return read("limit", JsonNode::asLong); }
+
+  public enum Status { SHIPPED, RECEIVED, CANCELLED }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Only transfers from or to this store. */
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** Only transfers from this store. */
+    public Builder fromStoreId(String value) { set("fromStoreId", value, false); return this; }
+
+    /** Only transfers to this store. */
+    public Builder toStoreId(String value) { set("toStoreId", value, false); return this; }
+
+    /** Filter by item. */
+    public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** Filter by status. */
+    public Builder status(Status value) { set("status", value, false); return this; }
+
+    /** Only transfers created with exactly this reference. A page can then be short and still have a <code>next</code>. */
+    public Builder reference(String value) { set("reference", value, false); return this; }
+
+    /** Only transfers that are expected before this time. */
+    public Builder expectedBefore(Instant value) { set("expectedBefore", value, false); return this; }
+
+    /** Whether each transfer shows its <code>reference</code>, which costs a read of the ledger. */
+    public Builder withReference(boolean value) { set("withReference", value, false); return this; }
+
+    /** The <code>next</code> value of the previous page. */
+    public Builder after(long value) { set("after", value, false); return this; }
+
+    /** The maximum page size. Defaults to 100. */
+    public Builder limit(long value) { set("limit", value, false); return this; }
+
+    public TransfersQuery build() { return new TransfersQuery(finish("TransfersQuery")); }
+  }
+}

@@ -1,0 +1,23 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import java.util.List;
+
+/** The caller's authenticated identity. */
+public final class WhoAmI extends JsonModel {
+  public WhoAmI(JsonNode json) { super(json); }
+
+  /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. May be null. */
+  public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }
+
+  /** The caller's name, or null if authentication is disabled. May be null. */
+  public String name() { return read("name", JsonNode::asText); }
+
+  /** The caller's roles. */
+  public List<String> roles() { return readList("roles", JsonNode::asText); }
+
+  /** The stores that the caller is restricted to, or null for all stores. */
+  public List<String> stores() { return readList("stores", JsonNode::asText); }
+}
