@@ -1,4 +1,6 @@
 // The retry loop: it follows redirects, fails over and backs off until a call succeeds, is refused or times out.
+import { platform } from "#platform";
+import { Credentials } from "./credentials.js";
 import { Discovery } from "./discovery.js";
 import {
   AbortError,
@@ -10,6 +12,7 @@ import {
   refusal,
 } from "./errors.js";
 import type { Problem } from "./generated.js";
+import { type Copy, type Hedged, Hedger } from "./hedging.js";
 import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
 import { type ApiResponse, type Attempt, type Failure, classify } from "./response.js";
@@ -19,6 +22,9 @@ import { Transport, transportFailure } from "./transport.js";
 
 /** Redirects that are followed without a delay. Nodes that disagree about the leader could cause a tight loop. */
 const MAX_REDIRECTS = 3;
+
+/** After this many contested refusals, the hedging delay doubles with each, so that a slow refusal ends up alone. */
+const PROMPT_RECHECKS = 4;
 
 /** The cap on `Retry-After`, so that a response cannot put a client to sleep for hours. */
 export const MAX_RETRY_AFTER_MS = 5_000;
@@ -34,7 +40,8 @@ export interface Call {
 }
 
 export class Cluster {
-  readonly #callTimeoutMs: number;
+  readonly #config: Config;
+  readonly #hedger = new Hedger();
   readonly #inFlight: Semaphore;
   readonly closed = new Lifetime();
   readonly attemptTimeoutMs: number;
@@ -43,7 +50,7 @@ export class Cluster {
   readonly discovery: Discovery;
 
   constructor(config: Config) {
-    this.#callTimeoutMs = config.callTimeoutMs;
+    this.#config = config;
     this.#inFlight = new Semaphore(config.maxConcurrentRequests);
     this.attemptTimeoutMs = config.attemptTimeoutMs;
     this.nodes = new Nodes(config.seeds);
@@ -52,7 +59,35 @@ export class Cluster {
   }
 
   timeoutOf(options: CallOptions): number {
-    return checkTimeout("timeoutMs", options.timeoutMs ?? this.#callTimeoutMs);
+    return checkTimeout("timeoutMs", options.timeoutMs ?? this.#config.callTimeoutMs);
+  }
+
+  newCredentials(): Credentials {
+    return new Credentials(this.#config);
+  }
+
+  /** Whether probes cannot tell if a request is waiting for a paused node. */
+  get #needsHedging(): boolean {
+    return !platform.isLongLived || this.nodes.areHidden;
+  }
+
+  /** Sends a request that is safe to repeat to `node`. If it stalls and probes cannot help, copies go to other nodes. */
+  async hedge<Outcome extends { kind: string }>(
+    node: string,
+    send: (node: string, copy: Copy) => Promise<Outcome | Failure>,
+    timeoutMs: number,
+    signal: AbortSignal,
+    slowdown = 1,
+  ): Promise<Hedged<Outcome>> {
+    if (!this.#needsHedging) {
+      return { outcome: await send(node, { isFirst: true, newConnection: false, signal }), isContested: false };
+    }
+    const sendCopy = (copy: Copy) => {
+      if (copy.isFirst) return send(node, copy);
+      this.nodes.failed(node);
+      return send(this.nodes.next(node), copy);
+    };
+    return this.#hedger.race<Outcome>(sendCopy, timeoutMs, signal, slowdown);
   }
 
   async call(call: Call, options: CallOptions): Promise<ApiResponse<unknown>> {
@@ -88,6 +123,8 @@ export class Cluster {
     let redirects = 0;
     // Set once redirects go in a circle, as they do when a port mapping hides the leader behind another node.
     let mustForward = false;
+    let rechecks = 0;
+    const credentials = this.newCredentials();
 
     for (;;) {
       await this.discovery.bootstrap(signal, backoff.remainingMs);
@@ -95,25 +132,41 @@ export class Cluster {
       const { misconfiguration } = this.nodes;
       if (misconfiguration !== undefined) throw fail(new UnavailableError(misconfiguration));
       if (!(await this.#inFlight.acquire(signal, backoff.remainingMs))) break;
-      if (signal.aborted || backoff.remainingMs < 1) {
+      let sent;
+      try {
+        if (signal.aborted || backoff.remainingMs < 1) break;
+        const timeoutMs = (): number => Math.min(backoff.remainingMs, this.attemptTimeoutMs);
+        const authorized = { ...headers, ...(await credentials.headers(timeoutMs(), signal)) };
+        if (signal.aborted || backoff.remainingMs < 1) break;
+        const slowdown = 2 ** Math.max(0, rechecks - PROMPT_RECHECKS);
+        sent = await this.#send(call, authorized, { timeoutMs: timeoutMs(), mustForward, slowdown }, signal);
+      } catch (error) {
+        // Only the token provider fails with an exception.
+        const mayRetry = error instanceof UnavailableError && (await backoff.wait(signal));
+        if (signal.aborted) break;
+        if (!mayRetry) throw fail(error as HoldfastError);
+        last = { kind: "not-applied", detail: "the token provider failed" };
+        continue;
+      } finally {
         this.#inFlight.release();
-        break;
       }
 
-      const { address, forwards } = this.nodes.target();
-      const target: Target = { address, forwards: forwards || mustForward };
-      const timeoutMs = Math.min(backoff.remainingMs, this.attemptTimeoutMs);
-      const attempt = await this.#attempt(target, call, headers, timeoutMs, signal).finally(() =>
-        this.#inFlight.release(),
-      );
+      const { address, outcome: attempt } = sent;
+      const isContested = sent.isContested && call.kind !== "read";
+      if (isContested) unknown = `${address}: a copy of the request got no response`;
       switch (attempt.kind) {
         case "done":
-          this.nodes.responded(address, attempt.leader);
           if (attempt.response.appliedSeq !== undefined) this.discovery.track();
           return attempt.response;
         case "refused":
-          throw isVerdict(attempt.problem) ? refusal(attempt.problem) : fail(refusal(attempt.problem));
+          if (credentials.refreshAfter(attempt.problem.status)) continue;
+          if (!isVerdict(attempt.problem)) throw fail(refusal(attempt.problem));
+          if (!isContested || call.idempotencyKey !== undefined) throw refusal(attempt.problem);
+          // No key has stored this refusal, so another copy may have succeeded since. All of them are closed now.
+          rechecks++;
+          continue;
         case "invalid":
+          if (credentials.refreshAfter(attempt.status)) continue;
           if (attempt.status < 400 && call.kind !== "read") unknown = attempt.detail;
           throw fail(new ProtocolError(attempt.detail, attempt.status));
         case "redirect":
@@ -142,13 +195,35 @@ export class Cluster {
     throw fail(new UnavailableError(last.detail, { problem, retryAfterMs: last.retryAfterMs }));
   }
 
+  /** Makes one attempt, with its hedged copies. They share a deadline. */
+  async #send(
+    call: Call,
+    headers: Record<string, string>,
+    { timeoutMs, mustForward, slowdown }: { timeoutMs: number; mustForward: boolean; slowdown: number },
+    signal: AbortSignal,
+  ): Promise<Hedged<Attempt> & { address: string }> {
+    const target = this.nodes.target();
+    const forwards = target.forwards || mustForward || this.#needsHedging;
+    const deadline = performance.now() + timeoutMs;
+    const send = (address: string, copy: Copy): Promise<Attempt> => {
+      const remainingMs = copy.isFirst ? timeoutMs : Math.max(1, deadline - performance.now());
+      return this.#attempt({ address, forwards }, call, headers, remainingMs, copy);
+    };
+    const { address } = target;
+    if (call.kind !== "non-idempotent") {
+      return { address, ...(await this.hedge(address, send, timeoutMs, signal, slowdown)) };
+    }
+    const outcome = await send(address, { isFirst: true, newConnection: false, signal });
+    return { address, outcome, isContested: false };
+  }
+
   /** Whenever an attempt is abandoned its connection is closed, which stops a node from applying it after the retry. */
   async #attempt(
     { address, forwards }: Target,
     call: Call,
     callHeaders: Record<string, string>,
     timeoutMs: number,
-    signal: AbortSignal,
+    { newConnection, signal }: Copy,
   ): Promise<Attempt> {
     const headers = { ...callHeaders };
     if (call.kind !== "read") {
@@ -158,13 +233,15 @@ export class Cluster {
     const scope = new Scope(signal).setTimeout(Math.ceil(timeoutMs), "the request timed out");
     // A paused or partitioned node would keep the request waiting for the whole timeout.
     const stopWatching =
-      call.kind === "non-idempotent"
+      call.kind === "non-idempotent" || this.#needsHedging
         ? undefined
         : this.discovery.watch(address, () => scope.abort(new Error("no response, and another node is the leader")));
     try {
-      const request = { method: call.method, path: call.path, body: call.body, headers };
+      const request = { method: call.method, path: call.path, body: call.body, headers, newConnection };
       const response = await this.transport.send(address, request, scope.signal);
-      return classify(address, response, await response.text());
+      const attempt = classify(address, response, await response.text());
+      if (attempt.kind === "done") this.nodes.responded(address, attempt.leader);
+      return attempt;
     } catch (error) {
       return this.noResponse(address, error, signal);
     } finally {

@@ -33,14 +33,25 @@ export class Discovery {
    * before the first request is sent, so its seed may die at any time, and a paused seed never receives it.
    */
   async bootstrap(signal: AbortSignal, timeoutMs: number): Promise<void> {
-    if (this.nodes.hasConnected || signal.aborted) return;
+    if (this.nodes.hasConnected || signal.aborted || !platform.isLongLived) return;
     const scope = new Scope(signal).setTimeout(Math.min(timeoutMs, this.probeTimeoutMs), "timed out");
     const done = whenAborted(scope.signal);
-    const probes = this.nodes.seeds.map(async (seed) => {
-      await this.probe(seed);
+    const finishAfter = async (probe: Promise<void>): Promise<void> => {
+      await probe;
       if (this.nodes.hasConnected) scope.abort();
-    });
+    };
+    const probes = this.nodes.seeds.map((seed) => finishAfter(this.probe(seed)));
+    // A load balancer may have given the first probe to a paused node.
+    const timer = setInterval(() => {
+      if (this.nodes.hasConnected) return scope.abort();
+      for (const seed of this.nodes.seeds) {
+        if (performance.now() - (this.#startedAt.get(seed) ?? 0) < STALL_THRESHOLD_MS) continue;
+        this.#startedAt.set(seed, performance.now());
+        void finishAfter(this.#send(seed));
+      }
+    }, STALL_CHECK_INTERVAL_MS);
     await Promise.race([done, Promise.all(probes)]);
+    clearInterval(timer);
     scope.dispose();
   }
 
@@ -90,11 +101,7 @@ export class Discovery {
   async #send(node: string): Promise<void> {
     const scope = new Scope(this.closed).setTimeout(this.probeTimeoutMs, "the probe timed out");
     try {
-      const response = await this.transport.send(
-        node,
-        { method: "GET", path: "/livez", anonymous: true },
-        scope.signal,
-      );
+      const response = await this.transport.send(node, { method: "GET", path: "/livez" }, scope.signal);
       const body = parseObject(await response.text());
       // A TLS port responds like this to plain HTTP. Failing here keeps the API key from being sent unencrypted.
       if (isProblem(body) && body.code === "malformed") return this.nodes.unreachable(node, `${node}: ${body.detail}`);

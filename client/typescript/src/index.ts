@@ -26,7 +26,7 @@ export {
 export type { Feed, FeedEvent, FeedOptions, FeedQuery, StockSignal } from "./feed.js";
 export type * from "./generated.js";
 export * from "./ids.js";
-export type { CallOptions, ClientOptions, ReadOptions, WriteOptions } from "./options.js";
+export type { CallOptions, ClientOptions, ReadOptions, TokenProvider, WriteOptions } from "./options.js";
 export type { Paginated } from "./pages.js";
 export type { ApiResponse } from "./response.js";
 export type { Snapshot, SnapshotQuery } from "./snapshot.js";

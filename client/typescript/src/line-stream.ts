@@ -3,7 +3,8 @@ import { type Cluster, MAX_RETRY_AFTER_MS } from "./cluster.js";
 import { parseObject } from "./encoding.js";
 import { AbortError, ProtocolError, UnavailableError, refusal } from "./errors.js";
 import type { Problem } from "./generated.js";
-import { classify } from "./response.js";
+import type { Copy } from "./hedging.js";
+import { type Attempt, classify } from "./response.js";
 import { type Backoff, Scope } from "./timing.js";
 import { transportFailure } from "./transport.js";
 
@@ -16,6 +17,8 @@ export interface StreamRequest {
   openTimeoutMs: number;
   idleTimeoutMs: number;
 }
+
+type Opening<Line> = Exclude<Attempt, { kind: "done" | "redirect" }> | { kind: "open"; stream: LineStream<Line> };
 
 /** Its methods throw `UnavailableError` if another node, or the same one later, may serve the stream. */
 export class LineStream<Line> {
@@ -36,22 +39,57 @@ export class LineStream<Line> {
   static async open<Line>(
     cluster: Cluster,
     node: string,
-    { path, headers, openTimeoutMs, idleTimeoutMs }: StreamRequest,
+    request: StreamRequest,
     signal: AbortSignal,
   ): Promise<LineStream<Line>> {
     const { misconfiguration } = cluster.nodes;
     if (misconfiguration !== undefined) throw new UnavailableError(misconfiguration);
-    const scope = new Scope(signal).setTimeout(openTimeoutMs, "the request timed out");
+    const credentials = cluster.newCredentials();
+    for (;;) {
+      const headers = { ...request.headers, ...(await credentials.headers(request.openTimeoutMs, signal)) };
+      const deadline = performance.now() + request.openTimeoutMs;
+      const send = (address: string, copy: Copy) => {
+        const openTimeoutMs = Math.max(1, deadline - performance.now());
+        return LineStream.#attempt<Line>(cluster, address, { ...request, headers, openTimeoutMs }, copy, signal);
+      };
+      const { outcome } = await cluster.hedge<Opening<Line>>(node, send, request.openTimeoutMs, signal);
+      switch (outcome.kind) {
+        case "open":
+          return outcome.stream;
+        case "refused":
+          if (credentials.refreshAfter(outcome.problem.status)) continue;
+          throw streamError(node, outcome.problem);
+        case "invalid":
+          if (credentials.refreshAfter(outcome.status)) continue;
+          throw new ProtocolError(outcome.detail, outcome.status);
+        case "unknown":
+        case "not-applied":
+          throw new UnavailableError(outcome.detail, outcome);
+      }
+    }
+  }
+
+  static async #attempt<Line>(
+    cluster: Cluster,
+    node: string,
+    { path, headers, openTimeoutMs, idleTimeoutMs }: StreamRequest,
+    copy: Copy,
+    signal: AbortSignal,
+  ): Promise<Opening<Line>> {
+    const { newConnection } = copy;
+    // The copy's signal stops following the caller's once the stream is open.
+    const scope = new Scope(signal, copy.signal).setTimeout(openTimeoutMs, "the request timed out");
     const stopWatching = watchHealth(cluster, node, scope);
     let attempt;
     try {
-      const request = { method: "GET", path, headers: { ...headers, accept: "application/x-ndjson" } };
+      const request = { method: "GET", path, headers: { ...headers, accept: "application/x-ndjson" }, newConnection };
       const response = await cluster.transport.send(node, request, scope.signal);
       if (response.body && response.status === 200 && response.headers.get("content-type")?.includes("ndjson")) {
         scope.clearTimeout();
         cluster.nodes.responded(node, undefined);
         cluster.discovery.track();
-        return new LineStream(cluster, node, response.body[Symbol.asyncIterator](), scope, idleTimeoutMs);
+        const chunks = response.body[Symbol.asyncIterator]();
+        return { kind: "open", stream: new LineStream(cluster, node, chunks, scope, idleTimeoutMs) };
       }
       attempt = classify(node, response, await response.text());
       if (attempt.kind === "done" || attempt.kind === "redirect") {
@@ -62,14 +100,12 @@ export class LineStream<Line> {
         } as const;
       }
     } catch (error) {
-      attempt = cluster.noResponse(node, error, signal);
+      attempt = cluster.noResponse(node, error, copy.signal);
     } finally {
       stopWatching();
     }
     scope.dispose();
-    if (attempt.kind === "refused") throw streamError(node, attempt.problem);
-    if (attempt.kind === "invalid") throw new ProtocolError(attempt.detail, attempt.status);
-    throw new UnavailableError(attempt.detail, attempt);
+    return attempt;
   }
 
   /** Returns the next line. Every stream announces its end in a line, so the end of the response is an error. */

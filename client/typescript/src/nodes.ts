@@ -78,6 +78,12 @@ export class Nodes {
       : undefined;
   }
 
+  /** Whether the cluster has several members, and none of them is reachable at its own address. */
+  get areHidden(): boolean {
+    const members = [...(this.#topology?.members.values() ?? [])];
+    return members.length > 1 && !members.some((member) => this.#isUp(member) || this.seeds.includes(member));
+  }
+
   target(): Target {
     return { address: this.#preferred ?? this.next(), forwards: this.#forwards };
   }

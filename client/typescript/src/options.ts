@@ -2,11 +2,19 @@
 import { platform } from "#platform";
 import { InvalidArgumentError } from "./errors.js";
 
+/**
+ * Returns the current token. It is called before every attempt, so it should cache. `refresh` says that the last token
+ * got a 401, and `signal` aborts when the call stops waiting.
+ */
+export type TokenProvider = (request: { refresh: boolean; signal: AbortSignal }) => string | Promise<string>;
+
 export interface ClientOptions {
   /** Some of the cluster's nodes, or a load balancer, as `host:port` or a URL. The other members are discovered. */
   endpoints: string | readonly string[];
   /** An API key or a bearer token. */
   apiKey?: string | undefined;
+  /** Supplies short-lived tokens, in place of `apiKey`. */
+  tokenProvider?: TokenProvider | undefined;
   /**
    * The CA certificates to trust, as PEM or as the path of a PEM file. Setting it turns on TLS for every connection.
    * So does an `https://` endpoint, which without `ca` uses Node's default CAs.
@@ -18,7 +26,7 @@ export interface ClientOptions {
   attemptTimeoutMs?: number | undefined;
   /** The time limit for establishing a connection. The default is 1 s. */
   connectTimeoutMs?: number | undefined;
-  /** The limit on requests in flight, not counting streams. Further calls wait for their turn. The default is 64. */
+  /** The limit on calls in flight, not counting streams. Further calls wait. The default is 64, or none in the core. */
   maxConcurrentRequests?: number | undefined;
 }
 
@@ -47,6 +55,7 @@ export interface Config {
   tls: boolean;
   ca: string | undefined;
   apiKey: string | undefined;
+  tokenProvider: TokenProvider | undefined;
   callTimeoutMs: number;
   attemptTimeoutMs: number;
   connectTimeoutMs: number;
@@ -75,9 +84,11 @@ export function resolveOptions(options: ClientOptions): Config {
     }
     return address;
   });
-  const apiKey = options.apiKey?.trim();
-  if (apiKey !== undefined && !/^[ -~]+$/.test(apiKey)) {
-    throw new InvalidArgumentError("an API key must be printable ASCII, and not empty");
+  const { tokenProvider } = options;
+  const apiKey = options.apiKey == null ? undefined : checkToken("an API key", options.apiKey);
+  if (tokenProvider !== undefined) {
+    if (typeof tokenProvider !== "function") throw new InvalidArgumentError("tokenProvider must be a function");
+    if (apiKey !== undefined) throw new InvalidArgumentError("pass apiKey or tokenProvider, but not both");
   }
   const { maxConcurrentRequests = platform.isLongLived ? 64 : Number.MAX_SAFE_INTEGER } = options;
   if (!Number.isInteger(maxConcurrentRequests) || maxConcurrentRequests < 1) {
@@ -89,6 +100,7 @@ export function resolveOptions(options: ClientOptions): Config {
     tls,
     ca: options.ca === undefined ? undefined : platform.loadCa(options.ca),
     apiKey,
+    tokenProvider,
     callTimeoutMs: checkTimeout("callTimeoutMs", options.callTimeoutMs ?? 15_000),
     attemptTimeoutMs: checkTimeout("attemptTimeoutMs", options.attemptTimeoutMs ?? 6_000),
     connectTimeoutMs: checkTimeout("connectTimeoutMs", options.connectTimeoutMs ?? 1_000),
@@ -100,16 +112,18 @@ export function optionsFromEnv(
   overrides: Partial<ClientOptions>,
   env: Record<string, string | undefined>,
 ): ClientOptions {
-  const keyFile = env.HOLDFAST_API_KEY_FILE;
   return {
     ...overrides,
     endpoints: overrides.endpoints ?? (env.HOLDFAST_ENDPOINTS || LOCAL_ENDPOINTS),
     // An empty HOLDFAST_CA is an error and not "unset", so that a failed substitution cannot turn TLS off.
     ca: overrides.ca ?? env.HOLDFAST_CA,
-    apiKey:
-      overrides.apiKey ??
-      (env.HOLDFAST_API_KEY || (keyFile ? platform.readText("HOLDFAST_API_KEY_FILE", keyFile) : undefined)),
+    apiKey: overrides.apiKey ?? (overrides.tokenProvider ? undefined : keyFromEnv(env)),
   };
+}
+
+function keyFromEnv(env: Record<string, string | undefined>): string | undefined {
+  const file = env.HOLDFAST_API_KEY_FILE;
+  return env.HOLDFAST_API_KEY || (file ? platform.readText("HOLDFAST_API_KEY_FILE", file) : undefined);
 }
 
 /** Normalizes an endpoint to `host:port`. A URL may omit its scheme's default port. */
@@ -124,4 +138,9 @@ export function parseAddress(text: string): string | undefined {
 export function checkTimeout(name: string, ms: number): number {
   if (typeof ms === "number" && ms > 0 && ms <= MAX_TIMEOUT_MS) return ms;
   throw new InvalidArgumentError(`${name} must be above 0 and at most ${MAX_TIMEOUT_MS}, got ${ms}`);
+}
+
+export function checkToken(name: string, token: unknown): string {
+  if (typeof token === "string" && /^[ -~]+$/.test(token.trim())) return token.trim();
+  throw new InvalidArgumentError(`${name} must be printable ASCII, and not empty`);
 }

@@ -1,4 +1,4 @@
-// Sends HTTP requests. It owns the connection pool, the TLS settings and the credential, and never retries.
+// Sends HTTP requests. It owns the connection pool and the TLS settings, and never retries.
 import { platform } from "#platform";
 import { messageOf } from "./errors.js";
 import type { Config } from "./options.js";
@@ -6,8 +6,6 @@ import { ConnectError, type Connections, type HttpMessage, type HttpResponse } f
 
 export interface HttpRequest extends HttpMessage {
   path: string;
-  /** Omits the API key. */
-  anonymous?: boolean;
 }
 
 /** Why no complete response arrived. `misconfigured` is a `not-sent` that a retry will not change. */
@@ -19,18 +17,15 @@ export interface TransportFailure {
 export class Transport {
   readonly #connections: Connections;
   readonly #scheme: string;
-  readonly #apiKey: string | undefined;
 
   constructor(config: Config) {
     this.#scheme = config.tls ? "https" : "http";
-    this.#apiKey = config.apiKey;
     this.#connections = platform.connect(config);
   }
 
   /** Resolves when the response's headers have arrived. Aborting `signal` closes the connection. */
   send(node: string, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     const headers = { ...request.headers };
-    if (this.#apiKey !== undefined && !request.anonymous) headers.authorization = `Bearer ${this.#apiKey}`;
     if (request.body !== undefined) headers["content-type"] = "application/json";
     // The scheme is always the client's own, so neither a redirect nor an advertised address can turn TLS off.
     return this.#connections.send(`${this.#scheme}://${node}${request.path}`, { ...request, headers }, signal);

@@ -1,8 +1,10 @@
-// Oversold rows, a store's catalog and overdue deliveries, against the real cluster.
+// Oversold rows, a store's catalog, overdue deliveries and cursors, against the real cluster.
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { test } from "node:test";
+import type { Paginated } from "holdfast-sdk";
 import { clientOf, newStore } from "./support/cluster.js";
+import { collect } from "./support/servers.js";
 
 test("oversold rows are listed across stores", async (t) => {
   const client = clientOf(t);
@@ -50,7 +52,35 @@ test("a rerouted order is reported as moved", async (t) => {
   await client.commitOrder(orderId);
   await client.count(storeId, "A", { counted: 0 });
   assert.equal((await client.rerouteOrder(orderId)).lines[0]?.storeId, other);
+  // routes.test.ts counts the groups of this cluster.
+  await client.deleteGroup(groupId);
   let report = await client.report({ storeId });
   while (!report.complete) report = await client.report({ storeId });
   assert.equal(report.total.moved, 1);
+});
+
+test("a list resumes from the cursor of a page", async (t) => {
+  const client = clientOf(t);
+  const storeId = await newStore(client);
+  for (const itemId of ["B", "C", "D"]) {
+    await client.createSku({ storeId, itemId, available: 1 });
+    await client.placeOrder({ lines: [{ storeId, itemId: "A", qty: 1 }] });
+    await client.transfer({ toStoreId: storeId, itemId, qty: 1, supplier: "Acme" });
+  }
+  async function check<Item, Page extends { next: string | number | null }>(
+    list: Paginated<Item, Page>,
+    resume: (cursor: NonNullable<Page["next"]>) => Paginated<Item, Page>,
+  ): Promise<void> {
+    const [page] = await collect(list.pages(), 1);
+    const rest = await resume(page?.next ?? assert.fail("there is only one page")).toArray();
+    assert.ok(rest.length >= 2);
+    assert.deepEqual(rest, (await list.toArray()).slice(1));
+  }
+  const [limit, toStoreId] = [1, storeId];
+  await check(client.orders({ storeId, limit }), (after) => client.orders({ storeId, after }));
+  await check(client.holds({ storeId, limit }), (after) => client.holds({ storeId, after }));
+  await check(client.movements({ storeId, limit }), (after) => client.movements({ storeId, after }));
+  await check(client.transfers({ toStoreId, limit }), (after) => client.transfers({ toStoreId, after }));
+  await check(client.rowsOfStore(storeId, { limit }), (after) => client.rowsOfStore(storeId, { after }));
+  await check(client.history(storeId, "A", { limit }), (before) => client.history(storeId, "A", { before }));
 });

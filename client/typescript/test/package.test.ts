@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { describe, test } from "node:test";
 import { PACKAGE, ROOT, run } from "./support/cluster.js";
+import { checkNodeConsumers, checkWorkerd } from "./support/consumers.js";
 
 /** The guide's code blocks in `language`, each with the text of the block after it. */
 function blocks(language: string): { code: string; following: string }[] {
@@ -54,5 +55,8 @@ describe("the package", { concurrency: true }, () => {
     const types = ["--types", "node", "--typeRoots", join(PACKAGE, "node_modules/@types")];
     const flags = ["--strict", "--noEmit", "--module", "nodenext", "--lib", "es2022", ...types];
     await run(shop, join(PACKAGE, "node_modules/.bin/tsc"), ...flags, ...examples.map((_, i) => `${i}.mts`));
+
+    await checkNodeConsumers(t, shop);
+    await t.test("the guide's worker runs in workerd", (t) => checkWorkerd(t, shop, blocks("javascript")[0]?.code ?? ""));
   });
 });

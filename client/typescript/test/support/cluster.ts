@@ -76,7 +76,7 @@ export async function lossyProxy(
 ): Promise<Server> {
   const dispatcher = new Agent({ connect: { ca: readFileSync(environment("HOLDFAST_CA")) } });
   t.after(() => dispatcher.destroy());
-  const authorization = `Bearer ${readFileSync(environment("HOLDFAST_API_KEY_FILE"), "utf8").trim()}`;
+  const authorization = `Bearer ${adminKey()}`;
   return serve(t, async (response, { method, url, headers, body }) => {
     const key = headers["idempotency-key"];
     const upstream = await fetch(`https://${node}${url}`, {
@@ -94,3 +94,5 @@ export async function lossyProxy(
     }
   });
 }
+
+export const adminKey = (): string => readFileSync(environment("HOLDFAST_API_KEY_FILE"), "utf8").trim();

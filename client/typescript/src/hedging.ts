@@ -1,0 +1,91 @@
+// Hedged requests. Behind a load balancer, a client cannot tell which node has its request, so it cannot tell a paused
+// node from a slow call. It sends copies while the first request stays open, and takes the first final response.
+import type { Failure } from "./response.js";
+import { Scope } from "./timing.js";
+
+/** At most one copy is sent in this interval. */
+const TICK_MS = 100;
+
+/** The ticks at which one more copy may be in flight. They are few, so that slow calls add little load. */
+const HEDGE_TICKS = [3, 6, 10];
+
+/** While one of three nodes is paused, each copy reaches it with a chance of 1/3. All twelve do in 2 of a million calls. */
+const MAX_COPIES = 12;
+
+/** A copy that overtakes another within this time suggests a paused node, and not an overloaded cluster. */
+const PROMPT_RESPONSE_MS = 250;
+
+/** For this long after such a response, a stalled call sends a copy at every tick from the second on. */
+const SUSPICION_MS = 5_000;
+
+export interface Copy {
+  isFirst: boolean;
+  newConnection: boolean;
+  signal: AbortSignal;
+}
+
+export interface Hedged<Outcome> {
+  outcome: Outcome | Failure;
+  /** Whether another copy was still in flight, or had ended with an unknown outcome. */
+  isContested: boolean;
+}
+
+export class Hedger {
+  #suspectsUntil = -Infinity;
+
+  /**
+   * Resolves with the first outcome that is not a failure, or else with the last failure, and aborts the other copies.
+   * No copy starts after `timeoutMs`. `slowdown` stretches the schedule.
+   */
+  async race<Outcome extends { kind: string }>(
+    send: (copy: Copy) => Promise<Outcome | Failure>,
+    timeoutMs: number,
+    signal: AbortSignal,
+    slowdown = 1,
+  ): Promise<Hedged<Outcome>> {
+    const deadline = performance.now() + timeoutMs;
+    const pending = new Set<Scope>();
+    let timer: ReturnType<typeof setInterval> | undefined;
+    let hasUnknown = false;
+    let notBefore = 0;
+    let ticks = 0;
+    try {
+      return await new Promise((resolve, reject) => {
+        const start = async (isFirst: boolean, newConnection: boolean): Promise<void> => {
+          const startedAt = performance.now();
+          const scope = new Scope(signal);
+          pending.add(scope);
+          const outcome = await send({ isFirst, newConnection, signal: scope.signal }).finally(() => scope.dispose());
+          pending.delete(scope);
+          const now = performance.now();
+          if (pending.size > 0) {
+            if (isFailure(outcome)) {
+              hasUnknown ||= outcome.kind === "unknown";
+              notBefore = Math.max(notBefore, now + (outcome.retryAfterMs ?? 0));
+              return;
+            }
+            if (!isFirst && now - startedAt < PROMPT_RESPONSE_MS) this.#suspectsUntil = now + SUSPICION_MS;
+          }
+          resolve({ outcome, isContested: hasUnknown || pending.size > 0 });
+        };
+        timer = setInterval(() => {
+          ticks++;
+          const now = performance.now();
+          if (now < notBefore || now + TICK_MS > deadline) return;
+          const suspects = now < this.#suspectsUntil;
+          const limit = suspects ? Math.min(ticks, MAX_COPIES) : 1 + HEDGE_TICKS.filter((at) => at <= ticks).length;
+          // Many pooled connections may lead to the paused node, but a handshake for every copy would be costly.
+          if (pending.size < limit) start(false, HEDGE_TICKS.includes(ticks)).catch(reject);
+        }, TICK_MS * slowdown);
+        start(true, false).catch(reject);
+      });
+    } finally {
+      clearInterval(timer);
+      for (const scope of pending) scope.abort(new Error("another copy of the request got a response"));
+    }
+  }
+}
+
+function isFailure(outcome: { kind: string }): outcome is Failure {
+  return outcome.kind === "unknown" || outcome.kind === "not-applied";
+}
