@@ -25,7 +25,7 @@ def test_every_attempt_has_the_same_ids_key_and_body(connect: Any, serve: Any) -
 
     bad_gateway, not_json = Reply(502, b"<html>"), Reply(200, b'{"orderId":')
     node = serve(mutate_and_drop, UNKNOWN, NO_LEADER, bad_gateway, not_json, Reply(201, {"status": "PLACED"}))
-    assert connect(node.address).place_order(body) == {"status": "PLACED"}
+    assert connect(node.address).place_order(body)["status"] == "PLACED"
     assert len(node.requests) == 6
     [(sent, _key)] = {(it.body, it.headers["idempotency-key"]) for it in node.requests}
     assert list(body) == ["lines"]

@@ -24,6 +24,8 @@ import holdfast
         ({"ca": "missing.pem"}, "missing.pem"),
         ({"ca": ""}, "empty"),
         ({"api_key": "secret\nkey"}, "printable"),
+        ({"token_provider": "secret"}, "function"),
+        ({"token_provider": str, "api_key": "secret"}, "not both"),
         ({"timeout": 0}, "timeout"),
     ],
 )

@@ -17,6 +17,7 @@ from pathlib import Path
 
 import httpx
 import unasync
+from schemas import accept_python_values, use_python_classes
 
 PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
 AGENT_SCHEMAS = PACKAGE.parents[2] / "agent" / "sdk-schemas.json"
@@ -89,16 +90,20 @@ def generate_types(service: str, document: bytes, output: Path) -> None:
         document = keep_released_store_event(add_agent_members(document))
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
     command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
-    subprocess.run([*command, f"--output={output}"], input=document, check=True)
+    subprocess.run([*command, f"--output={output}"], input=accept_python_values(document), check=True)
+    source = use_python_classes(output.read_text())
+    if service == "node":
+        # _core/responses.py adds these lists.
+        source = re.sub(r"(NotRequired\[list.*\n.*)Absent( if there are none)", r"\1Empty\2", source)
     # mypy narrows a union by `"itemId" in record` only if its members are final. The generator's
     # --class-decorators does not apply to TypedDicts.
-    output.write_text(re.sub(r"^(?=class \w+\(TypedDict\):)", "@final\n", output.read_text(), flags=re.M))
+    output.write_text(re.sub(r"^(?=class \w+\(TypedDict\):)", "@final\n", source, flags=re.M))
 
 
 def generate_blocking_client(output: Path) -> None:
     sources = sorted((PACKAGE / "_async").glob("*.py"))
     classes = {name for path in sources for name in re.findall(r"^class Async(\w+)", path.read_text(), re.M)}
-    renames = {"_async": "_sync", "asynccontextmanager": "contextmanager"}
+    renames = {"_async": "_sync", "asynccontextmanager": "contextmanager", "aclose": "close"}
     renames |= {f"Async{name}": name for name in classes}
     rule = unasync.Rule(str(PACKAGE / "_async"), str(output), additional_replacements=renames)
     unasync.unasync_files([str(path) for path in sources], [rule])

@@ -8,7 +8,7 @@ import inspect
 import re
 import sys
 import typing
-from collections.abc import Callable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterator
 from pathlib import Path
 from types import ModuleType, UnionType
 from typing import Any
@@ -30,6 +30,10 @@ def type_facts(path: str, annotation: Any) -> Iterator[str]:
     elif origin is typing.Literal:
         yield from (f"{path}: {argument!r}" for argument in arguments)
     elif origin is not None:
+        # A class of the SDK is also each of its generic bases: Pages[Order] is an Iterator[Order].
+        for base in getattr(origin, "__orig_bases__", ()):
+            if typing.get_origin(base) in (Iterator, AsyncIterator):
+                yield from type_facts(path, base[arguments])
         for index, argument in enumerate(arguments):
             yield from type_facts(f"{path}: {origin.__name__}[{index}]", argument)
     else:
@@ -84,7 +88,7 @@ def facts_of(path: str, value: Any) -> Iterator[str]:
 
 
 def generated_names(module: ModuleType) -> list[str]:
-    names = (name for name in vars(module) if name[0].isupper())
+    names = (name for name in vars(module) if name[0].isupper() and name not in ("TypedDict", "UUID"))
     return [name for name in names if getattr(module, name) is not getattr(typing, name, None)]
 
 

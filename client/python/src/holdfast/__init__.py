@@ -2,11 +2,14 @@
 
 from holdfast import types
 from holdfast._async.client import AsyncClient
+from holdfast._async.pages import AsyncPages
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
 from holdfast._core.calls import path_segment
 from holdfast._core.catalog import CodeMatch
+from holdfast._core.pages import Page
 from holdfast._core.streams import FeedEvent
 from holdfast._sync.client import Client
+from holdfast._sync.pages import Pages
 from holdfast._sync.streams import Feed, Snapshot
 from holdfast.errors import (
     BatchAbortedError,
@@ -28,6 +31,7 @@ from holdfast.errors import (
     RefusedError,
     StockBlockedError,
     TlsError,
+    TokenProviderError,
     UnauthenticatedError,
     UnavailableError,
     VersionConflictError,
@@ -47,6 +51,7 @@ from holdfast.webhooks import WebhookMessage, new_webhook_secret, verify_webhook
 __all__ = [
     "AsyncClient",
     "AsyncFeed",
+    "AsyncPages",
     "AsyncSnapshot",
     "BatchAbortedError",
     "Client",
@@ -66,12 +71,15 @@ __all__ = [
     "InvalidRequestError",
     "NotFoundError",
     "OutcomeUnknownError",
+    "Page",
+    "Pages",
     "ProtocolError",
     "RecordChangedError",
     "RefusedError",
     "Snapshot",
     "StockBlockedError",
     "TlsError",
+    "TokenProviderError",
     "UnauthenticatedError",
     "UnavailableError",
     "VersionConflictError",

@@ -59,6 +59,10 @@ class TlsError(UnavailableError):
     """The TLS settings do not suit any endpoint, so retrying cannot help."""
 
 
+class TokenProviderError(HoldfastError):
+    """The token provider failed, or returned no usable token. This call applied nothing."""
+
+
 class ProtocolError(HoldfastError):
     """The response is not from the Holdfast API, such as a proxy's 404 page. This call applied nothing."""
 

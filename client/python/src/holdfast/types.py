@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
-from typing import Any, Literal, NotRequired, TypeAlias, TypedDict, final
+from datetime import datetime
+from typing import Any, Literal, NotRequired, TypeAlias, final
+from uuid import UUID
+
+from typing_extensions import TypedDict
 
 Actor: TypeAlias = str
 """The caller that requested a change."""
@@ -764,20 +768,6 @@ Reason: TypeAlias = str
 
 
 @final
-class ReceiveTransfer(TypedDict):
-    """Records the receipt of a transfer at its destination."""
-
-    allowExcess: NotRequired[bool]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
-    ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are in transit."""
-    occurredAt: NotRequired[str | None]
-    """When the goods arrived, in RFC 3339."""
-    qty: NotRequired[Quantity | None]
-    """The quantity received. Defaults to everything still in transit."""
-
-
-@final
 class Redemption(TypedDict):
     """Redeems an enrolment. A retry with the same secret succeeds."""
 
@@ -821,16 +811,6 @@ RefundId: TypeAlias = str
 
 
 @final
-class RefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
-
-    paymentId: NotRequired[PaymentId | None]
-    """A payment that is `REFUND_DUE` as a whole."""
-    refundId: NotRequired[RefundId | None]
-    """A refund for cancelled units."""
-
-
-@final
 class RefusedCode(TypedDict):
     """The refusal count for one error code."""
 
@@ -850,18 +830,6 @@ class RefusedRow(TypedDict):
     """The item of the row that lacked stock."""
     storeId: str
     """The store of the row that lacked stock."""
-
-
-@final
-class Release(TypedDict):
-    """Releases a hold's line. The store and item are in the path."""
-
-    holdId: HoldId
-    """The hold to release."""
-    qty: NotRequired[Quantity | None]
-    """The quantity to release. If absent, the whole hold is released."""
-    reason: NotRequired[Reason | None]
-    """A free-text reason."""
 
 
 @final
@@ -942,36 +910,6 @@ class ReportStore(TypedDict):
     """The store."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
-
-
-@final
-class RerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
-
-    holdId: NotRequired[HoldId | None]
-    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
-
-
-@final
-class Reserve(TypedDict):
-    """Creates a single-line hold. The store and item are in the path."""
-
-    acceptUntil: NotRequired[str | None]
-    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
-    allowPartial: NotRequired[bool]
-    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
-    force: NotRequired[bool]
-    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
-    holdId: NotRequired[HoldId | None]
-    """The hold id. Generated if absent."""
-    liveOnly: NotRequired[bool]
-    """Whether to take no stock from a store that is silent."""
-    owner: NotRequired[Owner | None]
-    """The owner that the stock is reserved for."""
-    qty: Quantity
-    """The number of units to reserve."""
-    ttlSeconds: NotRequired[int | None]
-    """The time to live in seconds. If absent, the hold never expires."""
 
 
 @final
@@ -1088,22 +1026,6 @@ class RowRef(TypedDict):
     """The row's item."""
     storeId: str
     """The row's store."""
-
-
-@final
-class Sale(TypedDict):
-    """Records a sale that has already happened."""
-
-    eventId: NotRequired[EventId | None]
-    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    occurredAt: NotRequired[str | None]
-    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
-    qty: Quantity
-    """The quantity sold."""
-    reason: NotRequired[Reason | None]
-    """A free-text note, such as why or where the sale happened."""
-    reference: NotRequired[Reference | None]
-    """An external reference, such as a document number."""
 
 
 Secret: TypeAlias = str
@@ -1367,14 +1289,6 @@ class Transfer(TypedDict):
     """The id that identifies this transfer when it is received, closed or cancelled."""
 
 
-@final
-class TransferChange(TypedDict):
-    """Changes an open transfer or delivery."""
-
-    expectedAt: str | None
-    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
-
-
 TransferId: TypeAlias = str
 """A transfer between two stores."""
 
@@ -1463,11 +1377,11 @@ class Adjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     reason: Reason
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
 
 
@@ -1534,15 +1448,15 @@ class AvailabilityQuery(TypedDict):
     `groupId` is required. A repeated id counts once, and a kit once for each component.
     """
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
-    groupId: NotRequired[GroupId | None]
+    groupId: NotRequired[GroupId | UUID | None]
     """A group whose stores are read."""
-    itemIds: list[ItemId]
+    itemIds: list[ItemId] | list[UUID]
     """The items."""
     liveOnly: NotRequired[bool]
     """Whether nothing is sellable in a store that is silent."""
-    storeIds: NotRequired[list[StoreId] | None]
+    storeIds: NotRequired[list[StoreId] | list[UUID] | None]
     """The stores."""
 
 
@@ -1550,7 +1464,7 @@ class AvailabilityQuery(TypedDict):
 class BatchCommandExtend(TypedDict):
     """Extends a hold's deadline."""
 
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     op: Literal["extend"]
     ttlSeconds: int
@@ -1564,10 +1478,10 @@ class BatchCommandCreateSku(TypedDict):
     available: int
     """The opening quantity on hand, 0 or more."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item that the new row counts."""
     op: Literal["createSku"]
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store in which to create the row."""
 
 
@@ -1580,15 +1494,15 @@ class BatchCommandAdjust(TypedDict):
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
-    occurredAt: NotRequired[str | None]
+    itemId: ItemId | UUID
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     op: Literal["adjust"]
     reason: Reason
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -1602,60 +1516,60 @@ class BatchCommandCount(TypedDict):
     """
     counted: int
     """The quantity that was counted."""
-    eventId: NotRequired[EventId | None]
+    eventId: NotRequired[EventId | UUID | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
-    occurredAt: NotRequired[str | None]
+    itemId: ItemId | UUID
+    occurredAt: NotRequired[str | datetime | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["count"]
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
 class BatchCommandSale(TypedDict):
     """Records a sale that has already happened."""
 
-    eventId: NotRequired[EventId | None]
+    eventId: NotRequired[EventId | UUID | None]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
-    occurredAt: NotRequired[str | None]
+    itemId: ItemId | UUID
+    occurredAt: NotRequired[str | datetime | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["sale"]
     qty: Quantity
     """The quantity sold."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
 class BatchCommandReceive(TypedDict):
     """Records a receipt of goods."""
 
-    eventId: NotRequired[EventId | None]
+    eventId: NotRequired[EventId | UUID | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["receive"]
     qty: Quantity
     """The quantity received."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -1667,7 +1581,7 @@ class BatchCommandPolicy(TypedDict):
     expectedVersion: NotRequired[int | None]
     """If set, the request is refused unless the row has this version."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     lowStockAt: NotRequired[int | None]
     """The sellable quantity at or below which the row is low on stock. Null removes the level."""
     op: Literal["policy"]
@@ -1677,7 +1591,7 @@ class BatchCommandPolicy(TypedDict):
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
     """What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -1685,9 +1599,9 @@ class BatchCommandRetire(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     op: Literal["retire"]
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -1695,9 +1609,9 @@ class BatchCommandReactivate(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     op: Literal["reactivate"]
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -1705,19 +1619,19 @@ class BatchCommandRemove(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     op: Literal["remove"]
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
 class BatchCommandSetGroup(TypedDict):
     """Creates or replaces a group."""
 
-    groupId: GroupId
+    groupId: GroupId | UUID
     idempotencyKey: NotRequired[str | None]
     op: Literal["setGroup"]
-    storeIds: list[StoreId]
+    storeIds: list[StoreId] | list[UUID]
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
@@ -1725,7 +1639,7 @@ class BatchCommandSetGroup(TypedDict):
 class BatchCommandDeleteGroup(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    groupId: GroupId
+    groupId: GroupId | UUID
     idempotencyKey: NotRequired[str | None]
     op: Literal["deleteGroup"]
 
@@ -1738,11 +1652,11 @@ class BatchCommandPayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["payOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
     partial: NotRequired[bool]
@@ -1750,7 +1664,7 @@ class BatchCommandPayOrder(TypedDict):
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
     order ends unpaid.
     """
-    paymentId: PaymentId
+    paymentId: PaymentId | UUID
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
@@ -1762,10 +1676,10 @@ class BatchCommandRefundOrder(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["refundOrder"]
-    orderId: OrderId
-    paymentId: NotRequired[PaymentId | None]
+    orderId: OrderId | UUID
+    paymentId: NotRequired[PaymentId | UUID | None]
     """A payment that is `REFUND_DUE` as a whole."""
-    refundId: NotRequired[RefundId | None]
+    refundId: NotRequired[RefundId | UUID | None]
     """A refund for cancelled units."""
 
 
@@ -1775,7 +1689,7 @@ class BatchCommandExtendOrder(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["extendOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
     ttlSeconds: int
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
@@ -1785,21 +1699,21 @@ class BatchCommandCommitOrder(TypedDict):
     """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
 
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     op: Literal["commitOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
 
 
 @final
 class BatchCommandRerouteOrder(TypedDict):
     """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["rerouteOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
 
 
 @final
@@ -1811,29 +1725,29 @@ class BatchCommandTransfer(TypedDict):
 
     atOnce: NotRequired[bool]
     """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: NotRequired[str | None]
+    expectedAt: NotRequired[str | datetime | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: NotRequired[HoldId | None]
+    fromBlockId: NotRequired[HoldId | UUID | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: NotRequired[StoreId | None]
+    fromStoreId: NotRequired[StoreId | UUID | None]
     """The source store, whose stock the transfer takes."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item to send."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     op: Literal["transfer"]
     qty: Quantity
     """The number of units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the transfer, such as a purchase order."""
-    supplier: NotRequired[Reference | None]
+    supplier: NotRequired[Reference | UUID | None]
     """The name of the supplier of a delivery."""
-    toStoreId: StoreId
+    toStoreId: StoreId | UUID
     """The destination store."""
-    transferId: NotRequired[TransferId | None]
+    transferId: NotRequired[TransferId | UUID | None]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -1846,23 +1760,23 @@ class BatchCommandReceiveTransfer(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods arrived, in RFC 3339."""
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
-    transferId: TransferId
+    transferId: TransferId | UUID
 
 
 @final
 class BatchCommandChangeTransfer(TypedDict):
     """Changes an open transfer or delivery."""
 
-    expectedAt: str | None
+    expectedAt: str | datetime | None
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["changeTransfer"]
-    transferId: TransferId
+    transferId: TransferId | UUID
 
 
 @final
@@ -1875,7 +1789,7 @@ class BatchCommandCloseTransfer(TypedDict):
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
-    transferId: TransferId
+    transferId: TransferId | UUID
 
 
 @final
@@ -1883,12 +1797,12 @@ class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
     idempotencyKey: NotRequired[str | None]
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods were back in the source store, in RFC 3339."""
     op: Literal["cancelTransfer"]
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    transferId: TransferId
+    transferId: TransferId | UUID
 
 
 @final
@@ -1916,9 +1830,9 @@ class BatchCommandSubscribe(TypedDict):
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store whose movements are sent."""
-    subscriptionId: NotRequired[SubscriptionId | None]
+    subscriptionId: NotRequired[SubscriptionId | UUID | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
     """The URL that webhook messages are posted to."""
@@ -1930,7 +1844,7 @@ class BatchCommandUnsubscribe(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["unsubscribe"]
-    subscriptionId: SubscriptionId
+    subscriptionId: SubscriptionId | UUID
 
 
 @final
@@ -1939,7 +1853,7 @@ class BatchCommandDeadLetter(TypedDict):
 
     bodyBase64: str
     """The message as base64. It may contain arbitrary bytes."""
-    deadLetterId: NotRequired[DeadLetterId | None]
+    deadLetterId: NotRequired[DeadLetterId | UUID | None]
     """The dead letter id. Generated if absent."""
     direction: Literal["TO_STORE", "FROM_STORE"]
     """`TO_STORE` or `FROM_STORE`."""
@@ -1947,7 +1861,7 @@ class BatchCommandDeadLetter(TypedDict):
     op: Literal["deadLetter"]
     reason: Reason
     """Why the message could not be delivered."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store that the message was addressed to or came from."""
 
 
@@ -1955,7 +1869,7 @@ class BatchCommandDeadLetter(TypedDict):
 class BatchCommandRequeueDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    deadLetterId: DeadLetterId
+    deadLetterId: DeadLetterId | UUID
     idempotencyKey: NotRequired[str | None]
     op: Literal["requeueDeadLetter"]
 
@@ -1964,7 +1878,7 @@ class BatchCommandRequeueDeadLetter(TypedDict):
 class BatchCommandRemoveDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    deadLetterId: DeadLetterId
+    deadLetterId: DeadLetterId | UUID
     idempotencyKey: NotRequired[str | None]
     op: Literal["removeDeadLetter"]
 
@@ -1974,7 +1888,7 @@ class BatchCommandDeleteCatalogItem(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     op: Literal["deleteCatalogItem"]
 
 
@@ -1982,17 +1896,17 @@ class BatchCommandDeleteCatalogItem(TypedDict):
 class BatchCommandHeartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
-    agentId: NotRequired[Reference | None]
+    agentId: NotRequired[Reference | UUID | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
     """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    completeThrough: str
+    completeThrough: str | datetime
     """That time, in RFC 3339. A time in the future counts as now."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["heartbeat"]
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
@@ -2001,14 +1915,14 @@ class BatchCommandStopMonitoring(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["stopMonitoring"]
-    storeId: StoreId
+    storeId: StoreId | UUID
 
 
 @final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods were back in the source store, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
@@ -2098,7 +2012,7 @@ class ClusterPosition(TypedDict):
 class CommitOrder(TypedDict):
     """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
 
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
 
 
@@ -2106,7 +2020,7 @@ class CommitOrder(TypedDict):
 class Component(TypedDict):
     """A part of a kit."""
 
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item that is stocked."""
     qty: Quantity
     """Its number of units in one kit."""
@@ -2118,9 +2032,9 @@ class Confirm(TypedDict):
 
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
-    holdId: HoldId
+    holdId: HoldId | UUID
     """The hold to confirm."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
     """The quantity to confirm. If absent, the whole hold is confirmed."""
@@ -2139,13 +2053,13 @@ class Count(TypedDict):
     """
     counted: int
     """The quantity that was counted."""
-    eventId: NotRequired[EventId | None]
+    eventId: NotRequired[EventId | UUID | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
 
 
@@ -2231,7 +2145,7 @@ class GroupPage(TypedDict):
 class GroupStores(TypedDict):
     """Creates or replaces a group."""
 
-    storeIds: list[StoreId]
+    storeIds: list[StoreId] | list[UUID]
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
@@ -2239,11 +2153,11 @@ class GroupStores(TypedDict):
 class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
-    agentId: NotRequired[Reference | None]
+    agentId: NotRequired[Reference | UUID | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
     """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    completeThrough: str
+    completeThrough: str | datetime
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
@@ -2299,11 +2213,11 @@ class ItemCode(TypedDict):
 class LineBody(TypedDict):
     """A quantity of one item in one store."""
 
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item that this line refers to."""
     qty: Quantity
     """The number of units of the item."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store whose stock this line refers to."""
 
 
@@ -2320,7 +2234,7 @@ class NewApiKey(TypedDict):
     The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
     the node generates a secret and returns it once.
     """
-    stores: NotRequired[list[StoreId] | None]
+    stores: NotRequired[list[StoreId] | list[UUID] | None]
     """The stores that the key is restricted to. If absent, it has access to all stores."""
 
 
@@ -2328,13 +2242,13 @@ class NewApiKey(TypedDict):
 class NewBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     lines: list[LineBody]
     """The units to block."""
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the block, such as a recall notice."""
 
 
@@ -2344,13 +2258,13 @@ class NewDeadLetter(TypedDict):
 
     bodyBase64: str
     """The message as base64. It may contain arbitrary bytes."""
-    deadLetterId: NotRequired[DeadLetterId | None]
+    deadLetterId: NotRequired[DeadLetterId | UUID | None]
     """The dead letter id. Generated if absent."""
     direction: Literal["TO_STORE", "FROM_STORE"]
     """`TO_STORE` or `FROM_STORE`."""
     reason: Reason
     """Why the message could not be delivered."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store that the message was addressed to or came from."""
 
 
@@ -2360,7 +2274,7 @@ class NewEnrolment(TypedDict):
 
     name: Actor
     """The name of the device's key, which is recorded as the actor of its commands."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The device's store."""
 
 
@@ -2368,7 +2282,7 @@ class NewEnrolment(TypedDict):
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
-    stores: NotRequired[list[StoreId] | None]
+    stores: NotRequired[list[StoreId] | list[UUID] | None]
     """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
     ttlSeconds: NotRequired[int | None]
     """How long the ticket can open streams, in seconds. Defaults to 300."""
@@ -2380,15 +2294,15 @@ class NewFulfillment(TypedDict):
 
     force: NotRequired[bool]
     """Whether the fulfillment may take blocked units."""
-    fulfillmentId: FulfillmentId
+    fulfillmentId: FulfillmentId | UUID
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
 
 
@@ -2400,13 +2314,13 @@ class NewReturn(TypedDict):
     """Whether the units are not sellable. They then arrive in a new block."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the units came back, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
-    returnId: ReturnId
+    returnId: ReturnId | UUID
     """The caller's id for the return, which makes retries idempotent."""
-    toStoreId: NotRequired[StoreId | None]
+    toStoreId: NotRequired[StoreId | UUID | None]
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
@@ -2426,9 +2340,9 @@ class NewSku(TypedDict):
 
     available: int
     """The opening quantity on hand, 0 or more."""
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item that the new row counts."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store in which to create the row."""
 
 
@@ -2436,15 +2350,15 @@ class NewSku(TypedDict):
 class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
 
-    itemIds: NotRequired[list[ItemId] | None]
+    itemIds: NotRequired[list[ItemId] | list[UUID] | None]
     """Covers only these items."""
     prefix: NotRequired[str | None]
     """Covers only the items whose id starts with this text."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """A label, such as the aisle."""
-    stocktakeId: NotRequired[StocktakeId | None]
+    stocktakeId: NotRequired[StocktakeId | UUID | None]
     """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store that is counted."""
 
 
@@ -2458,9 +2372,9 @@ class NewSubscription(TypedDict):
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store whose movements are sent."""
-    subscriptionId: NotRequired[SubscriptionId | None]
+    subscriptionId: NotRequired[SubscriptionId | UUID | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
     """The URL that webhook messages are posted to."""
@@ -2472,9 +2386,9 @@ class NewTally(TypedDict):
 
     code: NotRequired[Code | None]
     """A barcode of the item."""
-    itemId: NotRequired[ItemId | None]
+    itemId: NotRequired[ItemId | UUID | None]
     """The item."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time."""
     place: NotRequired[Place | None]
     """Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally."""
@@ -2482,7 +2396,7 @@ class NewTally(TypedDict):
     """How many were found. With the code of a case, it is the number of cases."""
     revision: NotRequired[int]
     """Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction. Defaults to `0`."""
-    tallyId: TallyId
+    tallyId: TallyId | UUID
     """The caller's id. Sending a known id again corrects that tally."""
     withdrawn: NotRequired[bool]
     """Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty."""
@@ -2497,27 +2411,27 @@ class NewTransfer(TypedDict):
 
     atOnce: NotRequired[bool]
     """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: NotRequired[str | None]
+    expectedAt: NotRequired[str | datetime | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: NotRequired[HoldId | None]
+    fromBlockId: NotRequired[HoldId | UUID | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: NotRequired[StoreId | None]
+    fromStoreId: NotRequired[StoreId | UUID | None]
     """The source store, whose stock the transfer takes."""
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item to send."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     qty: Quantity
     """The number of units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the transfer, such as a purchase order."""
-    supplier: NotRequired[Reference | None]
+    supplier: NotRequired[Reference | UUID | None]
     """The name of the supplier of a delivery."""
-    toStoreId: StoreId
+    toStoreId: StoreId | UUID
     """The destination store."""
-    transferId: NotRequired[TransferId | None]
+    transferId: NotRequired[TransferId | UUID | None]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -2630,7 +2544,7 @@ class PayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
@@ -2639,7 +2553,7 @@ class PayOrder(TypedDict):
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
     order ends unpaid.
     """
-    paymentId: PaymentId
+    paymentId: PaymentId | UUID
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
@@ -2651,11 +2565,11 @@ class PickLine(TypedDict):
 
     ifPicked: NotRequired[int | None]
     """If given, the request is refused unless this many units of the row are picked so far."""
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item. For a kit, name each component."""
     qty: int
     """How many open units are now set aside in total. 0 puts them all back."""
-    storeId: StoreId
+    storeId: StoreId | UUID
     """The store that has picked them."""
 
 
@@ -2795,22 +2709,46 @@ class Problem(TypedDict):
 class Receive(TypedDict):
     """Records a receipt of goods."""
 
-    eventId: NotRequired[EventId | None]
+    eventId: NotRequired[EventId | UUID | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: Quantity
     """The quantity received."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference, such as a document number."""
+
+
+@final
+class ReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: NotRequired[str | datetime | None]
+    """When the goods arrived, in RFC 3339."""
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
 
 
 Record: TypeAlias = Movement | OrderEvent
 """A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart."""
+
+
+@final
+class RefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    paymentId: NotRequired[PaymentId | UUID | None]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: NotRequired[RefundId | UUID | None]
+    """A refund for cancelled units."""
 
 
 @final
@@ -2821,6 +2759,18 @@ class Refusals(TypedDict):
     """Refusal counts by error code, highest first."""
     rows: list[RefusedRow]
     """The rows that most often had insufficient stock."""
+
+
+@final
+class Release(TypedDict):
+    """Releases a hold's line. The store and item are in the path."""
+
+    holdId: HoldId | UUID
+    """The hold to release."""
+    qty: NotRequired[Quantity | None]
+    """The quantity to release. If absent, the whole hold is released."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
 
 
 @final
@@ -2850,6 +2800,36 @@ Report = TypedDict(
 
 
 @final
+class RerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: NotRequired[HoldId | UUID | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
+class Reserve(TypedDict):
+    """Creates a single-line hold. The store and item are in the path."""
+
+    acceptUntil: NotRequired[str | datetime | None]
+    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
+    allowPartial: NotRequired[bool]
+    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    force: NotRequired[bool]
+    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
+    holdId: NotRequired[HoldId | UUID | None]
+    """The hold id. Generated if absent."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
+    owner: NotRequired[Owner | UUID | None]
+    """The owner that the stock is reserved for."""
+    qty: Quantity
+    """The number of units to reserve."""
+    ttlSeconds: NotRequired[int | None]
+    """The time to live in seconds. If absent, the hold never expires."""
+
+
+@final
 class RowAt(TypedDict):
     """A row as of a past sequence number."""
 
@@ -2869,6 +2849,22 @@ class RowAt(TypedDict):
     """The store that the row belongs to."""
     version: int
     """The row's version as of `atSeq`. It increases with every change."""
+
+
+@final
+class Sale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: NotRequired[EventId | UUID | None]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: NotRequired[str | datetime | None]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: Quantity
+    """The quantity sold."""
+    reason: NotRequired[Reason | None]
+    """A free-text note, such as why or where the sale happened."""
+    reference: NotRequired[Reference | UUID | None]
+    """An external reference, such as a document number."""
 
 
 @final
@@ -2903,13 +2899,13 @@ class SourcedLineBody(TypedDict):
     Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and
     the `stock` role, and can leave the row oversold.
     """
-    groupId: NotRequired[GroupId | None]
+    groupId: NotRequired[GroupId | UUID | None]
     """The group from which the cluster chooses a store."""
-    itemId: ItemId
+    itemId: ItemId | UUID
     """The item to reserve."""
     qty: Quantity
     """The number of units."""
-    storeId: NotRequired[StoreId | None]
+    storeId: NotRequired[StoreId | UUID | None]
     """The store that supplies the line."""
 
 
@@ -2972,7 +2968,7 @@ class StoreAvailability(TypedDict):
     """The availability of an item in one store."""
 
     incoming: NotRequired[list[DatedQuantity]]
-    """The quantities in transit to the store, earliest first and the undated one last. Absent if there are none."""
+    """The quantities in transit to the store, earliest first and the undated one last. Empty if there are none."""
     onHand: int
     """The quantity that is physically present according to the books."""
     sellable: int
@@ -2988,7 +2984,7 @@ class StoreStatus(TypedDict):
     """What the cluster knows from a store's heartbeats."""
 
     agents: NotRequired[list[StoreAgent]]
-    """The last four processes that sent heartbeats, oldest first. Absent if there are none."""
+    """The last four processes that sent heartbeats, oldest first. Empty if there are none."""
     backlog: NotRequired[int | None]
     """The number of undelivered events in its last heartbeat. Absent unless it is monitored."""
     cluster: NotRequired[ClusterPosition | None]
@@ -3002,7 +2998,7 @@ class StoreStatus(TypedDict):
     monitored: bool
     """Whether the store sends heartbeats. One that does not is never silent."""
     silences: NotRequired[list[Silence]]
-    """The last ten silences that are over, oldest first. Absent if there are none."""
+    """The last ten silences that are over, oldest first. Empty if there are none."""
     silent: bool
     """Whether the store's events are overdue, so that it may have less stock than the cluster believes."""
     silentAfterSeconds: NotRequired[int | None]
@@ -3042,6 +3038,14 @@ class Tally(TypedDict):
 
 
 @final
+class TransferChange(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: str | datetime | None
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+
+
+@final
 class AuditLine3(TypedDict):
     """The error that aborted the audit. No line follows it."""
 
@@ -3056,13 +3060,13 @@ AuditLine: TypeAlias = AuditLine1 | AuditLine2 | AuditLine3
 class BatchCommandReserve(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
@@ -3070,7 +3074,7 @@ class BatchCommandReserve(TypedDict):
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
     op: Literal["reserve"]
-    owner: NotRequired[Owner | None]
+    owner: NotRequired[Owner | UUID | None]
     """The caller's label for the hold's owner, such as a cart id."""
     ttlSeconds: NotRequired[int | None]
     """The time to live in seconds. Without it, the hold never expires."""
@@ -3080,11 +3084,11 @@ class BatchCommandReserve(TypedDict):
 class BatchCommandReplaceHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
     """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
@@ -3099,11 +3103,11 @@ class BatchCommandConfirm(TypedDict):
 
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     op: Literal["confirm"]
     reacquire: NotRequired[bool]
@@ -3114,7 +3118,7 @@ class BatchCommandConfirm(TypedDict):
 class BatchCommandRelease(TypedDict):
     """Releases all or part of a hold."""
 
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[LineBody] | None]
     """The lines to release. If absent, everything still reserved is released."""
@@ -3127,7 +3131,7 @@ class BatchCommandRelease(TypedDict):
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
@@ -3135,7 +3139,7 @@ class BatchCommandBlock(TypedDict):
     op: Literal["block"]
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the block, such as a recall notice."""
 
 
@@ -3143,13 +3147,13 @@ class BatchCommandBlock(TypedDict):
 class BatchCommandReleaseBlock(TypedDict):
     """Releases or writes off blocked units."""
 
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
@@ -3157,7 +3161,7 @@ class BatchCommandReleaseBlock(TypedDict):
     op: Literal["releaseBlock"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the change."""
 
 
@@ -3165,13 +3169,13 @@ class BatchCommandReleaseBlock(TypedDict):
 class BatchCommandWriteOff(TypedDict):
     """Releases or writes off blocked units."""
 
-    holdId: HoldId
+    holdId: HoldId | UUID
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
@@ -3179,7 +3183,7 @@ class BatchCommandWriteOff(TypedDict):
     op: Literal["writeOff"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the change."""
 
 
@@ -3187,15 +3191,15 @@ class BatchCommandWriteOff(TypedDict):
 class BatchCommandPlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    fromHoldId: NotRequired[HoldId | None]
+    fromHoldId: NotRequired[HoldId | UUID | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[SourcedLineBody] | None]
@@ -3205,13 +3209,13 @@ class BatchCommandPlaceOrder(TypedDict):
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
     op: Literal["placeOrder"]
-    orderId: NotRequired[OrderId | None]
+    orderId: NotRequired[OrderId | UUID | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
-    owner: NotRequired[Owner | None]
+    owner: NotRequired[Owner | UUID | None]
     """The caller's label for the order's owner."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference by which the order can be found, such as the shop's order number."""
-    rerouteGroupId: NotRequired[GroupId | None]
+    rerouteGroupId: NotRequired[GroupId | UUID | None]
     """
     Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
@@ -3227,7 +3231,7 @@ class BatchCommandReplaceOrderLines(TypedDict):
     there is an `editId`.
     """
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3235,19 +3239,19 @@ class BatchCommandReplaceOrderLines(TypedDict):
     """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    editId: NotRequired[EditId | None]
+    editId: NotRequired[EditId | UUID | None]
     """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
     op: Literal["replaceOrderLines"]
-    orderId: OrderId
+    orderId: OrderId | UUID
     reason: NotRequired[Reason | None]
     """Why the order was edited. It requires `editId`."""
 
@@ -3258,7 +3262,7 @@ class BatchCommandCancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
-    chargedBack: NotRequired[list[PaymentId] | None]
+    chargedBack: NotRequired[list[PaymentId] | list[UUID] | None]
     """
     The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
     refunded as usual.
@@ -3266,19 +3270,19 @@ class BatchCommandCancelOrder(TypedDict):
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     op: Literal["cancelOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     refund: NotRequired[bool | None]
     """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
-    refundId: NotRequired[RefundId | None]
+    refundId: NotRequired[RefundId | UUID | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -3288,19 +3292,19 @@ class BatchCommandFulfilOrder(TypedDict):
 
     force: NotRequired[bool]
     """Whether the fulfillment may take blocked units."""
-    fulfillmentId: FulfillmentId
+    fulfillmentId: FulfillmentId | UUID
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     op: Literal["fulfilOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
 
 
 @final
@@ -3312,15 +3316,15 @@ class BatchCommandReturnOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the units came back, in RFC 3339."""
     op: Literal["returnOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
-    returnId: ReturnId
+    returnId: ReturnId | UUID
     """The caller's id for the return, which makes retries idempotent."""
-    toStoreId: NotRequired[StoreId | None]
+    toStoreId: NotRequired[StoreId | UUID | None]
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
@@ -3329,12 +3333,12 @@ class BatchCommandPickOrder(TypedDict):
     """Says how many open units of a committed or paid order are set aside. No balance changes."""
 
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
     op: Literal["pickOrder"]
-    orderId: OrderId
+    orderId: OrderId | UUID
 
 
 @final
@@ -3346,7 +3350,7 @@ class BatchCommandPutCatalogItem(TypedDict):
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId
+    itemId: ItemId | UUID
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
@@ -3407,14 +3411,14 @@ class CancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
-    chargedBack: NotRequired[list[PaymentId] | None]
+    chargedBack: NotRequired[list[PaymentId] | list[UUID] | None]
     """
     The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
     refunded as usual.
     """
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
@@ -3424,7 +3428,7 @@ class CancelOrder(TypedDict):
     """A free-text reason."""
     refund: NotRequired[bool | None]
     """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
-    refundId: NotRequired[RefundId | None]
+    refundId: NotRequired[RefundId | UUID | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -3448,7 +3452,7 @@ class ConfirmHold(TypedDict):
     """Whether the sale may take blocked units."""
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     reacquire: NotRequired[bool]
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
@@ -3462,14 +3466,14 @@ class EndBlock(TypedDict):
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | None]
+    occurredAt: NotRequired[str | datetime | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
     """
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """The business document behind the change."""
 
 
@@ -3514,19 +3518,19 @@ class MovementPage(TypedDict):
 class NewHold(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     lines: list[SourcedLineBody]
     """The lines to reserve."""
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
-    owner: NotRequired[Owner | None]
+    owner: NotRequired[Owner | UUID | None]
     """The caller's label for the hold's owner, such as a cart id."""
     ttlSeconds: NotRequired[int | None]
     """The time to live in seconds. Without it, the hold never expires."""
@@ -3536,7 +3540,7 @@ class NewHold(TypedDict):
 class NewHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3551,13 +3555,13 @@ class Order(TypedDict):
     """An order as the API returns it, with its lines and payments."""
 
     cancellations: NotRequired[list[OrderCancellation]]
-    """The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none."""
+    """The cancellations of committed units for which nothing is owed, oldest first. Empty if there are none."""
     committedAt: NotRequired[str | None]
     """When the order was committed without a payment, in RFC 3339."""
     createdAt: NotRequired[str | None]
     """When the order was placed, in RFC 3339. Absent on orders from before model version 7."""
     edits: NotRequired[list[OrderEdit]]
-    """The edits, oldest first. Absent if there are none."""
+    """The edits, oldest first. Empty if there are none."""
     expiresAt: str | None
     """The payment deadline in RFC 3339, or null if there is none."""
     expiresInMs: int | None
@@ -3568,7 +3572,7 @@ class Order(TypedDict):
     cancelled.
     """
     fulfillments: NotRequired[list[Fulfillment]]
-    """The shipments and pick-ups, oldest first. Absent if there are none."""
+    """The shipments and pick-ups, oldest first. Empty if there are none."""
     holdId: str
     """The id of the hold that reserves the order's goods."""
     lines: list[HoldLine]
@@ -3584,17 +3588,17 @@ class Order(TypedDict):
     payments: list[Payment]
     """The order's payments, in the order in which they were first reported."""
     ready: NotRequired[list[ReadyStore]]
-    """The stores that have picked all of their open units. Absent if there are none."""
+    """The stores that have picked all of their open units. Empty if there are none."""
     reference: str | None
     """An external reference, such as a document number."""
     refundDue: bool
     """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
     refunds: NotRequired[list[Refund]]
-    """The refunds for units that were cancelled after payment, oldest first. Absent if there are none."""
+    """The refunds for units that were cancelled after payment, oldest first. Empty if there are none."""
     rerouteGroupId: NotRequired[str | None]
     """The group within which its lines move if their rows become oversold. Absent if they never do."""
     returns: NotRequired[list[Return]]
-    """The returns, oldest first. Absent if there are none."""
+    """The returns, oldest first. Empty if there are none."""
     status: str
     """
     `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
@@ -3616,7 +3620,7 @@ class OrderPage(TypedDict):
 class OrderPicks(TypedDict):
     """Says how many open units of a committed or paid order are set aside. No balance changes."""
 
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
@@ -3638,15 +3642,15 @@ class OrdersAtRisk(TypedDict):
 class PlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    fromHoldId: NotRequired[HoldId | None]
+    fromHoldId: NotRequired[HoldId | UUID | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The id of the order's new hold. Without it, one is generated."""
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
@@ -3654,13 +3658,13 @@ class PlaceOrder(TypedDict):
     """Whether to take no stock from a store that is silent."""
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
-    orderId: NotRequired[OrderId | None]
+    orderId: NotRequired[OrderId | UUID | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
-    owner: NotRequired[Owner | None]
+    owner: NotRequired[Owner | UUID | None]
     """The caller's label for the order's owner."""
-    reference: NotRequired[Reference | None]
+    reference: NotRequired[Reference | UUID | None]
     """An external reference by which the order can be found, such as the shop's order number."""
-    rerouteGroupId: NotRequired[GroupId | None]
+    rerouteGroupId: NotRequired[GroupId | UUID | None]
     """
     Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
@@ -3676,7 +3680,7 @@ class ReplaceOrderLines(TypedDict):
     there is an `editId`.
     """
 
-    acceptUntil: NotRequired[str | None]
+    acceptUntil: NotRequired[str | datetime | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3684,11 +3688,11 @@ class ReplaceOrderLines(TypedDict):
     """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    editId: NotRequired[EditId | None]
+    editId: NotRequired[EditId | UUID | None]
     """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
-    holdId: NotRequired[HoldId | None]
+    holdId: NotRequired[HoldId | UUID | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
-    ifHoldId: NotRequired[HoldId | None]
+    ifHoldId: NotRequired[HoldId | UUID | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""

@@ -1,9 +1,11 @@
 """The request and paging helpers that the typed methods share."""
 
-from collections.abc import AsyncIterator
 from typing import Any, TypeVar, cast
 
+from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Call, CallOptions, Query, with_query
+from holdfast._core.pages import Page
+from holdfast._core.responses import with_empty_lists
 from holdfast._io.backends import AsyncBackend
 from holdfast.errors import ProtocolError
 
@@ -19,21 +21,30 @@ class AsyncBase:
     def _read(self, path: str, query: Query | None = None) -> Call:
         return Call("GET", with_query(path, {**(query or {}), "consistency": self._options.consistency}))
 
-    async def _send(self, _response_type: type[T], call: Call) -> T:
+    async def _send(self, kind: type[T], call: Call) -> T:
         # Responses are not validated, so fields and values that a newer server adds pass through.
-        return cast("T", await self._backend.run(lambda session: session.call(call, self._options)))
+        response = await self._backend.run(lambda session: session.call(call, self._options))
+        return cast("T", with_empty_lists(kind, response))
 
-    async def _pages(
-        self, path: str, field: str, query: Query, page_size: int, cursor_name: str = "after"
-    ) -> AsyncIterator[Any]:
-        query = {**query, "limit": page_size}
-        while True:
-            page = await self._send(dict[str, Any], self._read(path, query))
+    def _pages(
+        self,
+        kind: object,
+        path: str,
+        field: str,
+        query: Query,
+        page_size: int,
+        cursor: str | int | None,
+        cursor_name: str = "after",
+    ) -> AsyncPages[Any]:
+        async def fetch(start: str | None) -> Page[Any]:
+            position = {} if start is None else {cursor_name: start}
+            page = await self._send(
+                dict[str, Any], self._read(path, {**query, "limit": page_size, **position})
+            )
             if field not in page:
                 raise ProtocolError(f"the response to GET {path} has no {field}")
-            for record in page[field]:
-                yield record
-            # A filtered page can be empty although more follow, and a cursor can be 0.
-            if page.get("next") is None:
-                return
-            query = {**query, cursor_name: page["next"]}
+            # A cursor can be 0.
+            following = None if page.get("next") is None else str(page["next"])
+            return Page([with_empty_lists(kind, it) for it in page[field]], following)
+
+        return AsyncPages(fetch, None if cursor is None else str(cursor))

@@ -1,23 +1,22 @@
 """The catalog: the names, barcodes and components of items."""
 
-from collections.abc import AsyncIterator
-
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
-from holdfast._core.calls import route, write
+from holdfast._async.pages import AsyncPages
+from holdfast._core.calls import Id, route, write
 from holdfast._core.catalog import CodeMatch
 from holdfast.errors import InvalidRequestError
 
 
 class AsyncCatalog(AsyncBase):
     async def put_catalog_item(
-        self, item_id: str, body: types.CatalogEntry, *, idempotency_key: str | None = None
+        self, item_id: Id, body: types.CatalogEntry, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
         """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
         call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
         return await self._send(types.CatalogItem, call)
 
-    async def catalog_item(self, item_id: str) -> types.CatalogItem:
+    async def catalog_item(self, item_id: Id) -> types.CatalogItem:
         """Returns an item's catalog entry."""
         return await self._send(types.CatalogItem, self._read(route("/catalog/{}", item_id)))
 
@@ -34,22 +33,24 @@ class AsyncCatalog(AsyncBase):
         *,
         q: str | None = None,
         kits: bool = False,
-        store_id: str | None = None,
+        store_id: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> AsyncIterator[types.CatalogItem]:
+    ) -> AsyncPages[types.CatalogItem]:
         """Iterates over catalog entries in the order in which they were first put, or over a store's.
 
         Args:
             q: Only items with a word in their name that starts with each of these words.
             kits: Only kits.
             store_id: Only items that this store has a row for. It excludes `q` and `kits`.
+            cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
         query = {"q": q or None, "kits": kits or None, "storeId": store_id}
-        return self._pages("/catalog", "items", query, page_size)
+        return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)
 
     async def delete_catalog_item(
-        self, item_id: str, *, idempotency_key: str | None = None
+        self, item_id: Id, *, idempotency_key: Id | None = None
     ) -> types.CatalogItemRef:
         """Deletes an item's catalog entry, and keeps its rows."""
         call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)

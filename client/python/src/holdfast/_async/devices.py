@@ -2,7 +2,7 @@
 
 from holdfast import types
 from holdfast._async.base import AsyncBase
-from holdfast._core.calls import Call, encode, route, write
+from holdfast._core.calls import Call, Id, encode, route, write
 
 
 class AsyncDevices(AsyncBase):
@@ -23,7 +23,7 @@ class AsyncDevices(AsyncBase):
         call = Call("POST", "/enrolments/redeem", encode({"code": code, "secret": secret}), is_write=True)
         return await self._send(types.EnrolledDevice, call)
 
-    async def revoke_key(self, name: str, *, idempotency_key: str | None = None) -> types.MadeApiKey:
+    async def revoke_key(self, name: str, *, idempotency_key: Id | None = None) -> types.MadeApiKey:
         """Revokes an enrolment, an enrolled device or any other API key."""
         call = write("DELETE", route("/keys/{}", name), None, idempotency_key)
         return await self._send(types.MadeApiKey, call)

@@ -1,11 +1,13 @@
 """The ledger: movements, reversals, snapshots and the change feed."""
 
-from collections.abc import AsyncIterator, Iterable
+from collections.abc import Iterable
+from datetime import date
 
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._async.pages import AsyncPages
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
-from holdfast._core.calls import as_list, route, row_route, write
+from holdfast._core.calls import Id, as_list, route, row_route, write
 from holdfast._io.readers import FeedReader, SnapshotReader
 
 
@@ -14,23 +16,32 @@ class AsyncLedger(AsyncBase):
         self,
         *,
         after: int = 0,
-        store_id: str | None = None,
-        item_id: str | None = None,
-        reference: str | None = None,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
+        reference: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> AsyncIterator[types.Record]:
+    ) -> AsyncPages[types.Record]:
         """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
         query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
-        return self._pages("/movements", "movements", query, page_size)
+        return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)
 
     def history(
-        self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE
-    ) -> AsyncIterator[types.Movement]:
+        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.Movement]:
         """Iterates over a row's movements, newest first."""
-        return self._pages(row_route(store_id, item_id, "/movements"), "movements", {}, page_size, "before")
+        return self._pages(
+            types.Movement,
+            row_route(store_id, item_id, "/movements"),
+            "movements",
+            {},
+            page_size,
+            cursor,
+            "before",
+        )
 
     async def reverse_movement(
-        self, seq: int, body: types.NewReversal, *, idempotency_key: str | None = None
+        self, seq: int, body: types.NewReversal, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Says that the movement `seq` never happened, and reopens its order, transfer or block.
 
@@ -40,7 +51,11 @@ class AsyncLedger(AsyncBase):
         return await self._send(types.Row, call)
 
     async def report(
-        self, *, store_id: str | None = None, first_day: str | None = None, last_day: str | None = None
+        self,
+        *,
+        store_id: Id | None = None,
+        first_day: str | date | None = None,
+        last_day: str | date | None = None,
     ) -> types.Report:
         """Reports promises, counts and losses by store and day. Repeat the call until it is `complete`."""
         query = {"storeId": store_id, "from": first_day, "to": last_day}
@@ -50,8 +65,8 @@ class AsyncLedger(AsyncBase):
         self,
         after: str | int | None = None,
         *,
-        stores: str | Iterable[str] = (),
-        items: str | Iterable[str] = (),
+        stores: Id | Iterable[Id] = (),
+        items: Id | Iterable[Id] = (),
         kinds: str | Iterable[str] = (),
         signals: str | Iterable[str] = (),
     ) -> AsyncFeed:
@@ -61,15 +76,24 @@ class AsyncLedger(AsyncBase):
         With `stores`, the order events of those stores arrive only if `kinds` names them.
         """
         filters = {"storeId": stores, "itemId": items, "kind": kinds, "signal": signals}
-        reader = FeedReader(after, {name: as_list(it) for name, it in filters.items()}, self._options)
+        reader = FeedReader(
+            after,
+            {name: as_list(it) for name, it in filters.items()},
+            self._options,
+            self._backend.new_lock(),
+        )
         return AsyncFeed(self._backend, reader)
 
-    def snapshot(self, store_id: str | None = None) -> AsyncSnapshot[types.Row]:
+    def snapshot(self, store_id: Id | None = None) -> AsyncSnapshot[types.Row]:
         """Streams the rows of one store, or of all, as of one sequence number."""
         query = {"storeId": store_id, "consistency": self._options.consistency}
-        return AsyncSnapshot(self._backend, SnapshotReader("row", query, self._options))
+        return AsyncSnapshot(
+            self._backend, SnapshotReader("row", query, self._options, self._backend.new_lock())
+        )
 
-    def open_holds(self, store_id: str | None = None) -> AsyncSnapshot[types.Hold]:
+    def open_holds(self, store_id: Id | None = None) -> AsyncSnapshot[types.Hold]:
         """Streams the open holds as of one sequence number, each with the lines that still reserve stock."""
         query = {"of": "holds", "storeId": store_id, "consistency": self._options.consistency}
-        return AsyncSnapshot(self._backend, SnapshotReader("hold", query, self._options))
+        return AsyncSnapshot(
+            self._backend, SnapshotReader("hold", query, self._options, self._backend.new_lock())
+        )

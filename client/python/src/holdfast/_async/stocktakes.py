@@ -2,13 +2,14 @@
 
 import math
 import time
-from collections.abc import AsyncIterator, Iterable, Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Literal, cast
 
 from holdfast import types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
-from holdfast._core.calls import Call, encode, route, with_query, write
+from holdfast._async.pages import AsyncPages
+from holdfast._core.calls import Call, Id, encode, route, with_query, write
 from holdfast.errors import InvalidRequestError
 
 _POLL_SECONDS = 0.25
@@ -16,14 +17,14 @@ _POLL_SECONDS = 0.25
 
 class AsyncStocktakes(AsyncBase):
     async def open_stocktake(
-        self, body: types.NewStocktake, *, idempotency_key: str | None = None
+        self, body: types.NewStocktake, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
         call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
         return await self._send(types.Stocktake, call)
 
     async def add_tallies(
-        self, stocktake_id: str, tallies: Iterable[types.NewTally], *, idempotency_key: str | None = None
+        self, stocktake_id: Id, tallies: Iterable[types.NewTally], *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Adds 1 to 1,000 tallies, all or none.
 
@@ -34,36 +35,51 @@ class AsyncStocktakes(AsyncBase):
         call = write("POST", route("/stocktakes/{}/tallies", stocktake_id), None, idempotency_key)
         return await self._send(types.Stocktake, replace(call, body=encode(list(tallies))))
 
-    async def get_stocktake(self, stocktake_id: str) -> types.Stocktake:
+    async def get_stocktake(self, stocktake_id: Id) -> types.Stocktake:
         """Returns a stocktake's status and totals, without its lines."""
         return await self._summary(self._read(_summary_path(stocktake_id)))
 
     def stocktake_lines(
         self,
-        stocktake_id: str,
+        stocktake_id: Id,
         *,
         filter: Literal["counted", "uncounted", "variance", "moved", "failed", "superseded"] | None = None,
-        item_id: str | None = None,
+        item_id: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> AsyncIterator[types.StocktakeLine]:
+    ) -> AsyncPages[types.StocktakeLine]:
         """Iterates over a stocktake's counted items by id, then over its uncounted rows."""
         query = {"filter": filter, "itemId": item_id}
-        return self._pages(route("/stocktakes/{}", stocktake_id), "lines", query, page_size)
+        return self._pages(
+            types.StocktakeLine, route("/stocktakes/{}", stocktake_id), "lines", query, page_size, cursor
+        )
 
     def stocktakes(
-        self, *, store_id: str | None = None, status: str | None = None, page_size: int = PAGE_SIZE
-    ) -> AsyncIterator[types.Stocktake]:
+        self,
+        *,
+        store_id: Id | None = None,
+        status: str | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Stocktake]:
         """Iterates over open and recently ended stocktakes."""
-        return self._pages("/stocktakes", "stocktakes", {"storeId": store_id, "status": status}, page_size)
+        return self._pages(
+            types.Stocktake,
+            "/stocktakes",
+            "stocktakes",
+            {"storeId": store_id, "status": status},
+            page_size,
+            cursor,
+        )
 
     async def post_stocktake(
-        self, stocktake_id: str, body: types.StocktakePosting, *, idempotency_key: str | None = None
+        self, stocktake_id: Id, body: types.StocktakePosting, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Starts to book one count per item. If it returns `POSTING`, follow with `await_stocktake`."""
         call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
         return await self._send(types.Stocktake, call)
 
-    async def await_stocktake(self, stocktake_id: str, *, max_wait: float = math.inf) -> types.Stocktake:
+    async def await_stocktake(self, stocktake_id: Id, *, max_wait: float = math.inf) -> types.Stocktake:
         """Waits until a stocktake is not `POSTING`, or for about `max_wait` seconds, and returns it.
 
         The client's timeout limits each poll. The posting goes on if this call fails.
@@ -82,7 +98,7 @@ class AsyncStocktakes(AsyncBase):
             )
 
     async def cancel_stocktake(
-        self, stocktake_id: str, *, idempotency_key: str | None = None
+        self, stocktake_id: Id, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Discards an open stocktake. No balance changes."""
         call = write("POST", route("/stocktakes/{}/cancel", stocktake_id), None, idempotency_key)
@@ -93,5 +109,5 @@ class AsyncStocktakes(AsyncBase):
         return cast("types.Stocktake", {name: page[name] for name in page if name not in ("lines", "next")})
 
 
-def _summary_path(stocktake_id: str) -> str:
+def _summary_path(stocktake_id: Id) -> str:
     return with_query(route("/stocktakes/{}", stocktake_id), {"limit": 1})

@@ -3,14 +3,18 @@
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from datetime import date
 from typing import Literal, TypeAlias
 from urllib.parse import quote
+from uuid import UUID
 
+from holdfast._core.values import id_text, to_wire
 from holdfast.errors import InvalidRequestError
 from holdfast.ids import ids_for_key, new_idempotency_key
 
 Consistency: TypeAlias = Literal["linearizable", "local"]
-Query: TypeAlias = Mapping[str, str | int | Iterable[str] | None]
+Id: TypeAlias = str | UUID
+Query: TypeAlias = Mapping[str, Id | int | date | Iterable[Id] | None]
 
 _MAX_KEY_LENGTH = 255
 _UNESCAPED = ":@=,"
@@ -26,6 +30,12 @@ class Call:
     is_idempotent: bool = True
     idempotency_key: str | None = None
     ids: Mapping[str, str] = field(default_factory=dict)
+    is_repeatable: bool = False
+    """Whether copies of this write are harmless in any order, although it has no key."""
+
+    @property
+    def may_be_hedged(self) -> bool:
+        return not self.is_write or self.idempotency_key is not None or self.is_repeatable
 
 
 @dataclass(frozen=True)
@@ -35,6 +45,10 @@ class CallOptions:
     traceparent: str | None = None
 
 
+def _parameter(name: str, value: object) -> str:
+    return str(value).lower() if isinstance(value, bool) else str(to_wire(value, name))
+
+
 def _escape(text: str) -> str:
     try:
         return quote(text, safe=_UNESCAPED)
@@ -42,19 +56,22 @@ def _escape(text: str) -> str:
         raise InvalidRequestError(f"{text!r} is not valid Unicode") from error
 
 
-def path_segment(identifier: str) -> str:
+def path_segment(identifier: Id) -> str:
     """Percent-encodes an id for use in a path: `TEE/RED/M` becomes `TEE%2FRED%2FM`."""
     # URL normalisation would drop these segments, and the request would reach another route.
-    if not isinstance(identifier, str) or identifier in ("", ".", ".."):
-        raise InvalidRequestError(f"an id must be a string other than '', '.' and '..', got {identifier!r}")
-    return _escape(identifier)
+    if not isinstance(identifier, str | UUID) or identifier in ("", ".", ".."):
+        raise InvalidRequestError(
+            f"an id must be a UUID or a string other than '', '.' and '..', got {identifier!r}"
+        )
+    return _escape(id_text(identifier))
 
 
-def route(template: str, *ids: str) -> str:
-    return template.format(*map(path_segment, ids))
+def route(template: str, *ids: Id) -> str:
+    collection = template.split("/")[1]
+    return template.format(*(path_segment(id_text(it, collection)) for it in ids))
 
 
-def row_route(store_id: str, item_id: str, action: str = "") -> str:
+def row_route(store_id: Id, item_id: Id, action: str = "") -> str:
     return route("/inventory/{}/items/{}", store_id, item_id) + action
 
 
@@ -65,24 +82,25 @@ def with_query(path: str, query: Query) -> str:
         if value is None:
             continue
         values = value if isinstance(value, Iterable) and not isinstance(value, str) else [value]
-        texts = (str(it).lower() if isinstance(it, bool) else str(it) for it in values)
-        pairs += (f"{_escape(name)}={_escape(text)}" for text in texts)
+        pairs += (f"{_escape(name)}={_escape(_parameter(name, it))}" for it in values)
     return path + ("&" if "?" in path else "?") + "&".join(pairs) if pairs else path
 
 
-def as_list(values: str | Iterable[str]) -> list[str]:
+def as_list(values: Id | Iterable[Id]) -> list[Id]:
     """Takes a lone string as one value, not as its characters."""
-    return [values] if isinstance(values, str) else list(values)
+    return [values] if isinstance(values, str | UUID) else list(values)
 
 
 def encode(body: object) -> bytes:
     try:
-        return json.dumps(body, ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
-    except (TypeError, ValueError) as error:
+        return json.dumps(to_wire(body), ensure_ascii=False, allow_nan=False, separators=(",", ":")).encode()
+    except (TypeError, ValueError, OverflowError, RecursionError) as error:
         raise InvalidRequestError(f"cannot serialise the request body: {error}") from error
 
 
-def header_value(name: str, value: str) -> str:
+def header_value(name: str, value: Id) -> str:
+    if isinstance(value, UUID):
+        return str(value)
     is_text = isinstance(value, str) and value.isascii() and value.isprintable()
     if not (is_text and 0 < len(value) <= _MAX_KEY_LENGTH and value == value.strip()):
         raise InvalidRequestError(
@@ -95,7 +113,7 @@ def write(
     method: str,
     path: str,
     body: Mapping[str, object] | None,
-    key: str | None,
+    key: Id | None,
     id_prefixes: Mapping[str, str] | None = None,
 ) -> Call:
     """Builds a write with an idempotency key, and with the ids of `id_prefixes` that `body` lacks.
@@ -111,7 +129,7 @@ def write(
     return Call(method, path, encode({**fields, **ids}), is_write=True, idempotency_key=key, ids=ids)
 
 
-def untyped(method: str, path: str, body: object, query: Query, key: str | None, is_idempotent: bool) -> Call:
+def untyped(method: str, path: str, body: object, query: Query, key: Id | None, is_idempotent: bool) -> Call:
     """Builds a request for any route. Not every route honours a key, so none is generated."""
     if not (path.startswith("/") and path.isascii() and path.isprintable()) or "#" in path:
         raise InvalidRequestError(f"path must start with / and be percent-encoded, got {path!r}")

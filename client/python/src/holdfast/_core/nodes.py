@@ -5,18 +5,27 @@ port mapping the members' own addresses are unreachable, and a seed is asked to 
 """
 
 import math
+import threading
 import time
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
+from typing import Concatenate, ParamSpec, TypeVar
 
 from holdfast._core.attempts import parse_object
 from holdfast._core.settings import address_of
+
+P = ParamSpec("P")
+T = TypeVar("T")
 
 # An unreachable node is left alone for this long.
 _COOLDOWN_SECONDS = 2.0
 # Limits the probes that many stalled requests cause together.
 _MIN_PROBE_INTERVAL_SECONDS = 0.1
+# A load balancer may have given the first probe to a paused node, so another follows after this long.
+_DISCOVERY_OVERLAP_SECONDS = 0.2
+# How long a sign of a silent member counts. It spans several rounds of probes.
+_SILENCE_SECONDS = 10.0
 
 
 @dataclass(frozen=True)
@@ -48,17 +57,31 @@ class _Health:
     """When the last request or probe failed, unless one has succeeded since."""
     node_id: int | None = None
     probed_at: float = -math.inf
-    is_probing: bool = False
+    probes: int = 0
+
+    @property
+    def is_probing(self) -> bool:
+        return self.probes > 0
 
     @property
     def is_cooling_down(self) -> bool:
         return self.failed_at is not None and time.monotonic() - self.failed_at < _COOLDOWN_SECONDS
 
 
+def _locked(method: Callable[Concatenate["Nodes", P], T]) -> Callable[Concatenate["Nodes", P], T]:
+    def locked(self: "Nodes", /, *args: P.args, **kwargs: P.kwargs) -> T:
+        with self._lock:
+            return method(self, *args, **kwargs)
+
+    return locked
+
+
 class Nodes:
     """A cluster's seeds, members and leader, as far as one client knows them."""
 
     def __init__(self, seeds: Sequence[str]) -> None:
+        self._lock = threading.RLock()
+        self._silence_seen_at = -math.inf
         self._seeds = seeds
         self._health: defaultdict[str, _Health] = defaultdict(_Health)
         self._preferred: str | None = None
@@ -76,6 +99,21 @@ class Nodes:
     def term(self) -> int:
         return self._topology.term if self._topology else 0
 
+    @property
+    def has_silent_member(self) -> bool:
+        """Whether a recent election, stalled probe or overtaken request suggests that a member is silent."""
+        return time.monotonic() - self._silence_seen_at < _SILENCE_SECONDS
+
+    def suspect_silence(self) -> None:
+        self._silence_seen_at = time.monotonic()
+
+    @_locked
+    def is_balancer(self, node: str) -> bool:
+        """Whether `node` leads to a cluster whose members cannot be reached at their own addresses."""
+        members = self._members().values()
+        return len(members) > 1 and node not in members and not any(self._health[it].is_up for it in members)
+
+    @_locked
     def target(self) -> str:
         if self._preferred:
             return self._preferred
@@ -83,6 +121,7 @@ class Nodes:
         self._turn += 1
         return candidates[(self._turn - 1) % len(candidates)]
 
+    @_locked
     def candidates(self) -> list[str]:
         """The nodes that are worth a request or, if none is, all that could be. Never empty."""
         usable, possible = [], []
@@ -95,27 +134,32 @@ class Nodes:
                 possible.append(node)
         return usable or possible
 
+    @_locked
     def served(self, node: str, leader: str | None) -> None:
         """Records that `node` served or redirected a request, and the leader that it named."""
         self._mark_up(node)
         if address := address_of(leader):
             self._follow(address, via=node)
 
+    @_locked
     def declined(self, node: str) -> None:
         if self._preferred == node:
             self._preferred = None
 
+    @_locked
     def unreachable(self, node: str, tls_mismatch: str | None = None) -> None:
         self.declined(node)
         health = self._health[node]
         health.is_up, health.failed_at = False, time.monotonic()
         self._tls_mismatch = tls_mismatch or self._tls_mismatch
 
+    @_locked
     def tls_error(self) -> str | None:
         """The TLS failure that makes retrying pointless, if every seed has failed and none ever responded."""
         have_failed = all(self._health[seed].failed_at is not None for seed in self._seeds)
         return self._tls_mismatch if have_failed and not self._has_connected else None
 
+    @_locked
     def fail_over(self, node: str, term: int, since: float) -> bool:
         """Switches to the leader if probes after `since` show that a request waits for the wrong node.
 
@@ -135,6 +179,7 @@ class Nodes:
             self._follow(leader, via=None)
         return is_superseded
 
+    @_locked
     def begin_probes(self) -> list[str]:
         """Returns the nodes that are due for a probe. Each must be followed by `end_probe`."""
         now, due = time.monotonic(), []
@@ -142,17 +187,25 @@ class Nodes:
             health = self._health[node]
             is_recent = now - health.probed_at < _MIN_PROBE_INTERVAL_SECONDS
             # The first discovery must not skip a seed that has just come up.
-            if not health.is_probing and not (self.has_probed and (is_recent or health.is_cooling_down)):
-                health.probed_at, health.is_probing = now, True
+            if self.has_probed:
+                is_due = not (health.is_probing or is_recent or health.is_cooling_down)
+            else:
+                is_due = not health.is_probing or now - health.probed_at >= _DISCOVERY_OVERLAP_SECONDS
+            if is_due:
+                health.probed_at = now
+                health.probes += 1
                 due.append(node)
         return due
 
+    @_locked
     def end_probe(self, node: str) -> None:
-        self._health[node].is_probing = False
+        self._health[node].probes -= 1
 
+    @_locked
     def is_probing(self) -> bool:
         return any(health.is_probing for health in self._health.values())
 
+    @_locked
     def probed(self, node: str, view: Topology | None) -> None:
         """Records a probe's response. A service, or a node of an older release, sends no topology."""
         self.has_probed = True
@@ -169,6 +222,8 @@ class Nodes:
         self._health[node].node_id = view.node_id
         if known and known.term > view.term:
             return
+        if known and known.term < view.term:
+            self.suspect_silence()
         if known and known.term == view.term:
             # A term has one leader, which not every member knows yet.
             newer = known if known.applied_index > view.applied_index else view

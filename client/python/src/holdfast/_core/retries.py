@@ -26,6 +26,8 @@ class Retries:
         self._deadline = time.monotonic() + timeout
         self._backoff = _FIRST_BACKOFF_SECONDS
         self._redirects = 0
+        self._refreshes = 0
+        self.failures = 0
         self._last = Failed("no node responded in time")
         self._last_response: Failed | None = None
         self._unknown: Failed | None = None
@@ -38,15 +40,23 @@ class Retries:
         self._redirects += 1
         return self._redirects <= _MAX_REDIRECTS
 
-    def delay_after(self, failure: Failed) -> float | None:
-        """Records a failure. Returns the seconds until the next attempt, or None if there is none."""
+    def may_refresh_token(self) -> bool:
+        self._refreshes += 1
+        return self._refreshes == 1
+
+    def record(self, failure: Failed) -> None:
+        self.failures += 1
         self._last = failure
         if failure.status is not None:
             self._last_response = failure
         if failure.may_have_applied and self._call.is_write:
             self._unknown = failure
-            if not self._call.is_idempotent:
-                return None
+
+    def delay_after(self, failure: Failed) -> float | None:
+        """Records a failure. Returns the seconds until the next attempt, or None if there is none."""
+        self.record(failure)
+        if self._unknown and not self._call.is_idempotent:
+            return None
         # Full jitter keeps clients that failed together from retrying together.
         delay = failure.min_delay + random.uniform(0, self._backoff)
         self._backoff = min(self._backoff * 2, _MAX_BACKOFF_SECONDS)

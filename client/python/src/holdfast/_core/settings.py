@@ -4,7 +4,7 @@ import ipaddress
 import os
 import re
 import ssl
-from collections.abc import Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TypeAlias
@@ -12,11 +12,15 @@ from typing import TypeAlias
 from holdfast.errors import InvalidRequestError
 
 Ca: TypeAlias = str | os.PathLike[str] | ssl.SSLContext
+SyncTokenProvider: TypeAlias = Callable[[], str]
+AsyncTokenProvider: TypeAlias = Callable[[], str | Awaitable[str]]
 
 TIMEOUT_SECONDS = 15.0
 # Above the 5 s after which a healthy node responds by itself.
 ATTEMPT_TIMEOUT_SECONDS = 6.0
 CONNECT_TIMEOUT_SECONDS = 1.0
+# Shorter than a node's 20 s, so that no request is sent on a connection that the node is closing.
+IDLE_CONNECTION_SECONDS = 10
 
 _LOCAL_CLUSTER = "127.0.0.1:8082,127.0.0.1:8182,127.0.0.1:8282"
 _HOST = r"[\w-]{1,63}(?:\.[\w-]{1,63})*\.?|\[[0-9a-f:.]+\]"
@@ -30,6 +34,7 @@ class Settings:
     seeds: tuple[str, ...]
     tls: ssl.SSLContext | None
     api_key: str | None = field(repr=False)
+    token_provider: AsyncTokenProvider | None = field(repr=False)
     attempt_timeout: float
     connect_timeout: float
 
@@ -54,10 +59,18 @@ def positive_seconds(name: str, value: float) -> float:
     return value
 
 
+def credential(name: str, value: object) -> str:
+    text = value.strip() if isinstance(value, str) else ""
+    if not (text and text.isascii() and text.isprintable()):
+        raise InvalidRequestError(f"{name} must be a string of printable ASCII, and not empty")
+    return text
+
+
 def make_settings(
     endpoints: str | Iterable[str],
     ca: Ca | None,
     api_key: str | None,
+    token_provider: AsyncTokenProvider | None,
     attempt_timeout: float,
     connect_timeout: float,
 ) -> Settings:
@@ -67,14 +80,15 @@ def make_settings(
     seeds = tuple(dict.fromkeys(_seed(endpoint) for endpoint in listed))
     # TLS is all or nothing: no endpoint, redirect or discovered member can downgrade it.
     uses_tls = ca is not None or any(it.strip().lower().startswith("https://") for it in listed)
-    if api_key is not None:
-        api_key = api_key.strip()
-        if not (api_key and api_key.isascii() and api_key.isprintable()):
-            raise InvalidRequestError("an API key must be printable ASCII, and not empty")
+    if token_provider is not None and not callable(token_provider):
+        raise InvalidRequestError("token_provider must be a function; pass a fixed token as api_key")
+    if token_provider is not None and api_key is not None:
+        raise InvalidRequestError("pass api_key or token_provider, not both")
     return Settings(
         seeds,
         _tls_context(ca) if uses_tls else None,
-        api_key,
+        None if api_key is None else credential("an API key", api_key),
+        token_provider,
         positive_seconds("attempt_timeout", attempt_timeout),
         positive_seconds("connect_timeout", connect_timeout),
     )

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from holdfast import types
+from holdfast._core.responses import with_empty_lists
 from holdfast.errors import InvalidRequestError
 
 # Admits an order event with 10,000 lines, and a snapshot row with about 250,000 open transfers.
@@ -84,4 +85,4 @@ class FeedPosition:
             if seq > expected and not self._is_filtered:
                 raise BrokenStreamError(f"the records between {self.cursor} and {cursor} are missing")
         self._position = position
-        return FeedEvent(str(cursor), line.get("record"))
+        return FeedEvent(str(cursor), with_empty_lists(types.Record, record))

@@ -1,26 +1,26 @@
-"""Connects a client to its session: directly for `AsyncClient`, and through a thread for `Client`.
-
-A blocking socket cannot be abandoned when another node takes over, nor probed around. So the blocking client
-runs the same asyncio session on a private event loop, and the calling thread waits for the result.
-"""
+"""Connects a client to its session, of which it has one per event loop or process."""
 
 import asyncio
 import os
 import threading
-import weakref
 from collections.abc import Callable, Coroutine
-from concurrent.futures import Future
+from contextlib import suppress
 from typing import Any, TypeAlias, TypeVar
 
 from holdfast._core.settings import Settings
 from holdfast._io.session import Session
-from holdfast.errors import ClientClosedError
+from holdfast._io.tasks import TaskRuntime
+from holdfast._io.threads import ThreadLock, ThreadRuntime, run_inline
+from holdfast.errors import ClientClosedError, HoldfastError
 
 T = TypeVar("T")
 Work: TypeAlias = Callable[[Session], Coroutine[Any, Any, T]]
 
 
 class AsyncBackend:
+    new_lock = asyncio.Lock
+    _runtime: TaskRuntime
+
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self._is_closed = False
@@ -29,9 +29,10 @@ class AsyncBackend:
     def _current_session(self) -> Session:
         if self._is_closed:
             raise ClientClosedError("the client is closed")
-        if self._session is None or self._session.loop.is_closed():
-            self._session = Session(self.settings)
-        elif self._session.loop is not asyncio.get_running_loop():
+        if self._session is None or self._runtime.loop.is_closed():
+            self._runtime = TaskRuntime()
+            self._session = Session(self.settings, self._runtime)
+        elif self._runtime.loop is not asyncio.get_running_loop():
             raise RuntimeError("this AsyncClient is in use on another event loop; create one for each loop")
         return self._session
 
@@ -41,100 +42,78 @@ class AsyncBackend:
     async def run_shielded(self, work: Work[T]) -> T:
         """Runs `work` to its end even if the caller is cancelled."""
         session = self._current_session()
-        return await asyncio.shield(session.start_cleanup(work(session)))
+        return await asyncio.shield(self._runtime.start_cleanup(work(session)))
 
     async def close(self) -> None:
         session, self._session, self._is_closed = self._session, None, True
-        if session and not session.loop.is_closed():
-            await session.close()
+        if session and not self._runtime.loop.is_closed():
+            try:
+                if self._runtime.cleanups:
+                    await asyncio.wait(self._runtime.cleanups)
+            finally:
+                await session.close()
 
 
-class _LoopThread:
-    """An `AsyncBackend` on its own event loop and thread."""
-
+class _ProcessState:
     def __init__(self, settings: Settings) -> None:
-        self.backend = AsyncBackend(settings)
-        self._loop = asyncio.new_event_loop()
-        self._stop = asyncio.Event()
-        self._pid = os.getpid()
-        self.thread = threading.Thread(target=self._run, name="holdfast", daemon=True)
-        self.thread.start()
-
-    def _run(self) -> None:
-        with asyncio.Runner(loop_factory=lambda: self._loop) as runner:
-            runner.run(self._serve())
-
-    async def _serve(self) -> None:
-        await self._stop.wait()
-        await self.backend.close()
-        # Calls in flight notice the closed session and raise their own errors, which say what was applied.
-        if calls := asyncio.all_tasks() - {asyncio.current_task()}:
-            await asyncio.wait(calls)
-
-    def submit(self, work: Coroutine[Any, Any, T]) -> "Future[T]":
-        return asyncio.run_coroutine_threadsafe(work, self._loop)
-
-    def stop(self) -> None:
-        if self._pid == os.getpid():
-            self._loop.call_soon_threadsafe(self._stop.set)
+        self.session = Session(settings, ThreadRuntime())
+        self.cleanups: dict[threading.Event, int | None] = {}
+        """The ends of shielded work, each with the application's thread that runs it, if one does."""
 
 
 class SyncBackend:
+    new_lock = ThreadLock
+
     def __init__(self, settings: Settings) -> None:
         self.settings = settings
         self._is_closed = False
-        # Reentrant, because a signal handler may call `close`.
-        self._lock = threading.RLock()
-        self._worker: _LoopThread | None = None
-        self._stop_worker: Callable[[], object] = lambda: None
-        _backends.add(self)
+        # By process id: a forked child must use neither its parent's sockets nor its locks.
+        self._states: dict[int, _ProcessState] = {}
 
-    def _wait_for(self, start: Callable[[AsyncBackend], Coroutine[Any, Any, T]]) -> T:
-        with self._lock:
-            if self._is_closed:
-                raise ClientClosedError("the client is closed")
-            if self._worker is None:
-                self._worker = _LoopThread(self.settings)
-                finalizer = weakref.finalize(self, self._worker.stop)
-                # An application's own exit handlers may still use the client.
-                finalizer.atexit = False
-                self._stop_worker = finalizer
-            future = self._worker.submit(start(self._worker.backend))
-        try:
-            return future.result()
-        finally:
-            # After KeyboardInterrupt, the request must not go on behind the caller's back.
-            future.cancel()
+    def _state(self) -> _ProcessState:
+        pid = os.getpid()
+        state = self._states.get(pid) or self._states.setdefault(pid, _ProcessState(self.settings))
+        if self._is_closed:
+            raise ClientClosedError("the client is closed")
+        return state
 
     def run(self, work: Work[T]) -> T:
-        return self._wait_for(lambda backend: backend.run(work))
+        return run_inline(work(self._state().session))
 
     def run_shielded(self, work: Work[T]) -> T:
-        """Runs `work` to its end even if the caller is interrupted."""
-        return self._wait_for(lambda backend: backend.run_shielded(work))
+        """Runs idempotent `work`, and repeats it in the background if the caller is interrupted."""
+        state, ended, is_handed_over = self._state(), threading.Event(), False
+
+        def end() -> None:
+            del state.cleanups[ended]
+            ended.set()
+
+        async def repeat() -> None:
+            try:
+                with suppress(HoldfastError):
+                    await work(state.session)
+            finally:
+                end()
+
+        state.cleanups[ended] = threading.get_ident()
+        try:
+            return run_inline(work(state.session))
+        except BaseException as error:
+            if not isinstance(error, HoldfastError):
+                state.cleanups[ended] = None
+                is_handed_over = state.session.runtime.spawn(repeat(), "holdfast-cleanup")
+            raise
+        finally:
+            if not is_handed_over:
+                end()
 
     def close(self) -> None:
-        with self._lock:
-            self._is_closed = True
-        self._stop_worker()
-        if self._worker:
-            self._worker.thread.join()
-
-    def forget_parent(self) -> None:
-        """Starts afresh in a forked child, which has the parent's sockets but not its thread."""
-        # Finalising the parent's loop here would unregister its sockets from the selector that both share.
-        _inherited.append(self._worker)
-        self._lock, self._worker = threading.RLock(), None
-
-
-_backends: "weakref.WeakSet[SyncBackend]" = weakref.WeakSet()
-_inherited: list[_LoopThread | None] = []
-
-
-def _after_fork() -> None:
-    for backend in _backends:
-        backend.forget_parent()
-
-
-if hasattr(os, "register_at_fork"):
-    os.register_at_fork(after_in_child=_after_fork)
+        self._is_closed = True
+        if state := self._states.get(os.getpid()):
+            try:
+                for ended, thread in state.cleanups.copy().items():
+                    # A signal handler cannot wait for the thread that it has interrupted.
+                    if thread != threading.get_ident():
+                        ended.wait()
+            finally:
+                run_inline(state.session.close())

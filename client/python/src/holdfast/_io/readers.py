@@ -3,19 +3,20 @@
 Items enter the queue in the same step that advances the position, so an interrupted caller loses none.
 """
 
-import asyncio
 import random
+import time
 from abc import ABC, abstractmethod
 from collections import deque
-from contextlib import suppress
+from contextlib import AbstractAsyncContextManager
 from typing import Any, Generic, Literal, TypeVar
 
 from holdfast import types
 from holdfast._core.attempts import Failed, Rejected, classify_problem, is_problem, parse_object
-from holdfast._core.calls import Call, CallOptions, Query, with_query
+from holdfast._core.calls import Call, CallOptions, Id, Query, with_query
 from holdfast._core.retries import Retries
 from holdfast._core.streams import BrokenStreamError, FeedEvent, FeedPosition
 from holdfast._io.lines import LineStream, open_lines
+from holdfast._io.runtime import STALL_SECONDS
 from holdfast._io.session import Session
 from holdfast.errors import HoldfastError, ProtocolError, UnavailableError
 
@@ -24,12 +25,14 @@ T = TypeVar("T")
 # A healthy node sends a bookmark after three idle seconds.
 _FEED_IDLE_SECONDS = 4.0
 _SNAPSHOT_IDLE_SECONDS = 15.0
+# Keeps the power from overflowing in an endless outage.
+_MAX_PATIENCE_STEPS = 20
 
 
 class Reader(ABC, Generic[T]):
     _idle_timeout: float
 
-    def __init__(self, options: CallOptions) -> None:
+    def __init__(self, options: CallOptions, lock: AbstractAsyncContextManager[None]) -> None:
         self.items: deque[T] = deque()
         self.is_open = False
         """Whether the first line, which has the starting cursor, has arrived."""
@@ -42,7 +45,7 @@ class Reader(ABC, Generic[T]):
         self._retries: Retries | None = None
         self._is_first_line = True
         self._is_closed = False
-        self._lock = asyncio.Lock()
+        self._lock = lock
 
     @abstractmethod
     def _call(self) -> Call:
@@ -76,16 +79,14 @@ class Reader(ABC, Generic[T]):
     def close_soon(self) -> None:
         """Closes the connection of an abandoned iterator. The garbage collector calls it on any thread."""
         if stream := self._stream:
-            # A closed loop has no connections left.
-            with suppress(RuntimeError):
-                stream.session.loop.call_soon_threadsafe(lambda: stream.session.start_cleanup(stream.close()))
+            stream.exchange.close_soon()
 
     async def _step(self, session: Session) -> None:
         if self._error:
             raise self._error
         try:
             outcome = await self._read(session) if self._stream else await self._connect(session)
-        except asyncio.CancelledError:
+        except BaseException:
             if not self._can_reconnect():
                 self._error = UnavailableError("reading the snapshot was cancelled; take a new one")
             await self._disconnect()
@@ -96,6 +97,8 @@ class Reader(ABC, Generic[T]):
             return
         if isinstance(outcome, Rejected):
             error = outcome.error
+            if self._can_reconnect() and session.may_refresh_token(self._outage(), error):
+                return
             # A server error, such as a corrupt ledger file, concerns only that node.
             if (error.status or 0) < 500:
                 self._error = error
@@ -114,13 +117,19 @@ class Reader(ABC, Generic[T]):
     async def _connect(self, session: Session) -> Rejected | Failed | None:
         call, retries = self._call(), self._outage()
         await session.prepare_attempt(retries)
+        headers = await session.headers(call, self._options, retries)
         nodes = session.nodes.candidates()
         turn = nodes.index(self._node) + 1 if self._node in nodes else random.randrange(len(nodes))
         self._node = node = nodes[turn % len(nodes)]
         timeout = min(retries.seconds_left, session.settings.attempt_timeout)
-        opened = await open_lines(
-            session, node, call, self._options, timeout, self._idle_timeout, lambda: self._is_lost(session)
-        )
+        give_up_at = time.monotonic() + STALL_SECONDS * 1.5 ** min(retries.failures, _MAX_PATIENCE_STEPS)
+
+        def should_abandon() -> bool:
+            # A load balancer may have chosen a paused node. Patience grows, so a slow stream still opens.
+            is_stuck = session.nodes.is_balancer(node) and time.monotonic() >= give_up_at
+            return is_stuck or self._is_lost(session)
+
+        opened = await open_lines(session, node, call, headers, timeout, self._idle_timeout, should_abandon)
         if not isinstance(opened, LineStream):
             return opened
         self._stream, self._is_first_line = opened, True
@@ -157,14 +166,20 @@ class Reader(ABC, Generic[T]):
     async def _disconnect(self) -> None:
         stream, self._stream = self._stream, None
         if stream:
-            await stream.close()
+            await stream.exchange.close()
 
 
 class FeedReader(Reader[FeedEvent]):
     _idle_timeout = _FEED_IDLE_SECONDS
 
-    def __init__(self, after: str | int | None, filters: dict[str, list[str]], options: CallOptions) -> None:
-        super().__init__(options)
+    def __init__(
+        self,
+        after: str | int | None,
+        filters: dict[str, list[Id]],
+        options: CallOptions,
+        lock: AbstractAsyncContextManager[None],
+    ) -> None:
+        super().__init__(options, lock)
         self._filters = filters
         self._position = FeedPosition(after, is_filtered=any(filters.values()))
         self.start = self._position.cursor
@@ -190,8 +205,14 @@ class FeedReader(Reader[FeedEvent]):
 class SnapshotReader(Reader[T]):
     _idle_timeout = _SNAPSHOT_IDLE_SECONDS
 
-    def __init__(self, kind: Literal["row", "hold"], query: Query, options: CallOptions) -> None:
-        super().__init__(options)
+    def __init__(
+        self,
+        kind: Literal["row", "hold"],
+        query: Query,
+        options: CallOptions,
+        lock: AbstractAsyncContextManager[None],
+    ) -> None:
+        super().__init__(options, lock)
         self.head: types.SnapshotHead | None = None
         self._kind = kind
         self._target = with_query("/snapshot", query)

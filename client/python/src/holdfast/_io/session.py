@@ -1,22 +1,22 @@
-"""The retry loop and membership discovery. A session is used on one event loop only, so it needs no locks."""
+"""The retry loop and membership discovery. A session belongs to one event loop or one process."""
 
-import asyncio
+import inspect
 import math
+import os
+import threading
 import time
 import weakref
-from collections.abc import Coroutine
-from contextlib import suppress
-from typing import Any, TypeVar
+from typing import Any
 
 from holdfast._core.attempts import Attempt, Done, Failed, Redirected, Rejected, classify
 from holdfast._core.calls import Call, CallOptions
 from holdfast._core.nodes import Nodes, Topology
 from holdfast._core.retries import Retries
-from holdfast._core.settings import Settings
-from holdfast._io.transport import NETWORK_ERRORS, STALL_SECONDS, Transport, time_limit
-from holdfast.errors import ClientClosedError, TlsError
-
-T = TypeVar("T")
+from holdfast._core.settings import Settings, credential
+from holdfast._io.hedging import Hedges
+from holdfast._io.runtime import STALL_SECONDS, Event, Limit, Runtime
+from holdfast._io.transport import NETWORK_ERRORS, Exchange, Transport
+from holdfast.errors import ClientClosedError, HoldfastError, TlsError, TokenProviderError
 
 _REFRESH_SECONDS = 1.0
 # A node's own limit is far lower. This one keeps an infinite timeout out of the header.
@@ -25,20 +25,21 @@ _PROBE = Call("GET", "/livez")
 
 
 class Session:
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, runtime: Runtime) -> None:
         self.settings = settings
+        self.runtime = runtime
         self.nodes = Nodes(settings.seeds)
-        self.transport = Transport(settings)
-        self.loop = asyncio.get_running_loop()
-        self._closed = asyncio.Event()
-        self._probe_ended = asyncio.Event()
-        self._background: set[asyncio.Task[None]] = set()
-        self._cleanups: set[asyncio.Task[Any]] = set()
-        self._start_background(_track_membership(weakref.ref(self)))
+        self.transport = Transport(settings, runtime)
+        self._pid = os.getpid()
+        self._closed = runtime.event()
+        self._probe_waiters: set[Event] = set()
+        # Acquired once, by the caller that starts to track the membership.
+        self._tracking = threading.Lock()
 
     @property
     def is_closed(self) -> bool:
-        return self._closed.is_set()
+        # Unlike threads, greenlets survive a fork. They must leave the parent's connections alone.
+        return self._closed.is_set() or self._pid != os.getpid()
 
     async def call(self, call: Call, options: CallOptions, *, is_json: bool = True) -> Any:
         """Retries until the call succeeds, is refused or runs out of time."""
@@ -47,17 +48,18 @@ class Session:
         must_forward = False
         while True:
             await self.prepare_attempt(retries)
+            headers = await self.headers(call, options, retries)
             node = self.nodes.target()
             timeout = min(retries.seconds_left, self.settings.attempt_timeout)
-            headers = self.headers(call, options)
             if call.is_write:
                 headers["holdfast-redirect"] = "0" if must_forward or self.nodes.must_forward else "1"
                 headers["holdfast-timeout-ms"] = str(max(1, math.floor(min(timeout * 1000, _MAX_TIMEOUT_MS))))
-            match await self._attempt(node, call, headers, timeout, is_json):
+            match await self._attempt(node, call, headers, timeout, is_json, retries):
                 case Done(value):
                     return value
                 case Rejected(error):
-                    raise retries.final(error)
+                    if not self.may_refresh_token(retries, error):
+                        raise retries.final(error)
                 case Redirected(leader):
                     is_circling = not retries.may_follow_redirect()
                     must_forward |= is_circling or leader == node
@@ -66,9 +68,29 @@ class Session:
                 case Failed() as failure:
                     await self.back_off(retries, failure)
 
-    def headers(self, call: Call, options: CallOptions) -> dict[str, str]:
+    async def _token(self, retries: Retries) -> str | None:
+        if self.settings.token_provider is None:
+            return self.settings.api_key
+        try:
+            token = self.settings.token_provider()
+            if inspect.isawaitable(token):
+                token = await self.runtime.resolve(token, retries.seconds_left)
+            token = credential("a token", token)
+        except Exception as error:
+            detail = f"the token provider failed: {str(error) or type(error).__name__}"
+            raise retries.final(TokenProviderError(detail)) from error
+        if retries.seconds_left <= 0:
+            raise retries.final(TokenProviderError("the token provider used up the call's timeout"))
+        return token
+
+    def may_refresh_token(self, retries: Retries, error: HoldfastError) -> bool:
+        has_provider = self.settings.token_provider is not None
+        return has_provider and error.status == 401 and retries.may_refresh_token()
+
+    async def headers(self, call: Call, options: CallOptions, retries: Retries) -> dict[str, str]:
+        token = await self._token(retries)
         headers = {
-            "authorization": self.settings.api_key and f"Bearer {self.settings.api_key}",
+            "authorization": token and f"Bearer {token}",
             "content-type": None if call.body is None else "application/json",
             "idempotency-key": call.idempotency_key,
             "traceparent": options.traceparent,
@@ -78,17 +100,28 @@ class Session:
     async def prepare_attempt(self, retries: Retries) -> None:
         """Learns the members before the first request, because the only seed may die right after it."""
         if not self.nodes.has_probed and not self.is_closed:
-            self._probe_all()
-            with suppress(TimeoutError):
-                # A seed whose probes hang may still serve requests, so they keep half of the time.
-                async with asyncio.timeout(retries.seconds_left / 2):
-                    while not self.nodes.has_probed and self.nodes.is_probing() and not self.is_closed:
-                        self._probe_ended.clear()
-                        await self._probe_ended.wait()
+            # A seed whose probes hang may still serve requests, so they keep half of the time.
+            await self._discover(min(retries.seconds_left / 2, self.settings.connect_timeout))
         if self.is_closed:
             raise retries.final(ClientClosedError("the client is closed"))
         if retries.seconds_left <= 0:
             raise retries.exhausted()
+
+    async def _discover(self, seconds: float) -> None:
+        deadline = time.monotonic() + seconds
+        self._probe_all()
+        if self._tracking.acquire(blocking=False):
+            self.runtime.spawn(_track_membership(weakref.ref(self), self._closed), "holdfast")
+        while (left := deadline - time.monotonic()) > 0:
+            self._probe_waiters.add(probe_ended := self.runtime.event())
+            try:
+                if self.nodes.has_probed or not self.nodes.is_probing() or self.is_closed:
+                    return
+                await probe_ended.wait(min(left, STALL_SECONDS))
+            finally:
+                self._probe_waiters.discard(probe_ended)
+            if not probe_ended.is_set():
+                self._probe_all()
 
     async def back_off(self, retries: Retries, failure: Failed) -> None:
         """Waits for the next attempt, or raises the call's error if there is none."""
@@ -101,27 +134,51 @@ class Session:
 
     async def pause(self, seconds: float) -> None:
         """Sleeps for `seconds`, or until the session is closed."""
-        with suppress(TimeoutError):
-            async with asyncio.timeout(seconds):
-                await self._closed.wait()
+        await self._closed.wait(seconds)
 
     def record_unreachable(self, node: str, failure: Failed) -> None:
         self.nodes.unreachable(node, failure.detail if failure.is_tls_mismatch else None)
 
     async def _attempt(
-        self, node: str, call: Call, headers: dict[str, str], timeout: float, is_json: bool
+        self, node: str, call: Call, headers: dict[str, str], timeout: float, is_json: bool, retries: Retries
     ) -> Attempt:
         term, stalled_at = self.nodes.term, time.monotonic() + STALL_SECONDS
 
+        async def send_copy(limit: Limit) -> Attempt:
+            forwarded = {**headers, "holdfast-redirect": "0"} if call.is_write else headers
+            copy = self.transport.exchange(node, call, forwarded, is_fresh=True)
+            return await self._send(node, copy, limit, is_json)
+
+        hedges = Hedges(self.runtime, call, timeout, send_copy)
+
         def is_superseded() -> bool:
             # A paused or partitioned leader would keep the request waiting for the whole timeout.
+            if self.is_closed or hedges.result:
+                return True
             self._probe_all()
-            return self.is_closed or (call.is_idempotent and self.nodes.fail_over(node, term, stalled_at))
+            if call.may_be_hedged and self.nodes.is_balancer(node):
+                hedges.send_if_due(is_node_silent=self.nodes.has_silent_member)
+                if len(self.settings.seeds) == 1:
+                    return False
+            return call.is_idempotent and self.nodes.fail_over(node, term, stalled_at)
 
-        exchange = self.transport.exchange(node, call, headers, timeout)
+        exchange = self.transport.exchange(node, call, headers)
         try:
-            async with time_limit(timeout, is_superseded):
-                response = await exchange.complete()
+            attempt = await self._send(node, exchange, Limit(timeout, is_superseded), is_json)
+        finally:
+            hedges.abandon()
+        if hedges.may_have_applied:
+            retries.record(Failed(f"{node}: no response in time", may_have_applied=True))
+        if hedges.result is None or isinstance(attempt, Done):
+            return attempt
+        if isinstance(attempt, Failed):
+            retries.record(attempt)
+            self.nodes.suspect_silence()
+        return hedges.result
+
+    async def _send(self, node: str, exchange: Exchange, limit: Limit, is_json: bool) -> Attempt:
+        try:
+            response = await exchange.complete(limit)
         except NETWORK_ERRORS as error:
             failure = exchange.failure(error)
             self.record_unreachable(node, failure)
@@ -142,15 +199,19 @@ class Session:
         """Starts the probes that are due. A slow node does not delay the others."""
         if not self.is_closed:
             for node in self.nodes.begin_probes():
-                self._start_background(self._probe(node))
+                if not self.runtime.spawn(self._probe(node), "holdfast-probe"):
+                    self.nodes.end_probe(node)
 
     async def _probe(self, node: str) -> None:
-        timeout = self.settings.connect_timeout
+        def should_abandon() -> bool:
+            if node in self.settings.seeds:
+                self.nodes.suspect_silence()
+            return self.is_closed
+
         # Probes carry no API key: the address may belong to something else by now.
-        exchange = self.transport.exchange(node, _PROBE, {}, timeout)
+        exchange = self.transport.exchange(node, _PROBE, {})
         try:
-            async with asyncio.timeout(timeout):
-                response = await exchange.complete()
+            response = await exchange.complete(Limit(self.settings.connect_timeout, should_abandon))
         except NETWORK_ERRORS as error:
             self.record_unreachable(node, exchange.failure(error))
         else:
@@ -163,36 +224,20 @@ class Session:
                     self._probe_all()
         finally:
             self.nodes.end_probe(node)
-            self._probe_ended.set()
-
-    def _start_background(self, work: Coroutine[Any, Any, None]) -> None:
-        task = self.loop.create_task(work)
-        self._background.add(task)
-        task.add_done_callback(self._background.discard)
-
-    def start_cleanup(self, work: Coroutine[Any, Any, T]) -> "asyncio.Task[T]":
-        """Starts work that outlives a cancelled caller, and that `close` waits for."""
-        task = self.loop.create_task(work)
-        self._cleanups.add(task)
-        task.add_done_callback(self._cleanups.discard)
-        return task
+            for waiter in self._probe_waiters.copy():
+                waiter.set()
 
     async def close(self) -> None:
-        try:
-            if self._cleanups:
-                await asyncio.wait(self._cleanups)
-        finally:
-            self._closed.set()
-            self._probe_ended.set()
-            for task in self._background:
-                task.cancel()
-            await asyncio.gather(*self._background, return_exceptions=True)
-            await self.transport.close()
+        self._closed.set()
+        await self.runtime.close()
+        await self.transport.close()
 
 
-async def _track_membership(reference: "weakref.ref[Session]") -> None:
+async def _track_membership(reference: "weakref.ref[Session]", closed: Event) -> None:
     """Probes the members for as long as the session is in use, so that an idle client follows changes."""
+    await closed.wait(_REFRESH_SECONDS)
     while (session := reference()) and not session.is_closed:
+        await session.transport.close_expired()
         session._probe_all()
         del session
-        await asyncio.sleep(_REFRESH_SECONDS)
+        await closed.wait(_REFRESH_SECONDS)

@@ -1,120 +1,157 @@
 """Sends single HTTP requests. It owns the connection pool and never retries."""
 
-import asyncio
 import ssl
-from collections.abc import AsyncIterator, Callable, Mapping
-from contextlib import asynccontextmanager
-from typing import Any
+import weakref
+from collections import deque
+from collections.abc import Mapping
+from contextlib import suppress
 
+import httpcore
 import httpx
 
 from holdfast._core.attempts import Failed
 from holdfast._core.calls import Call
 from holdfast._core.settings import Settings
+from holdfast._io.runtime import Connection, Limit, Runtime
 from holdfast.errors import InvalidRequestError
 
-# Shorter than a node's 20 s, so that no request is sent on a connection that the node is closing.
-_IDLE_CONNECTION_SECONDS = 10
+# Per node. Busy connections have no limit, so no request queues while its deadline goes stale.
 _MAX_IDLE_CONNECTIONS = 100
-# A request that has waited this long starts to check whether to move on. An election takes longer.
-STALL_SECONDS = 0.25
-_STALL_CHECK_SECONDS = 0.1
 
-NETWORK_ERRORS = (httpx.RequestError, OSError)
-"""OSError includes TimeoutError, and the TLS errors that httpx does not wrap."""
-
-
-@asynccontextmanager
-async def time_limit(seconds: float, should_abandon: Callable[[], bool]) -> AsyncIterator[None]:
-    """Raises TimeoutError after `seconds`, or as soon as the block has stalled and `should_abandon` agrees.
-
-    An interrupted request has closed its connection by then, which stops a node from applying it late.
-    """
-    loop = asyncio.get_running_loop()
-    timer: asyncio.TimerHandle
-    async with asyncio.timeout(seconds) as scope:
-
-        def check() -> None:
-            nonlocal timer
-            if scope.expired():
-                return
-            if should_abandon():
-                scope.reschedule(loop.time())
-            else:
-                timer = loop.call_later(_STALL_CHECK_SECONDS, check)
-
-        timer = loop.call_later(STALL_SECONDS, check)
-        try:
-            yield
-        finally:
-            timer.cancel()
+NETWORK_ERRORS = (
+    httpcore.ConnectionNotAvailable,
+    httpcore.NetworkError,
+    httpcore.ProtocolError,
+    httpcore.TimeoutException,
+    httpx.DecodingError,
+    OSError,
+)
+"""OSError includes TimeoutError, and the TLS errors that httpcore does not wrap."""
 
 
 class Transport:
-    def __init__(self, settings: Settings) -> None:
-        self._settings = settings
-        self._scheme = "https" if settings.tls else "http"
-        # Without a connection limit no request queues in the pool, where its deadline would go stale.
-        limits = httpx.Limits(
-            max_connections=None,
-            max_keepalive_connections=_MAX_IDLE_CONNECTIONS,
-            keepalive_expiry=_IDLE_CONNECTION_SECONDS,
-        )
-        # httpx.AsyncClient would add proxies from the environment, cookies and a log line for every probe.
-        # A plaintext client gets a context that trusts nothing, which saves loading the system's CAs.
-        tls = settings.tls or ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        self._pool = httpx.AsyncHTTPTransport(verify=tls, limits=limits)
+    """Threads share it without a lock: whoever removes a connection from a deque owns it."""
 
-    def exchange(self, node: str, call: Call, headers: Mapping[str, str], read_timeout: float) -> "Exchange":
-        timeouts = {"connect": self._settings.connect_timeout, "read": read_timeout, "write": read_timeout}
+    def __init__(self, settings: Settings, runtime: Runtime) -> None:
+        self._settings = settings
+        self._runtime = runtime
+        self._scheme = "https" if settings.tls else "http"
+        self._idle: dict[str, deque[Connection]] = {}
+        self._open: set[Connection] = set()
+        self._is_closed = False
+        # An application's own exit handlers may still use the client.
+        weakref.finalize(self, _close_soon, self._open).atexit = False
+
+    def exchange(
+        self, node: str, call: Call, headers: Mapping[str, str], *, is_fresh: bool = False
+    ) -> "Exchange":
+        """`is_fresh` demands a new connection, for which a load balancer chooses a node anew."""
         try:
             url = httpx.URL(f"{self._scheme}://{node}{call.target}")
         except httpx.InvalidURL as error:
             raise InvalidRequestError(f"cannot build the request's URL: {error}") from error
-        request = httpx.Request(
-            call.method, url, headers=headers, content=call.body, extensions={"timeout": timeouts}
+        request = httpcore.Request(
+            call.method,
+            httpcore.URL(scheme=url.raw_scheme, host=url.raw_host, port=url.port, target=url.raw_path),
+            headers=httpx.Request(call.method, url, headers=headers, content=call.body).headers.raw,
+            content=call.body,
+            extensions={"timeout": {"connect": self._settings.connect_timeout}},
         )
-        return Exchange(self._pool, node, request)
+        return Exchange(self, node, request, is_fresh)
+
+    async def acquire(self, node: str, origin: httpcore.Origin, is_fresh: bool) -> Connection:
+        idle = self._idle.setdefault(node, deque())
+        with suppress(IndexError):
+            while not is_fresh:
+                connection = idle.pop()
+                if connection.is_reusable():
+                    return connection
+                await self.discard(connection)
+        connection = self._runtime.connection(origin, self._settings)
+        self._open.add(connection)
+        return connection
+
+    async def release(self, node: str, connection: Connection) -> None:
+        if self._is_closed or len(self._idle[node]) >= _MAX_IDLE_CONNECTIONS:
+            await self.discard(connection)
+        else:
+            self._idle[node].append(connection)
+
+    async def discard(self, connection: Connection) -> None:
+        self._open.discard(connection)
+        await connection.close()
+
+    def discard_soon(self, connection: Connection) -> None:
+        self._open.discard(connection)
+        connection.close_soon()
+
+    async def close_expired(self) -> None:
+        for idle in self._idle.copy().values():
+            with suppress(IndexError):
+                while not (oldest := idle.popleft()).is_reusable():
+                    await self.discard(oldest)
+                idle.appendleft(oldest)
 
     async def close(self) -> None:
-        await self._pool.aclose()
+        self._is_closed = True
+        for connection in self._open.copy():
+            await self.discard(connection)
+
+
+def _close_soon(connections: set[Connection]) -> None:
+    for connection in connections.copy():
+        connection.close_soon()
 
 
 class Exchange:
-    """One request, which knows whether any of it can have reached the node."""
+    """One request, which knows whether any of it can have reached the node.
 
-    def __init__(self, pool: httpx.AsyncHTTPTransport, node: str, request: httpx.Request) -> None:
-        self._pool = pool
+    An interrupted exchange closes its connection, which stops a node from applying the request late.
+    """
+
+    _connection: Connection
+
+    def __init__(self, transport: Transport, node: str, request: httpcore.Request, is_fresh: bool) -> None:
+        self._transport = transport
         self._node = node
         self._request = request
-        self._is_connecting = False
-        self._tcp_stream: Any = None
-        request.extensions["trace"] = self._trace
+        self._is_fresh = is_fresh
 
-    async def _trace(self, event: str, info: Mapping[str, Any]) -> None:
-        if event == "connection.connect_tcp.complete":
-            self._tcp_stream = info["return_value"]
-        elif event == "connection.start_tls.failed":
-            # httpcore leaves the socket open if the handshake is cancelled.
-            await self._tcp_stream.aclose()
-        elif event.endswith(".started") and "close" not in event:
-            self._is_connecting = event.startswith("connection.")
-
-    async def start(self) -> httpx.Response:
-        """Returns once the headers have arrived. The caller must close the response."""
-        return await self._pool.handle_async_request(self._request)
-
-    async def complete(self) -> httpx.Response:
-        response = await self.start()
+    async def start(self, limit: Limit) -> httpcore.Response:
+        """Returns once the headers have arrived. The caller must then call `finish` or `close`."""
+        self._connection = await self._transport.acquire(self._node, self._request.url.origin, self._is_fresh)
         try:
-            await response.aread()
-        finally:
-            await response.aclose()
-        return response
+            return await self._connection.send(self._request, limit)
+        except BaseException:
+            await self.close()
+            raise
+
+    async def read(self, limit: Limit) -> bytes | None:
+        try:
+            return await self._connection.read(limit)
+        except BaseException:
+            await self.close()
+            raise
+
+    async def finish(self, head: httpcore.Response, limit: Limit) -> httpx.Response:
+        chunks = []
+        while (chunk := await self.read(limit)) is not None:
+            chunks.append(chunk)
+        await self._transport.release(self._node, self._connection)
+        return httpx.Response(head.status, headers=head.headers, content=b"".join(chunks))
+
+    async def complete(self, limit: Limit) -> httpx.Response:
+        return await self.finish(await self.start(limit), limit)
+
+    async def close(self) -> None:
+        await self._transport.discard(self._connection)
+
+    def close_soon(self) -> None:
+        self._transport.discard_soon(self._connection)
 
     def failure(self, error: BaseException) -> Failed:
         detail = f"{self._node}: {describe(error)}"
-        if self._is_connecting:
+        if not self._connection.is_connected:
             if advice := _tls_advice(error):
                 return Failed(f"{detail}: {advice}", is_tls_mismatch=True)
             return Failed(detail)
@@ -122,7 +159,7 @@ class Exchange:
 
 
 def describe(error: BaseException) -> str:
-    if isinstance(error, TimeoutError | httpx.TimeoutException):
+    if isinstance(error, TimeoutError | httpcore.TimeoutException):
         return "no response in time"
     return str(error) or "the connection was lost"
 

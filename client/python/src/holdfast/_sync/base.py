@@ -1,11 +1,13 @@
 # Generated from holdfast/_async/base.py. Do not edit: run scripts/sdk-python generate.
 """The request and paging helpers that the typed methods share."""
 
-from collections.abc import Iterator
 from typing import Any, TypeVar, cast
 
 from holdfast._core.calls import Call, CallOptions, Query, with_query
+from holdfast._core.pages import Page
+from holdfast._core.responses import with_empty_lists
 from holdfast._io.backends import SyncBackend
+from holdfast._sync.pages import Pages
 from holdfast.errors import ProtocolError
 
 T = TypeVar("T")
@@ -20,21 +22,28 @@ class Base:
     def _read(self, path: str, query: Query | None = None) -> Call:
         return Call("GET", with_query(path, {**(query or {}), "consistency": self._options.consistency}))
 
-    def _send(self, _response_type: type[T], call: Call) -> T:
+    def _send(self, kind: type[T], call: Call) -> T:
         # Responses are not validated, so fields and values that a newer server adds pass through.
-        return cast("T", self._backend.run(lambda session: session.call(call, self._options)))
+        response = self._backend.run(lambda session: session.call(call, self._options))
+        return cast("T", with_empty_lists(kind, response))
 
     def _pages(
-        self, path: str, field: str, query: Query, page_size: int, cursor_name: str = "after"
-    ) -> Iterator[Any]:
-        query = {**query, "limit": page_size}
-        while True:
-            page = self._send(dict[str, Any], self._read(path, query))
+        self,
+        kind: object,
+        path: str,
+        field: str,
+        query: Query,
+        page_size: int,
+        cursor: str | int | None,
+        cursor_name: str = "after",
+    ) -> Pages[Any]:
+        def fetch(start: str | None) -> Page[Any]:
+            position = {} if start is None else {cursor_name: start}
+            page = self._send(dict[str, Any], self._read(path, {**query, "limit": page_size, **position}))
             if field not in page:
                 raise ProtocolError(f"the response to GET {path} has no {field}")
-            for record in page[field]:
-                yield record
-            # A filtered page can be empty although more follow, and a cursor can be 0.
-            if page.get("next") is None:
-                return
-            query = {**query, cursor_name: page["next"]}
+            # A cursor can be 0.
+            following = None if page.get("next") is None else str(page["next"])
+            return Page([with_empty_lists(kind, it) for it in page[field]], following)
+
+        return Pages(fetch, None if cursor is None else str(cursor))

@@ -1,24 +1,23 @@
 # Generated from holdfast/_async/catalog.py. Do not edit: run scripts/sdk-python generate.
 """The catalog: the names, barcodes and components of items."""
 
-from collections.abc import Iterator
-
 from holdfast import types
-from holdfast._core.calls import route, write
+from holdfast._core.calls import Id, route, write
 from holdfast._core.catalog import CodeMatch
 from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.pages import Pages
 from holdfast.errors import InvalidRequestError
 
 
 class Catalog(Base):
     def put_catalog_item(
-        self, item_id: str, body: types.CatalogEntry, *, idempotency_key: str | None = None
+        self, item_id: Id, body: types.CatalogEntry, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
         """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
         call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
         return self._send(types.CatalogItem, call)
 
-    def catalog_item(self, item_id: str) -> types.CatalogItem:
+    def catalog_item(self, item_id: Id) -> types.CatalogItem:
         """Returns an item's catalog entry."""
         return self._send(types.CatalogItem, self._read(route("/catalog/{}", item_id)))
 
@@ -35,23 +34,23 @@ class Catalog(Base):
         *,
         q: str | None = None,
         kits: bool = False,
-        store_id: str | None = None,
+        store_id: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> Iterator[types.CatalogItem]:
+    ) -> Pages[types.CatalogItem]:
         """Iterates over catalog entries in the order in which they were first put, or over a store's.
 
         Args:
             q: Only items with a word in their name that starts with each of these words.
             kits: Only kits.
             store_id: Only items that this store has a row for. It excludes `q` and `kits`.
+            cursor: Where to resume an earlier listing.
             page_size: The number of entries in one response.
         """
         query = {"q": q or None, "kits": kits or None, "storeId": store_id}
-        return self._pages("/catalog", "items", query, page_size)
+        return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)
 
-    def delete_catalog_item(
-        self, item_id: str, *, idempotency_key: str | None = None
-    ) -> types.CatalogItemRef:
+    def delete_catalog_item(self, item_id: Id, *, idempotency_key: Id | None = None) -> types.CatalogItemRef:
         """Deletes an item's catalog entry, and keeps its rows."""
         call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
         return self._send(types.CatalogItemRef, call)

@@ -8,7 +8,7 @@ from typing import Any, Self
 
 from holdfast import types
 from holdfast._core import settings
-from holdfast._core.calls import Call, CallOptions, Consistency, Query, header_value, untyped
+from holdfast._core.calls import Call, CallOptions, Consistency, Id, Query, header_value, untyped
 from holdfast._io.backends import SyncBackend
 from holdfast._sync.catalog import Catalog
 from holdfast._sync.devices import Devices
@@ -44,6 +44,8 @@ class Client(
         ca: A PEM file of CA certificates, or an SSL context. It turns on TLS for all connections, as does an
             `https://` endpoint, which without `ca` trusts the system's CAs.
         api_key: The API key or bearer token.
+        token_provider: Returns the current bearer token, in place of `api_key`. It is called for every
+            attempt, and a call that gets a 401 is retried once.
         timeout: The seconds that a call may take, including all its retries.
         attempt_timeout: The seconds for one attempt. It should exceed a node's own request timeout.
         connect_timeout: The seconds for connecting, and for a probe.
@@ -55,13 +57,14 @@ class Client(
         *,
         ca: settings.Ca | None = None,
         api_key: str | None = None,
+        token_provider: settings.SyncTokenProvider | None = None,
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
     ) -> None:
         self._options = CallOptions(settings.positive_seconds("timeout", timeout))
         self._backend = SyncBackend(
-            settings.make_settings(endpoints, ca, api_key, attempt_timeout, connect_timeout)
+            settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout)
         )
 
     @classmethod
@@ -71,6 +74,7 @@ class Client(
         endpoints: str | Iterable[str] | None = None,
         ca: settings.Ca | None = None,
         api_key: str | None = None,
+        token_provider: settings.SyncTokenProvider | None = None,
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
@@ -82,7 +86,8 @@ class Client(
         return cls(
             settings.endpoints_from_env() if endpoints is None else endpoints,
             ca=settings.ca_from_env() if ca is None else ca,
-            api_key=settings.api_key_from_env() if api_key is None else api_key,
+            api_key=settings.api_key_from_env() if api_key is None and token_provider is None else api_key,
+            token_provider=token_provider,
             timeout=timeout,
             attempt_timeout=attempt_timeout,
             connect_timeout=connect_timeout,
@@ -122,7 +127,7 @@ class Client(
         body: object = None,
         *,
         query: Query | None = None,
-        idempotency_key: str | None = None,
+        idempotency_key: Id | None = None,
         idempotent: bool = False,
     ) -> Any:
         """Calls any route, with the same failover and errors. Returns the JSON response, or else its bytes.

@@ -2,7 +2,7 @@
 """The enrolment of store devices, which exchange a one-time code for an API key."""
 
 from holdfast import types
-from holdfast._core.calls import Call, encode, route, write
+from holdfast._core.calls import Call, Id, encode, route, write
 from holdfast._sync.base import Base
 
 
@@ -24,7 +24,7 @@ class Devices(Base):
         call = Call("POST", "/enrolments/redeem", encode({"code": code, "secret": secret}), is_write=True)
         return self._send(types.EnrolledDevice, call)
 
-    def revoke_key(self, name: str, *, idempotency_key: str | None = None) -> types.MadeApiKey:
+    def revoke_key(self, name: str, *, idempotency_key: Id | None = None) -> types.MadeApiKey:
         """Revokes an enrolment, an enrolled device or any other API key."""
         call = write("DELETE", route("/keys/{}", name), None, idempotency_key)
         return self._send(types.MadeApiKey, call)

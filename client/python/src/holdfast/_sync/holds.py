@@ -6,8 +6,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from holdfast import types
-from holdfast._core.calls import route, row_route, write
+from holdfast._core.calls import Id, route, row_route, write
+from holdfast._core.values import id_text
 from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.pages import Pages
 from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
 from holdfast.ids import new_hold_id
 
@@ -18,7 +20,7 @@ _NOTHING_TO_RELEASE = (*_SOLD_OR_ORDERED, "hold_released", "hold_expired", "unkn
 
 
 class Holds(Base):
-    def hold(self, body: types.NewHold, *, idempotency_key: str | None = None) -> types.Hold:
+    def hold(self, body: types.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
         """Reserves all lines or none. Without `ttlSeconds` the hold never expires."""
         call = write("POST", "/holds", body, idempotency_key, {"holdId": "H"})
         return self._send(types.Hold, call)
@@ -35,7 +37,7 @@ class Holds(Base):
             HoldExpiredError: The hold expired before the block ended, so its units were not sold.
             ConflictError: The hold was released (`hold_released`), so its units were not sold.
         """
-        hold_id = body.get("holdId") or new_hold_id()
+        hold_id = id_text(body.get("holdId") or new_hold_id(), "holdId")
         try:
             hold = self.hold({**body, "holdId": hold_id})
         except BaseException as error:
@@ -57,12 +59,12 @@ class Holds(Base):
                 error.ids = {"holdId": hold_id}
                 raise
 
-    def _end_hold(self, hold_id: str, action: str) -> types.Hold:
+    def _end_hold(self, hold_id: Id, action: str) -> types.Hold:
         call = write("POST", route("/holds/{}/{}", hold_id, action), None, None)
         hold: types.Hold = self._backend.run_shielded(lambda session: session.call(call, self._options))
         return hold
 
-    def _release_after(self, cause: BaseException, hold_id: str) -> None:
+    def _release_after(self, cause: BaseException, hold_id: Id) -> None:
         try:
             self._end_hold(hold_id, "release")
         except HoldfastError as error:
@@ -72,84 +74,85 @@ class Holds(Base):
                 _logger.warning("the hold %s could not be released: %s", hold_id, error)
 
     def reserve(
-        self, store_id: str, item_id: str, body: types.Reserve, *, idempotency_key: str | None = None
+        self, store_id: Id, item_id: Id, body: types.Reserve, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Creates a hold with one line."""
         call = write("POST", row_route(store_id, item_id, "/reserve"), body, idempotency_key, {"holdId": "H"})
         return self._send(types.Hold, call)
 
-    def get_hold(self, hold_id: str) -> types.Hold:
+    def get_hold(self, hold_id: Id) -> types.Hold:
         """Returns a hold or a block, open or ended."""
         return self._send(types.Hold, self._read(route("/holds/{}", hold_id)))
 
     def holds(
         self,
         *,
-        store_id: str | None = None,
-        item_id: str | None = None,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
         status: str | None = None,
         kind: str | None = None,
-        owner: str | None = None,
+        owner: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> Iterator[types.Hold]:
+    ) -> Pages[types.Hold]:
         """Iterates over holds and blocks. Without `status`, it lists the open ones by deadline."""
         query = {"storeId": store_id, "itemId": item_id, "status": status, "kind": kind, "owner": owner}
-        return self._pages("/holds", "holds", query, page_size)
+        return self._pages(types.Hold, "/holds", "holds", query, page_size, cursor)
 
     def confirm(
-        self, hold_id: str, body: types.ConfirmHold | None = None, *, idempotency_key: str | None = None
+        self, hold_id: Id, body: types.ConfirmHold | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Sells the whole hold, or only `lines`."""
         call = write("POST", route("/holds/{}/confirm", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def release(
-        self, hold_id: str, body: types.ReleaseHold | None = None, *, idempotency_key: str | None = None
+        self, hold_id: Id, body: types.ReleaseHold | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Puts the whole hold back on sale, or only `lines`."""
         call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def confirm_line(
-        self, store_id: str, item_id: str, body: types.Confirm, *, idempotency_key: str | None = None
+        self, store_id: Id, item_id: Id, body: types.Confirm, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Sells `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/confirm"), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def release_line(
-        self, store_id: str, item_id: str, body: types.Release, *, idempotency_key: str | None = None
+        self, store_id: Id, item_id: Id, body: types.Release, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Releases `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
         return self._send(types.Hold, call)
 
-    def extend(self, hold_id: str, ttl_seconds: int, *, idempotency_key: str | None = None) -> types.Hold:
+    def extend(self, hold_id: Id, ttl_seconds: int, *, idempotency_key: Id | None = None) -> types.Hold:
         """Moves a hold's deadline to `ttl_seconds` from now, unless it is later already."""
         call = write("POST", route("/holds/{}/extend", hold_id), {"ttlSeconds": ttl_seconds}, idempotency_key)
         return self._send(types.Hold, call)
 
     def replace_hold_lines(
-        self, hold_id: str, body: types.NewHoldLines, *, idempotency_key: str | None = None
+        self, hold_id: Id, body: types.NewHoldLines, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Replaces a cart's lines, all or nothing. The hold keeps its id and deadline, even with no lines."""
         call = write("PUT", route("/holds/{}/lines", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
-    def block(self, body: types.NewBlock, *, idempotency_key: str | None = None) -> types.Hold:
+    def block(self, body: types.NewBlock, *, idempotency_key: Id | None = None) -> types.Hold:
         """Takes units off sale until they are released or written off."""
         call = write("POST", "/blocks", body, idempotency_key, {"holdId": "H"})
         return self._send(types.Hold, call)
 
     def release_block(
-        self, hold_id: str, body: types.EndBlock | None = None, *, idempotency_key: str | None = None
+        self, hold_id: Id, body: types.EndBlock | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Puts a block's units back on sale, or only `lines`."""
         call = write("POST", route("/blocks/{}/release", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def write_off(
-        self, hold_id: str, body: types.EndBlock | None = None, *, idempotency_key: str | None = None
+        self, hold_id: Id, body: types.EndBlock | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Removes a block's units from the on-hand quantity, or only `lines`."""
         call = write("POST", route("/blocks/{}/write-off", hold_id), body, idempotency_key)

@@ -1,12 +1,14 @@
 # Generated from holdfast/_async/ledger.py. Do not edit: run scripts/sdk-python generate.
 """The ledger: movements, reversals, snapshots and the change feed."""
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
+from datetime import date
 
 from holdfast import types
-from holdfast._core.calls import as_list, route, row_route, write
+from holdfast._core.calls import Id, as_list, route, row_route, write
 from holdfast._io.readers import FeedReader, SnapshotReader
 from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.pages import Pages
 from holdfast._sync.streams import Feed, Snapshot
 
 
@@ -15,21 +17,32 @@ class Ledger(Base):
         self,
         *,
         after: int = 0,
-        store_id: str | None = None,
-        item_id: str | None = None,
-        reference: str | None = None,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
+        reference: Id | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> Iterator[types.Record]:
+    ) -> Pages[types.Record]:
         """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
         query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
-        return self._pages("/movements", "movements", query, page_size)
+        return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)
 
-    def history(self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE) -> Iterator[types.Movement]:
+    def history(
+        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.Movement]:
         """Iterates over a row's movements, newest first."""
-        return self._pages(row_route(store_id, item_id, "/movements"), "movements", {}, page_size, "before")
+        return self._pages(
+            types.Movement,
+            row_route(store_id, item_id, "/movements"),
+            "movements",
+            {},
+            page_size,
+            cursor,
+            "before",
+        )
 
     def reverse_movement(
-        self, seq: int, body: types.NewReversal, *, idempotency_key: str | None = None
+        self, seq: int, body: types.NewReversal, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Says that the movement `seq` never happened, and reopens its order, transfer or block.
 
@@ -39,7 +52,11 @@ class Ledger(Base):
         return self._send(types.Row, call)
 
     def report(
-        self, *, store_id: str | None = None, first_day: str | None = None, last_day: str | None = None
+        self,
+        *,
+        store_id: Id | None = None,
+        first_day: str | date | None = None,
+        last_day: str | date | None = None,
     ) -> types.Report:
         """Reports promises, counts and losses by store and day. Repeat the call until it is `complete`."""
         query = {"storeId": store_id, "from": first_day, "to": last_day}
@@ -49,8 +66,8 @@ class Ledger(Base):
         self,
         after: str | int | None = None,
         *,
-        stores: str | Iterable[str] = (),
-        items: str | Iterable[str] = (),
+        stores: Id | Iterable[Id] = (),
+        items: Id | Iterable[Id] = (),
         kinds: str | Iterable[str] = (),
         signals: str | Iterable[str] = (),
     ) -> Feed:
@@ -60,15 +77,20 @@ class Ledger(Base):
         With `stores`, the order events of those stores arrive only if `kinds` names them.
         """
         filters = {"storeId": stores, "itemId": items, "kind": kinds, "signal": signals}
-        reader = FeedReader(after, {name: as_list(it) for name, it in filters.items()}, self._options)
+        reader = FeedReader(
+            after,
+            {name: as_list(it) for name, it in filters.items()},
+            self._options,
+            self._backend.new_lock(),
+        )
         return Feed(self._backend, reader)
 
-    def snapshot(self, store_id: str | None = None) -> Snapshot[types.Row]:
+    def snapshot(self, store_id: Id | None = None) -> Snapshot[types.Row]:
         """Streams the rows of one store, or of all, as of one sequence number."""
         query = {"storeId": store_id, "consistency": self._options.consistency}
-        return Snapshot(self._backend, SnapshotReader("row", query, self._options))
+        return Snapshot(self._backend, SnapshotReader("row", query, self._options, self._backend.new_lock()))
 
-    def open_holds(self, store_id: str | None = None) -> Snapshot[types.Hold]:
+    def open_holds(self, store_id: Id | None = None) -> Snapshot[types.Hold]:
         """Streams the open holds as of one sequence number, each with the lines that still reserve stock."""
         query = {"of": "holds", "storeId": store_id, "consistency": self._options.consistency}
-        return Snapshot(self._backend, SnapshotReader("hold", query, self._options))
+        return Snapshot(self._backend, SnapshotReader("hold", query, self._options, self._backend.new_lock()))

@@ -1,20 +1,24 @@
 # Generated from holdfast/_async/orders.py. Do not edit: run scripts/sdk-python generate.
 """Orders, payments, picks, fulfillment and returns."""
 
-from collections.abc import Iterator
+from datetime import datetime
 
 from holdfast import types
-from holdfast._core.calls import route, row_route, write
+from holdfast._core.calls import Id, route, row_route, write
 from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.pages import Pages
 
 
 class Orders(Base):
-    def place_order(self, body: types.PlaceOrder, *, idempotency_key: str | None = None) -> types.Order:
-        """Places an order for `lines`, or for the cart `fromHoldId`."""
+    def place_order(self, body: types.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
+        """Places an order for `lines`, or for the cart `fromHoldId`.
+
+        Without `ttlSeconds` it never expires, unless the cluster sets a default.
+        """
         prefixes = {"orderId": "O"} if body.get("fromHoldId") else {"orderId": "O", "holdId": "H"}
         return self._send(types.Order, write("POST", "/orders", body, idempotency_key, prefixes))
 
-    def get_order(self, order_id: str) -> types.Order:
+    def get_order(self, order_id: Id) -> types.Order:
         """Returns an order with its lines, payments, fulfillments, refunds and returns."""
         return self._send(types.Order, self._read(route("/orders/{}", order_id)))
 
@@ -22,15 +26,16 @@ class Orders(Base):
         self,
         *,
         status: str | None = None,
-        store_id: str | None = None,
-        item_id: str | None = None,
-        reference: str | None = None,
-        owner: str | None = None,
-        created_before: str | None = None,
-        ready_before: str | None = None,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
+        reference: Id | None = None,
+        owner: Id | None = None,
+        created_before: str | datetime | None = None,
+        ready_before: str | datetime | None = None,
+        cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
-    ) -> Iterator[types.Order]:
-        """Iterates over the matching orders, oldest first. The times are in RFC 3339."""
+    ) -> Pages[types.Order]:
+        """Iterates over the matching orders, oldest first. A time is a datetime or in RFC 3339."""
         query = {
             "status": status,
             "storeId": store_id,
@@ -40,16 +45,18 @@ class Orders(Base):
             "createdBefore": created_before,
             "readyBefore": ready_before,
         }
-        return self._pages("/orders", "orders", query, page_size)
+        return self._pages(types.Order, "/orders", "orders", query, page_size, cursor)
 
     def orders_at_risk(
-        self, store_id: str, item_id: str, *, page_size: int = PAGE_SIZE
-    ) -> Iterator[types.Order]:
+        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> Pages[types.Order]:
         """Iterates over the orders that reserve units on an oversold row, oldest first."""
-        return self._pages(row_route(store_id, item_id, "/orders-at-risk"), "orders", {}, page_size)
+        return self._pages(
+            types.Order, row_route(store_id, item_id, "/orders-at-risk"), "orders", {}, page_size, cursor
+        )
 
     def replace_order_lines(
-        self, order_id: str, body: types.ReplaceOrderLines, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.ReplaceOrderLines, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Replaces an unpaid order's lines, or moves a paid or committed order's open units to other stores.
 
@@ -59,7 +66,7 @@ class Orders(Base):
         return self._send(types.Order, call)
 
     def extend_order(
-        self, order_id: str, ttl_seconds: int, *, idempotency_key: str | None = None
+        self, order_id: Id, ttl_seconds: int, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already."""
         call = write(
@@ -68,56 +75,56 @@ class Orders(Base):
         return self._send(types.Order, call)
 
     def pay_order(
-        self, order_id: str, body: types.PayOrder, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.PayOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records a payment's result. Check its status in the response: `REFUND_DUE` sold nothing."""
         call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def commit_order(
-        self, order_id: str, body: types.CommitOrder | None = None, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.CommitOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Commits a deferred order without a payment, as for cash on delivery. It no longer expires."""
         call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def reroute_order(
-        self, order_id: str, body: types.RerouteOrder | None = None, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.RerouteOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Moves the lines of an order that allows it off oversold rows, as the order service does."""
         call = write("POST", route("/orders/{}/reroute", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def pick_order(
-        self, order_id: str, body: types.OrderPicks | None = None, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.OrderPicks | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units are set aside, or sets the picked total of each of `lines`."""
         call = write("POST", route("/orders/{}/picks", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def cancel_order(
-        self, order_id: str, body: types.CancelOrder | None = None, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.CancelOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Cancels all open units, or only `lines`. Once paid, a refund is due unless `refund` is False."""
         call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def refund_order(
-        self, order_id: str, body: types.RefundOrder, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.RefundOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that a due refund has been paid."""
         call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def fulfil_order(
-        self, order_id: str, body: types.NewFulfillment, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.NewFulfillment, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units of a paid or committed deferred order have left, or only `lines`."""
         call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def return_order(
-        self, order_id: str, body: types.NewReturn, *, idempotency_key: str | None = None
+        self, order_id: Id, body: types.NewReturn, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Takes back units that have left with an order."""
         call = write("POST", route("/orders/{}/returns", order_id), body, idempotency_key)

@@ -1,0 +1,127 @@
+"""A blocking connection that waits in short slices, so that its caller can leave a silent node."""
+
+import socket
+import ssl
+import time
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from functools import partial
+from typing import Any, TypeVar
+
+import httpcore
+
+from holdfast._core.settings import IDLE_CONNECTION_SECONDS, Settings
+from holdfast._io.runtime import Limit
+
+T = TypeVar("T")
+
+# A socket refuses an infinite timeout. The kernel gives up long before this one.
+_MAX_CONNECT_SECONDS = 3600
+
+
+class _Stream(httpcore.NetworkStream):
+    limit: Limit
+
+    def __init__(self) -> None:
+        self._socket: socket.socket | None = None
+        self._is_closed = False
+        self._is_waiting = False
+
+    def connect(self, origin: httpcore.Origin, settings: Settings) -> None:
+        host = origin.host.decode()
+        timeout = min(settings.connect_timeout, self.limit.deadline - time.monotonic())
+        if timeout <= 0:
+            raise TimeoutError
+        self._socket = socket.create_connection((host, origin.port), min(timeout, _MAX_CONNECT_SECONDS))
+        self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+        if settings.tls:
+            settings.tls.set_alpn_protocols(["http/1.1"])
+            tls = settings.tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
+            self._socket = tls
+            self._wait(tls.do_handshake, time.monotonic() + settings.connect_timeout)
+
+    def _wait(self, operation: Callable[[], T], deadline: float | None = None) -> T:
+        assert self._socket is not None
+        try:
+            self._is_waiting = True
+            while deadline is None or time.monotonic() < deadline:
+                if self._is_closed:
+                    raise ConnectionAbortedError("the connection was closed")
+                self._socket.settimeout(self.limit.next_wait())
+                with suppress(TimeoutError, ssl.SSLWantReadError, ssl.SSLWantWriteError):
+                    return operation()
+            raise TimeoutError
+        finally:
+            self._is_waiting = False
+            if self._is_closed:
+                self._socket.close()
+
+    def read(self, max_bytes: int, timeout: float | None = None) -> bytes:
+        assert self._socket is not None
+        return self._wait(partial(self._socket.recv, max_bytes))
+
+    def write(self, buffer: bytes, timeout: float | None = None) -> None:
+        assert self._socket is not None
+        rest = memoryview(buffer)
+        try:
+            while rest:
+                rest = rest[self._wait(partial(self._socket.send, rest)) :]
+        except (ConnectionError, ssl.SSLError) as error:
+            # httpcore then reads the response of a node that has refused the request before its end.
+            raise httpcore.WriteError(error) from error
+
+    def close(self) -> None:
+        self._is_closed = True
+        # A waiting thread closes the socket itself, or it could read from a reused file descriptor.
+        if self._socket and not self._is_waiting:
+            self._socket.close()
+
+    def get_extra_info(self, info: str) -> Any:
+        if info != "is_readable" or self._socket is None:
+            return None
+        # httpcore asks only about an idle connection, and discards it if anything has arrived.
+        try:
+            self._socket.settimeout(0)
+            self._socket.recv(1)
+        except OSError as error:
+            return not isinstance(error, BlockingIOError | ssl.SSLWantReadError)
+        return True
+
+
+class BlockingConnection:
+    _response: httpcore.Response
+    _chunks: Iterator[bytes]
+
+    def __init__(self, origin: httpcore.Origin, settings: Settings) -> None:
+        self.is_connected = False
+        self._origin = origin
+        self._settings = settings
+        self._stream = _Stream()
+        self._http = httpcore.HTTP11Connection(origin, self._stream, IDLE_CONNECTION_SECONDS)
+
+    def is_reusable(self) -> bool:
+        return self._http.is_idle() and not self._http.has_expired()
+
+    async def send(self, request: httpcore.Request, limit: Limit) -> httpcore.Response:
+        self._stream.limit = limit
+        if not self.is_connected:
+            self._stream.connect(self._origin, self._settings)
+            self.is_connected = True
+        self._response = self._http.handle_request(request)
+        self._chunks = self._response.iter_stream()
+        return self._response
+
+    async def read(self, limit: Limit) -> bytes | None:
+        self._stream.limit = limit
+        chunk = next(self._chunks, None)
+        if chunk is None:
+            self._response.close()
+            # The limit refers to its session, which a pooled connection must not keep alive.
+            del self._stream.limit
+        return chunk
+
+    async def close(self) -> None:
+        self._http.close()
+
+    def close_soon(self) -> None:
+        self._http.close()

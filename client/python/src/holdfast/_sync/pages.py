@@ -1,0 +1,52 @@
+# Generated from holdfast/_async/pages.py. Do not edit: run scripts/sdk-python generate.
+"""The iterator over a paged list."""
+
+from collections import deque
+from collections.abc import Callable, Iterator
+from typing import Any, TypeVar
+
+from holdfast._core.pages import Page
+
+T = TypeVar("T")
+
+
+class Pages(Iterator[T]):
+    """Fetches pages as needed. After an error, iterating again continues at the same position."""
+
+    def __init__(self, fetch: Callable[[str | None], Any], cursor: str | None) -> None:
+        self._fetch = fetch
+        self._start = self._next = cursor
+        self._items: deque[T] = deque()
+        self._has_more = True
+
+    @property
+    def cursor(self) -> str | None:
+        """Pass it as `cursor`, with the same filters, to resume without missing a record.
+
+        It advances by whole pages, so resuming repeats what was read of an unfinished page or of the last.
+        """
+        return self._start if self._items or not self._has_more else self._next
+
+    def _fill(self) -> None:
+        # A filtered page can be empty although more follow.
+        while self._has_more and not self._items:
+            page: Page[T] = self._fetch(self._next)
+            self._items.extend(page.items)
+            self._start, self._next, self._has_more = self._next, page.next, page.next is not None
+
+    def __next__(self) -> T:
+        self._fill()
+        if not self._items:
+            raise StopIteration
+        return self._items.popleft()
+
+    def next_page(self) -> Page[T]:
+        """Returns the rest of the current page, or else the next one. It is empty only at the end."""
+        self._fill()
+        items, self._items = self._items, deque()
+        return Page(list(items), self._next)
+
+    def close(self) -> None:
+        """Ends the iteration, as for a generator."""
+        self._start, self._next, self._has_more = self.cursor, None, False
+        self._items.clear()
