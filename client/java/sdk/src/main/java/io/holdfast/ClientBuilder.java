@@ -5,13 +5,9 @@ import io.holdfast.internal.Caller;
 import io.holdfast.internal.Session;
 import io.holdfast.internal.Settings;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +17,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** The settings of a client. Of two settings for the credentials or for TLS, the later one counts. */
 public final class ClientBuilder {
@@ -53,7 +48,7 @@ public final class ClientBuilder {
 
   /** Turns on TLS, and trusts the CAs in a PEM file. Without it, an {@code https://} endpoint trusts the JVM's CAs. */
   public ClientBuilder ca(Path pemFile) {
-    tls = () -> trusting(pemFile);
+    tls = () -> Settings.trusting(pemFile);
     return this;
   }
 
@@ -140,26 +135,6 @@ public final class ClientBuilder {
       return endpoints.stream().anyMatch(it -> it.matches("(?i)https://.*")) ? SSLContext.getDefault() : null;
     } catch (GeneralSecurityException error) {
       throw new InvalidRequestException("cannot load the JVM's TLS settings: " + error);
-    }
-  }
-
-  private static SSLContext trusting(Path pemFile) {
-    try (InputStream input = Files.newInputStream(pemFile)) {
-      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
-      store.load(null, null);
-      for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(input)) {
-        store.setCertificateEntry("ca" + store.size(), certificate);
-      }
-      if (store.size() == 0) {
-        throw new CertificateException("the file has no certificate");
-      }
-      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context;
-    } catch (IOException | GeneralSecurityException error) {
-      throw new InvalidRequestException("cannot load the CA certificates in " + pemFile + ": " + error);
     }
   }
 

@@ -70,7 +70,8 @@ public final class Webhooks {
   private static Mac mac(String secret) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(Base64.getDecoder().decode(Objects.toString(secret, "").strip().replaceFirst("^whsec_", "")), "HmacSHA256"));
+      mac.init(new SecretKeySpec(Base64.getDecoder().decode(Objects.toString(secret, "").strip().replaceFirst("^whsec_", "")),
+          "HmacSHA256"));
       return mac;
     } catch (IllegalArgumentException | GeneralSecurityException error) {
       throw new InvalidRequestException("a webhook secret must be whsec_ followed by base64");

@@ -53,7 +53,8 @@ record Failure(String detail, boolean mayHaveApplied, Problem problem, int statu
     String detail = node + ": status " + status + " without problem details";
     // A proxy may already have forwarded the request.
     boolean isUnknown = status >= 500 || status == 408;
-    return new Failure(detail, isUnknown, null, status, retryAfter, isUnknown || status == 429 ? null : new ProtocolException(detail, status));
+    return new Failure(detail, isUnknown, null, status, retryAfter,
+        isUnknown || status == 429 ? null : new ProtocolException(detail, status));
   }
 
   long minDelayMs() {

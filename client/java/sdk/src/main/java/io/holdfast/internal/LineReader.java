@@ -161,7 +161,8 @@ public abstract class LineReader<T> implements Iterable<T>, AutoCloseable {
     try {
       String token = session.discover().thenCompose(it -> session.token(needsFreshToken)).get(outage.leftMs(), TimeUnit.MILLISECONDS);
       node = session.nodes.streamTarget(node);
-      connection = new LineConnection(session, session.request(node, call(), token, caller.traceparent()));
+      var request = session.request(node, call(), token, caller.traceparent()).header("accept", "application/x-ndjson");
+      connection = new LineConnection(session, request);
       isFirstLine = true;
     } catch (ExecutionException error) {
       throw (HoldfastException) error.getCause();

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /** The connections, threads and membership discovery that the views of one client share. */
 public final class Session {
   private static final long REFRESH_MS = 1000;
-  /** The first request waits this long for the members, because the only seed may die right after it. */
-  private static final long DISCOVERY_MS = 300;
+  /** The first request waits this share of a probe's timeout for the members, because the only seed may die right after it. */
+  private static final double DISCOVERY_SHARE = 0.3;
   /** Each call in flight takes a connection. Further calls wait, within their timeout. */
   private static final int MAX_CALLS_IN_FLIGHT = 128;
 
@@ -101,7 +101,7 @@ public final class Session {
   CompletableFuture<Void> discover() {
     if (!isStarted.getAndSet(true)) {
       loop.execute(this::trackMembership);
-      after(DISCOVERY_MS, () -> discovered.complete(null));
+      after((long) (settings.connectTimeoutMs() * DISCOVERY_SHARE), () -> discovered.complete(null));
     }
     return discovered;
   }
@@ -120,7 +120,8 @@ public final class Session {
 
   HttpRequest.Builder request(String node, Call call, String token, String traceparent) {
     var request = HttpRequest.newBuilder(URI.create((settings.tls() == null ? "http://" : "https://") + node + call.target()));
-    request.method(call.method(), call.body() == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(call.body()));
+    request.method(call.method(),
+        call.body() == null ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(call.body()));
     Optional.ofNullable(call.body()).ifPresent(it -> request.header("content-type", "application/json"));
     Optional.ofNullable(call.key()).ifPresent(it -> request.header("idempotency-key", it));
     Optional.ofNullable(token).ifPresent(it -> request.header("authorization", "Bearer " + it));

@@ -1,13 +1,22 @@
 package io.holdfast.internal;
 
 import io.holdfast.error.InvalidRequestException;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
 
 /** Validated settings. {@code tls} and {@code tokens} may be null. The argument of {@code tokens} asks for a fresh token. */
 public record Settings(
@@ -29,6 +38,26 @@ public record Settings(
       return port > 0 && port <= 65535 ? uri.getHost() + ":" + port : null;
     } catch (IllegalArgumentException error) {
       return null;
+    }
+  }
+
+  public static SSLContext trusting(Path pemFile) {
+    try (InputStream input = Files.newInputStream(pemFile)) {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (var certificate : CertificateFactory.getInstance("X.509").generateCertificates(input)) {
+        store.setCertificateEntry("ca" + store.size(), certificate);
+      }
+      if (store.size() == 0) {
+        throw new CertificateException("the file has no certificate");
+      }
+      var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (IOException | GeneralSecurityException error) {
+      throw new InvalidRequestException("cannot load the CA certificates in " + pemFile + ": " + error);
     }
   }
 

@@ -1,0 +1,87 @@
+package io.holdfast.tools;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.holdfast.ClientBuilder;
+import io.holdfast.HoldfastClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+
+/** A loopback HTTP server that records requests, and responds to the nth as a test says. */
+public final class FakeNode implements AutoCloseable {
+  public record Request(String target, Function<String, String> headers, String body) {}
+
+  public record Reply(int status, String body) {
+    public static Reply ok(String body) {
+      return new Reply(200, body);
+    }
+
+    public static Reply problem(int status, String code, boolean retryable) {
+      return new Reply(status, "{'code':'" + code + "','detail':'test','retryable':" + retryable + "}");
+    }
+  }
+
+  public final List<Request> requests = new CopyOnWriteArrayList<>();
+  public final Semaphore arrivals = new Semaphore(0);
+
+  private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 512);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+
+  /** A null reply leaves the request without a response. Single quotes in a reply become double quotes. */
+  public FakeNode(Function<Integer, Reply> script) throws IOException {
+    var count = new AtomicInteger();
+    server.createContext("/livez", exchange -> respond(exchange, Reply.ok("{}")));
+    server.createContext("/", exchange -> {
+      String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+      requests.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders()::getFirst, body));
+      int number = count.getAndIncrement();
+      arrivals.release();
+      respond(exchange, script.apply(number));
+    });
+    server.setExecutor(threads);
+    server.start();
+  }
+
+  public String address() {
+    return "127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  /** Advertises this address as a member's, so that a test's request count does not depend on hedging. */
+  public ClientBuilder asMember() {
+    server.removeContext("/livez");
+    server.createContext("/livez", exchange -> {
+      exchange.getResponseHeaders().add("holdfast-topology",
+          ("{'epoch':'e','nodeId':1,'leaderId':1,'term':1,'members':[[1,'" + address() + "']]}").replace('\'', '"'));
+      respond(exchange, Reply.ok("{}"));
+    });
+    return asBalancer().connectTimeout(Duration.ofSeconds(30));
+  }
+
+  public ClientBuilder asBalancer() {
+    return HoldfastClient.builder().endpoints(address());
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdownNow();
+  }
+
+  private static void respond(HttpExchange exchange, Reply reply) throws IOException {
+    if (reply != null) {
+      exchange.sendResponseHeaders(reply.status, 0);
+      exchange.getResponseBody().write(reply.body.replace('\'', '"').getBytes(UTF_8));
+      exchange.close();
+    }
+  }
+}
