@@ -1,0 +1,26 @@
+import { MedusaError } from "@medusajs/framework/utils";
+import { BatchAbortedError, HoldfastError, RefusedError } from "holdfast-sdk";
+import { ShopDataError } from "./stock/rows";
+
+const { INVALID_DATA, NOT_ALLOWED, UNEXPECTED_STATE } = MedusaError.Types;
+
+/** Translates an error for Medusa's HTTP API, which hides the message of any other type. */
+export function toMedusaError(error: unknown): unknown {
+  if (error instanceof ShopDataError) return new MedusaError(INVALID_DATA, error.message);
+  if (error instanceof BatchAbortedError) {
+    const shortage = error.failures.find(({ code }) => code === "insufficient_stock");
+    if (shortage) {
+      const message = `Not enough stock available: ${shortage.detail}`;
+      return new MedusaError(NOT_ALLOWED, message, MedusaError.Codes.INSUFFICIENT_INVENTORY);
+    }
+  }
+  if (error instanceof RefusedError) {
+    return new MedusaError(NOT_ALLOWED, `Holdfast refused the change: ${error.message}`, "inventory_refused");
+  }
+  if (error instanceof HoldfastError) {
+    // Shoppers see this message, so it leaves out the nodes' addresses.
+    const message = "The inventory service (Holdfast) is unavailable. Try again shortly.";
+    return new MedusaError(UNEXPECTED_STATE, message, "inventory_unavailable");
+  }
+  return error;
+}
