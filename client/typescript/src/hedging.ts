@@ -15,7 +15,7 @@ const MAX_COPIES = 12;
 /** A copy that overtakes another within this time suggests a paused node, and not an overloaded cluster. */
 const PROMPT_RESPONSE_MS = 250;
 
-/** For this long after such a response, a stalled call sends a copy at every tick from the second on. */
+/** For this long after such a response, a stalled call may send a copy at every tick from the second on. */
 const SUSPICION_MS = 5_000;
 
 export interface Copy {
@@ -32,6 +32,8 @@ export interface Hedged<Outcome> {
 
 export class Hedger {
   #suspectsUntil = -Infinity;
+  /** How long the last copy took that overtook another. */
+  #copyLatencyMs = 0;
 
   /**
    * Resolves with the first outcome that is not a failure, or else with the last failure, and aborts the other copies.
@@ -48,11 +50,13 @@ export class Hedger {
     let timer: ReturnType<typeof setInterval> | undefined;
     let hasUnknown = false;
     let notBefore = 0;
+    let lastStartedAt = 0;
     let ticks = 0;
     try {
       return await new Promise((resolve, reject) => {
         const start = async (isFirst: boolean, newConnection: boolean): Promise<void> => {
           const startedAt = performance.now();
+          lastStartedAt = startedAt;
           const scope = new Scope(signal);
           pending.add(scope);
           const outcome = await send({ isFirst, newConnection, signal: scope.signal }).finally(() => scope.dispose());
@@ -64,6 +68,7 @@ export class Hedger {
               notBefore = Math.max(notBefore, now + (outcome.retryAfterMs ?? 0));
               return;
             }
+            if (!isFirst) this.#copyLatencyMs = now - startedAt;
             if (!isFirst && now - startedAt < PROMPT_RESPONSE_MS) this.#suspectsUntil = now + SUSPICION_MS;
           }
           resolve({ outcome, isContested: hasUnknown || pending.size > 0 });
@@ -73,9 +78,12 @@ export class Hedger {
           const now = performance.now();
           if (now < notBefore || now + TICK_MS > deadline) return;
           const suspects = now < this.#suspectsUntil;
-          const limit = suspects ? Math.min(ticks, MAX_COPIES) : 1 + HEDGE_TICKS.filter((at) => at <= ticks).length;
-          // Many pooled connections may lead to the paused node, but a handshake for every copy would be costly.
-          if (pending.size < limit) start(false, HEDGE_TICKS.includes(ticks)).catch(reject);
+          const isScheduled = pending.size <= HEDGE_TICKS.filter((at) => at <= ticks).length;
+          // Copies that follow each other faster than a healthy node responds would only slow each other down.
+          const isOverdue = now - lastStartedAt >= 2 * this.#copyLatencyMs;
+          const isExtra = suspects && isOverdue && pending.size < Math.min(ticks, MAX_COPIES);
+          // A few copies could all draw pooled connections to the paused node. For many, handshakes would cost too much.
+          if (isScheduled || isExtra) start(false, !suspects).catch(reject);
         }, TICK_MS * slowdown);
         start(true, false).catch(reject);
       });

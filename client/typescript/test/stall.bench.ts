@@ -1,10 +1,11 @@
 // Measures the slowest call behind a load balancer while the leader is paused. Run it with scripts/sdk-typescript stall.
+// The cluster has no TLS, because the balancer's handshakes would block the event loop that it shares with the client.
 import assert from "node:assert/strict";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { BALANCING, balancer } from "./support/balancer.js";
-import { adminKey, clientOf, leaderOf, newStore } from "./support/cluster.js";
+import { clientOf, leaderOf, newStore } from "./support/cluster.js";
 import { connect } from "./support/servers.js";
 
 /** Longer than an attempt's timeout. */
@@ -16,7 +17,7 @@ for (const per of BALANCING) {
       const admin = clientOf(t);
       const storeId = await newStore(admin);
       const leader = await leaderOf(admin);
-      const client = connect(t, await balancer(t, per), { apiKey: adminKey() });
+      const client = connect(t, await balancer(t, per));
       const latencies: number[] = [];
       const delay = monitorEventLoopDelay();
       delay.enable();

@@ -19,14 +19,16 @@ export async function balancer(t: TestContext, per: (typeof BALANCING)[number]):
   const hidden = new Map<string, string>();
   for (const node of nodes) hidden.set(node, Object.assign(await serve(t, hang), { onProbe: hang }).address);
   const hide = (text: string) => text.replace(/127\.0\.0\.1:\d+/g, (node) => hidden.get(node) ?? node);
-  const secureContext = createSecureContext({ ca: readFileSync(environment("HOLDFAST_CA")) });
-  const agent = new https.Agent({ keepAlive: true, secureContext });
+  const ca = process.env.HOLDFAST_CA;
+  const [scheme, client] = ca ? ["https", https] : ["http", http];
+  const trust = ca ? { secureContext: createSecureContext({ ca: readFileSync(ca) }) } : {};
+  const agent = new client.Agent({ keepAlive: true, ...trust });
   const chosen = new WeakMap<object, string | undefined>();
   let turn = 0;
   const server = http.createServer((request, response) => {
     const { method, headers, socket, url } = request;
     if (per === "request" || !chosen.has(socket)) chosen.set(socket, nodes[turn++ % nodes.length]);
-    const upstream = https.request(`https://${chosen.get(socket)}${url}`, { method, headers, agent }, (reply) => {
+    const upstream = client.request(`${scheme}://${chosen.get(socket)}${url}`, { method, headers, agent }, (reply) => {
       pipeline(reply, response.writeHead(reply.statusCode ?? 502, reply.rawHeaders.map(hide)), () => undefined);
     });
     upstream.on("error", () => response.destroy());
