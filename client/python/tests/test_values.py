@@ -36,7 +36,7 @@ def test_a_uuid_gets_the_prefix_of_its_record(connect: Any, store: str) -> None:
     assert client.place_order({"fromHoldId": own, "metadata": {"orderId": own}})["metadata"] == {
         "orderId": str(own)
     }
-    client.transfer({"transferId": own, "toStoreId": store, "itemId": "A", "qty": 1})
+    client.transfer({"transferId": own, "supplier": "Acme", "toStoreId": store, "itemId": "A", "qty": 1})
     assert client.cancel_transfer(own)["transferId"] == f"T-{own}"
     client.open_stocktake({"stocktakeId": own, "storeId": store})
     assert client.cancel_stocktake(own)["stocktakeId"] == f"ST-{own}"
