@@ -7,8 +7,9 @@ import re
 import socket
 import ssl
 import threading
+from collections import defaultdict
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
@@ -26,11 +27,22 @@ def balancer(admin: Any, *, per_request: bool) -> Iterator[str]:
     # The server has one thread per connection.
     connection = threading.local()
 
+    idle: defaultdict[str, list[http.client.HTTPSConnection]] = defaultdict(list)
+
+    @contextmanager
+    def pooled(node: str) -> Iterator[http.client.HTTPSConnection]:
+        try:
+            upstream = idle[node].pop()
+        except IndexError:
+            upstream = http.client.HTTPSConnection(node, context=tls, timeout=120)
+        yield upstream
+        idle[node].append(upstream)
+
     def relay(request: Request) -> Reply:
         if per_request or not hasattr(connection, "node"):
             connection.node = next(turns)
         try:
-            with closing(http.client.HTTPSConnection(connection.node, context=tls, timeout=120)) as upstream:
+            with pooled(connection.node) as upstream:
                 upstream.request(request.method, request.target, request.body or None, request.headers)
                 response = upstream.getresponse()
                 names = ("holdfast-topology", "holdfast-leader", "location", "retry-after")
@@ -48,6 +60,8 @@ def balancer(admin: Any, *, per_request: bool) -> Iterator[str]:
             yield server.address
         finally:
             server.shutdown()
+            for upstream in itertools.chain(*idle.values()):
+                upstream.close()
 
 
 def admin_key() -> str:

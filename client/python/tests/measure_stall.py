@@ -28,6 +28,8 @@ def test_stall(
 
     with balancer(admin, per_request=per_request) as address, ThreadPoolExecutor(CALLERS) as pool:
         client = connect(address, api_key=admin_key(), timeout=60)
+        # Imports and discovery are not part of the stall.
+        client.row(store, "A")
         results = pool.map(call_until, [time.monotonic() + PAUSE_SECONDS] * CALLERS)
         time.sleep(1)
         with paused(admin.request("GET", "/cluster")["leader"]["id"]):
