@@ -14,6 +14,7 @@ import type {
 import { BigNumber, MathBN } from "@medusajs/framework/utils";
 import { InventoryModuleService } from "@medusajs/inventory/dist/services";
 import { Client, HoldfastError, RefusedError } from "holdfast-sdk";
+import { CheckoutQueue } from "./checkout-queue";
 import { toMedusaError } from "./errors";
 import { LiveQuantities, type QuantityField } from "./live-quantities";
 import { type HoldfastOptions, type Settings, resolveOptions } from "./options";
@@ -48,6 +49,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
   private readonly client: Client;
   private readonly db: Database;
   private readonly logger: Logger;
+  private readonly checkouts = new CheckoutQueue();
   private sweepTimer?: NodeJS.Timeout;
   private sweeping?: Promise<void>;
 
@@ -91,14 +93,19 @@ export class HoldfastInventoryService extends InventoryModuleService {
     },
   };
 
-  holdForCheckout(demands: Demand[], stepKey: string): Promise<void> {
-    return this.transact({}, (tx) =>
-      new Claims(tx, this.client, runOf(stepKey)).holdForCheckout(demands, this.settings.checkoutTtlSeconds),
-    );
+  async holdForCheckout(demands: Demand[], stepKey: string): Promise<void> {
+    if (demands.length === 0) return;
+    const run = runOf(stepKey);
+    const ttlSeconds = this.settings.checkoutTtlSeconds;
+    await this.transact({}, (tx) => new Claims(tx, this.client, run).holdForCheckout(demands, ttlSeconds));
+    const itemIds = demands.map((demand) => demand.inventory_item_id);
+    // The other half of the hold's life is for creating the order.
+    await this.checkouts.enter(run.id, itemIds, (ttlSeconds * 1000) / 2);
   }
 
   async abandonCheckout(stepKey: string): Promise<void> {
     const run = runOf(stepKey);
+    this.checkouts.leave(run.id);
     const entries = await sql<{ sku: string }>(this.db, "select sku from holdfast_outbox where run = ?", run.id);
     await this.deliverCommitted(
       {},
@@ -119,7 +126,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
       const ids = created.map(({ id }) => id);
       await new Claims(tx, this.client, run).reconcile(ids, skus, this.settings.settleSeconds);
       return created;
-    });
+    }).finally(() => this.checkouts.leave(run.id));
   }
 
   override updateReservationItems_(

@@ -55,8 +55,8 @@ try {
     assert.deepEqual(levels["partial fulfillment"], [18, 3, 15, 15]);
   });
 
-  await tradingTests(site, shop, sweeping);
   await faultTests(site, shop, sweeping);
+  await tradingTests(site, shop, sweeping);
   await crashTests(site, shop, sweeping);
 } finally {
   await site.destroy();

@@ -1,7 +1,7 @@
 // A claim ties a hold to a reservation. Units are taken before PostgreSQL commits and given back through the outbox
 // afterwards, so Holdfast never holds less than Medusa has reserved.
 import { type BatchCommand, type Client, newHoldId } from "holdfast-sdk";
-import { type Database, lockSkus, ownerOf, sql } from "./database";
+import { type Database, ownerOf, sql } from "./database";
 import { enqueue, markPaired, pending, send } from "./outbox";
 import { type LevelId, type RowId, ShopDataError, apiRow, rowKey, rowOf, wholeUnits } from "./rows";
 import type { Run } from "./run";
@@ -41,7 +41,7 @@ export class Claims {
     const lines = [];
     for (const demand of demands) lines.push({ ...demand, row: await rowOf(this.tx, demand) });
     const skus = lines.map(({ row }) => row.sku);
-    await lockSkus(this.tx, skus);
+    // No other run touches these holds. Locking the SKUs would queue orders behind carts that are about to be refused.
     const earlierAttempt = await pending(this.tx, this.run.id, skus);
     const takes: Reserve[] = [];
     for (const { row, qty, allow_backorder } of lines) {

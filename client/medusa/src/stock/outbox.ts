@@ -46,7 +46,7 @@ export async function deliver(tx: Database, client: Client, run: string, skus: s
   await send(tx, client, await pending(tx, run, skus));
 }
 
-/** Applies committed `entries` and then `takes` as one atomic batch. The caller has locked their SKUs. */
+/** Applies committed `entries` and then `takes` as one atomic batch. Shared holds need their SKUs locked. */
 export async function send(tx: Database, client: Client, entries: Entry[], takes: BatchCommand[] = []): Promise<void> {
   const ids = entries.map(({ id }) => id);
   const holdIds = entries.flatMap(({ hold_id }) => hold_id ?? []);

@@ -17,7 +17,7 @@ export async function faultTests(site, shop, sweeping) {
     const orders = async () => (await shop.get("/admin/orders?fields=id")).count;
     const ordersBefore = await orders();
 
-    // The first hold's commit waits for the kill, so the race cannot be over before it.
+    // The first holds' commits wait for the kill, so the race cannot be over before it.
     const first = await stall(site, "insert on holdfast_claim", product.sku, { outcome: "commit" });
     const race = Promise.allSettled(carts.map((cart, n) => shops[n % 2].complete(cart)));
     await first.reached();

@@ -70,6 +70,7 @@ export class Deployment {
       (stdout) => ({ code: 0, stdout }),
       (error) => error,
     );
+    assert.notEqual(stdout, "", stderr);
     assert.equal(code, stdout.trim() === "[]" ? 0 : 1, stderr);
     return JSON.parse(stdout);
   }

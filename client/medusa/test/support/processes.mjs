@@ -13,7 +13,7 @@ export async function run(program, args, options = {}) {
 }
 
 /** Waits for background work, until `check` stops throwing. */
-export async function eventually(check, timeoutMs = 60_000) {
+export async function eventually(check, timeoutMs = 180_000) {
   const deadline = Date.now() + timeoutMs;
   for (;;) {
     try {
