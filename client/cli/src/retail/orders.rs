@@ -183,7 +183,7 @@ pub struct PlaceArgs {
     #[command(flatten)]
     sourcing: Sourcing,
     /// Time until the order expires if it is not paid, such as 15m. A bare number is in seconds. Without it, the order never
-    /// expires, or keeps the deadline of --from-hold
+    /// expires unless the cluster has a defaultOrderTtlMs, or keeps the deadline of --from-hold
     #[arg(long, value_name = "DURATION", value_parser = duration::ttl_seconds)]
     ttl: Option<u64>,
     /// Owner of the order

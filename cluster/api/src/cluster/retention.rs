@@ -34,6 +34,7 @@ pub fn crossed_retention_floor(setting: Setting, current: u64, value: u64) -> Op
         | Setting::ExpiriesPerEntry
         | Setting::MaxHoldLines
         | Setting::MaxTtlMs
+        | Setting::DefaultOrderTtlMs
         | Setting::MaxOrderPayments
         | Setting::MaxSubscriptions
         | Setting::MaxDeadLetters

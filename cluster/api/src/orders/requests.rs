@@ -33,7 +33,8 @@ open_requests! {
         /// Whether several stores may share a group line that no single store can supply.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         allow_split: bool,
-        /// How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened.
+        /// How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
+        /// A cart's deadline is never shortened.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
         ttl_seconds: Option<u64>,

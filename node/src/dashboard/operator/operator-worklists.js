@@ -27,6 +27,7 @@ import { age, time } from "./operator-time.js";
 
 /** The most lines of one order that a list shows. The order's own view has all. */
 const MAX_LINES = 3;
+const HOUR_MS = 3_600_000;
 
 /**
  * The currencies whose minor unit in ISO 4217 is smaller than the digits that browsers display for them.
@@ -155,6 +156,24 @@ const uncollected = {
   ],
 };
 
+/** @type {Worklist<Order>} */
+const unpaid = {
+  title: "Old unpaid orders",
+  hint: "Orders that have reserved stock for over an hour without a payment, the oldest first.",
+  empty: "No such order reserves stock",
+  path: "/orders",
+  field: "orders",
+  query: () => ({ status: "PLACED", createdBefore: new Date(Date.now() - HOUR_MS).toISOString() }),
+  ageParameter: "createdBefore",
+  rank: ({ createdAt }) => (createdAt ? Date.parse(createdAt) : 0),
+  columns: [
+    { title: "Order", cell: orderCell },
+    { title: "Items", cell: ({ lines }) => unitsCell(lines.map(({ itemId, reserved }) => ({ itemId, qty: reserved }))) },
+    { title: "Expires", cell: ({ expiresAt }) => (expiresAt ? time(expiresAt) : "never") },
+    { title: "Unpaid for", cell: ({ createdAt }) => (createdAt ? age(createdAt) : "unknown"), isNumber: true },
+  ],
+};
+
 /** @type {Worklist<Delivery>} */
 const overdue = {
   title: "Overdue deliveries",
@@ -190,4 +209,4 @@ const silent = {
   ],
 };
 
-export const WORKLISTS = { refunds, oversold, uncollected, overdue, silent };
+export const WORKLISTS = { refunds, oversold, uncollected, unpaid, overdue, silent };

@@ -120,7 +120,10 @@ fn setting_of(config: &mut Config, setting: Setting) -> &mut u64 {
         Setting::MaxDeadLetters => &mut config.max_dead_letters,
         Setting::DeadLetterCapBytes => &mut config.dead_letter_cap_bytes,
         Setting::MaxDeadLetterBytes => &mut config.max_dead_letter_bytes,
-        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
+        Setting::RecentHistoryBytes
+        | Setting::LedgerRetentionMs
+        | Setting::LedgerRetentionBytes
+        | Setting::DefaultOrderTtlMs => {
             unreachable!("the generator does not draw {setting:?}")
         }
     }

@@ -360,7 +360,10 @@ fn change(scale: Scale) -> impl Strategy<Value = ConfigChange> {
         Setting::MaxOrderPayments | Setting::MaxSubscriptions | Setting::MaxDeadLetters => 1..=3_u64,
         Setting::DeadLetterCapBytes => 1_024..=1_700_u64,
         Setting::MaxDeadLetterBytes => 1..=60_u64,
-        Setting::RecentHistoryBytes | Setting::LedgerRetentionMs | Setting::LedgerRetentionBytes => {
+        Setting::RecentHistoryBytes
+        | Setting::LedgerRetentionMs
+        | Setting::LedgerRetentionBytes
+        | Setting::DefaultOrderTtlMs => {
             unreachable!("sequences stay below model version 6")
         }
     };

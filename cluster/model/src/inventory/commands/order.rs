@@ -121,9 +121,15 @@ impl Inventory {
         let merged = bound.as_deref().map_or(Ok(merged), |bound| self.merge_within_limit(bound))?;
         let mut claims = self.claims(merged, None)?;
         self.grant(step, &mut claims, false)?;
-        self.make_hold(step, by, ask, (goods, self.deadline_of(ask.ttl_ms)), &claims);
+        self.make_hold(step, by, ask, (goods, self.order_deadline(ask.ttl_ms)), &claims);
         let by = Attribution { reference: *reference, ..by };
         Ok(self.add_order(step, by, (id, content), (ask.hold, self.clock.last_seq.0), None))
+    }
+
+    /// The default is no part of the request's content, so a retry is recognised after the setting has changed.
+    fn order_deadline(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
+        let default_ms = self.config.retention.unpaid_order_ms.min(self.config.max_ttl_ms);
+        self.deadline_of(ttl_ms.or((default_ms > 0).then_some(default_ms)))
     }
 
     /// Handles a reused order id: the same content is a retry, and different content is refused.
@@ -179,7 +185,7 @@ impl Inventory {
                 let mut claims = self.claims(self.merge_within_limit(&bound)?, None)?;
                 self.grant(step, &mut claims, false)?;
                 let goods = self.content(lines, |lines| hash_of(&(id, lines)));
-                self.make_hold(step, by, &ask, (goods, self.deadline_of(*ttl_ms)), &claims);
+                self.make_hold(step, by, &ask, (goods, self.order_deadline(*ttl_ms)), &claims);
                 self.clock.last_seq.0
             }
             Goods::Cart(_) => self.adopt_cart(step, by, &ask)?,
@@ -232,7 +238,12 @@ impl Inventory {
             hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
         });
         let may_set = |new: &ClusterTime| !has_version_7 || old_deadline.is_none_or(|old| old < *new);
-        if let Some(deadline) = self.deadline_of(ask.ttl_ms).filter(may_set) {
+        let wanted = if old_deadline.is_some() {
+            self.deadline_of(ask.ttl_ms)
+        } else {
+            self.order_deadline(ask.ttl_ms)
+        };
+        if let Some(deadline) = wanted.filter(may_set) {
             self.set_deadline(step, by, ix, deadline);
         }
         Ok(place)

@@ -122,6 +122,7 @@ pub(super) enum Chunk {
     Monitors(Vec<(StoreId, Monitor)>),
     Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
     PlannedBuffers(Vec<(u32, u64)>),
+    DefaultOrderTtl(u64),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -239,6 +240,9 @@ impl Frozen {
             .chain(batches(monitors, encoded_bytes, Chunk::Monitors))
             .chain(batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes))
             .chain(batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers))
+            .chain(
+                Some(self.config.retention.unpaid_order_ms).filter(|&ms| ms > 0).map(Chunk::DefaultOrderTtl),
+            )
     }
 
     fn stocktake_records(&self) -> impl Iterator<Item = (crate::StocktakeId, StocktakeRecord)> {

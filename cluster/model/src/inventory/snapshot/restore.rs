@@ -207,6 +207,10 @@ impl Restorer {
             Chunk::PlannedBuffers(rows) => rows.into_iter().try_for_each(|(row, planned_buffer)| {
                 self.load_extra(row, RowExtra { planned_buffer, ..self.inventory.extras.get(row) })
             }),
+            Chunk::DefaultOrderTtl(ttl_ms) => {
+                self.inventory.config.retention.unpaid_order_ms = ttl_ms;
+                Ok(())
+            }
             Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| {
                 let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
                 check(self.inventory.catalog.slot(id).is_none(), "a catalog entry")?;

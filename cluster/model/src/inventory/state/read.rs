@@ -466,5 +466,9 @@ fn config_digest(clock: &Clock, config: &Config, marks: ArchiveMarks) -> u128 {
     if clock.model_version < ARCHIVE_VERSION {
         return released;
     }
-    released.wrapping_add(digest::hash(DigestKind::Retention, &codec::encode(&(config.retention, marks))))
+    let later = match config.retention.unpaid_order_ms {
+        0 => codec::encode(&(config.retention, marks)),
+        ttl_ms => codec::encode(&(config.retention, marks, ttl_ms)),
+    };
+    released.wrapping_add(digest::hash(DigestKind::Retention, &later))
 }

@@ -48,6 +48,9 @@ pub enum Setting {
     LedgerRetentionMs,
     /// The size on disk above which the oldest ledger records are trimmed, in bytes, or 0 for no limit. Needs model version 6.
     LedgerRetentionBytes,
+    /// The time to pay for a new order that would otherwise never expire, in milliseconds and at most `maxTtlMs`, or 0 for no limit.
+    /// Needs model version 7.
+    DefaultOrderTtlMs,
 }
 
 /// A new value for one setting.
@@ -93,7 +96,7 @@ pub struct Config {
     pub retention: Retention,
 }
 
-/// How much history is kept in memory and on disk.
+/// How much history is kept in memory and on disk, and for how long an unpaid order is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Retention {
@@ -103,11 +106,14 @@ pub struct Retention {
     pub ledger_ms: u64,
     /// See [`Setting::LedgerRetentionBytes`].
     pub ledger_bytes: u64,
+    /// See [`Setting::DefaultOrderTtlMs`]. It is here because [`Config`] cannot gain a field, and a snapshot stores it apart.
+    #[serde(skip)]
+    pub unpaid_order_ms: u64,
 }
 
 impl Default for Retention {
     fn default() -> Self {
-        Self { recent_history_bytes: 64 * MIB, ledger_ms: 0, ledger_bytes: 0 }
+        Self { recent_history_bytes: 64 * MIB, ledger_ms: 0, ledger_bytes: 0, unpaid_order_ms: 0 }
     }
 }
 
@@ -168,13 +174,19 @@ impl Setting {
             Self::RecentHistoryBytes,
             Self::LedgerRetentionMs,
             Self::LedgerRetentionBytes,
+            Self::DefaultOrderTtlMs,
         ])
     }
 
     /// The first model version that has this setting.
     #[must_use]
     pub const fn model_version(self) -> u32 {
-        if matches!(self, Self::RecentHistoryBytes | Self::LedgerRetentionMs | Self::LedgerRetentionBytes) {
+        if matches!(self, Self::DefaultOrderTtlMs) {
+            7
+        } else if matches!(
+            self,
+            Self::RecentHistoryBytes | Self::LedgerRetentionMs | Self::LedgerRetentionBytes
+        ) {
             6
         } else {
             1
@@ -201,6 +213,7 @@ impl Setting {
             Self::RecentHistoryBytes => "recentHistoryBytes",
             Self::LedgerRetentionMs => "ledgerRetentionMs",
             Self::LedgerRetentionBytes => "ledgerRetentionBytes",
+            Self::DefaultOrderTtlMs => "defaultOrderTtlMs",
         }
     }
 
@@ -214,6 +227,7 @@ impl Setting {
             Self::ExpiriesPerEntry => (1, 1_000_000),
             Self::MaxHoldLines => (1, 10_000),
             Self::MaxTtlMs => (1000, 3650 * DAY_MS),
+            Self::DefaultOrderTtlMs => (0, 3650 * DAY_MS),
             Self::MaxOrderPayments => (1, 1000),
             Self::MaxSubscriptions | Self::MaxDeadLetters => (1, 1_000_000),
             Self::DeadLetterCapBytes => (1024, 64 * 1024 * MIB),
@@ -246,6 +260,7 @@ impl Config {
             Setting::RecentHistoryBytes => self.retention.recent_history_bytes,
             Setting::LedgerRetentionMs => self.retention.ledger_ms,
             Setting::LedgerRetentionBytes => self.retention.ledger_bytes,
+            Setting::DefaultOrderTtlMs => self.retention.unpaid_order_ms,
         }
     }
 
@@ -273,6 +288,7 @@ impl Config {
             Setting::RecentHistoryBytes => &mut self.retention.recent_history_bytes,
             Setting::LedgerRetentionMs => &mut self.retention.ledger_ms,
             Setting::LedgerRetentionBytes => &mut self.retention.ledger_bytes,
+            Setting::DefaultOrderTtlMs => &mut self.retention.unpaid_order_ms,
         };
         *place = value;
     }

@@ -299,7 +299,7 @@ fn only_a_uuid_of_version_7_that_is_newer_than_every_archived_one_needs_no_look_
 
 #[test]
 fn the_new_settings_and_commands_need_version_6_and_can_be_retried_under_their_key() {
-    let settings = Setting::all().filter(|setting| !Setting::ALL.contains(setting));
+    let settings = Setting::all().filter(|setting| setting.model_version() == ARCHIVE_VERSION);
     let mut commands: Vec<Command> = settings.clone().map(|setting| configure(&[(setting, 7)])).collect();
     commands.push(Command::TrimArchive { before: Seq(1) });
     commands.push(Command::ArchiveLookup(ArchiveLookup::new(Seq(0), Vec::new())));

@@ -171,3 +171,18 @@ async fn a_long_list_is_paged_and_says_when_it_is_incomplete_or_unknown() {
     counts(&browser, "oversold", "unknown").await;
     shows(&browser, "#attention-oversold", "This node does not answer").await;
 }
+
+#[tokio::test]
+async fn an_unpaid_order_is_listed_after_an_hour() {
+    let Some(browser) = Browser::start().await else { return };
+    let cluster = Cluster::start(1).await;
+    let http = cluster.http(0);
+    create(&http, "S1", "A", 9).await;
+    paid_order(&http, "paid").await;
+    http.post("/orders", json!({"lines": [line("S1", "A", 2)], "reference": "abandoned"})).await.expect(201);
+    open(&browser, &cluster).await;
+    counts(&browser, "unpaid", "0").await;
+    browser.run("const now = Date.now; Date.now = () => now() + 7_200_000;").await;
+    activate(&browser, &counter("unpaid")).await;
+    lists(&browser, "unpaid", &[&["abandoned", "never"]]).await;
+}
