@@ -237,7 +237,7 @@ impl History {
             }
             "CONFIRMED" => row.sell(day, -movement.goods_moved() as f64, false),
             "RECEIVED" | "TRANSFER_IN" if day >= row.seen => {
-                row.added_unseen = row.added_unseen.saturating_add(movement.qty).max(0)
+                row.added_unseen = row.added_unseen.saturating_add(movement.qty).max(0);
             }
             "COUNTED" => row.count(movement, day),
             "RELEASED" if movement.order_id.is_some() => {

@@ -8,8 +8,8 @@ const COLOURS: [&str; 4] = ["#8c959f", "#b35900", "#2f6f9f", "#0b6e4f"];
 const WIDTH: f64 = 330.0;
 const HEIGHT: f64 = 270.0;
 const TOP: f64 = 84.0;
-/// The marks of the logarithmic axis.
-const RATES: [f64; 7] = [0.1, 0.3, 1.0, 3.0, 10.0, 30.0, 100.0];
+/// The marks of the vertical axis.
+const RATES: [f64; 4] = [0.0, 5.0, 10.0, 15.0];
 
 fn text(x: f64, y: f64, attributes: &str, content: &str) -> String {
     format!(r#"<text x="{x:.1}" y="{y:.1}" {attributes}>{content}</text>"#)
@@ -40,7 +40,7 @@ fn panel(study: &mut Study, scenario: Scenario, left: f64, parts: &mut Vec<Strin
     let percents = || curves.iter().flatten().map(|(_, (kept, _))| 100.0 * kept);
     let (low, high) = (percents().fold(100.0, f64::min).floor(), percents().fold(100.0, f64::max).ceil());
     let x = |percent: f64| left + WIDTH * (percent - low) / (high - low);
-    let y = |rate: f64| TOP + HEIGHT * (2.0 - rate.max(RATES[0]).log10()) / 3.0;
+    let y = |rate: f64| TOP + HEIGHT * (1.0 - rate / RATES[3]);
     for rate in RATES {
         parts.push(format!(r##"<path d="M{left} {:.1}h{WIDTH}" stroke="#e4e7eb"/>"##, y(rate)));
         parts.push(text(left - 6.0, y(rate) + 4.0, r#"text-anchor="end""#, &rate.to_string()));
@@ -50,25 +50,24 @@ fn panel(study: &mut Study, scenario: Scenario, left: f64, parts: &mut Vec<Strin
         parts.push(format!(r##"<path d="M{:.1} {TOP}v{HEIGHT}" stroke="#e4e7eb"/>"##, x(percent)));
         parts.push(text(x(percent), TOP + HEIGHT + 16.0, r#"text-anchor="middle""#, &format!("{percent} %")));
     }
-    // The two middle curves nearly coincide, so one has its labels above and the other below.
-    for ((points, colour), offset) in
-        curves.iter().zip(COLOURS).zip([(-10.0, -4.0), (-10.0, -4.0), (4.0, 12.0), (4.0, 12.0)])
-    {
+    // The two middle curves nearly coincide, so the first is wider and has the labels of both.
+    let styles = [(2, None), (4, Some((-12.0, -4.0))), (1, None), (2, Some((5.0, 11.0)))];
+    for ((points, colour), (width, label_offset)) in curves.iter().zip(COLOURS).zip(styles) {
         let mut line = Vec::new();
         for (label, (kept, broken)) in points {
             let (x, y) = (x(100.0 * kept), y(*broken));
             line.push(format!("{x:.1},{y:.1}"));
-            parts.push(format!(r#"<circle cx="{x:.1}" cy="{y:.1}" r="3" fill="{colour}"/>"#));
-            parts.push(text(
-                x + offset.0,
-                y + offset.1,
-                &format!(r#"font-size="10" fill="{colour}""#),
-                label.trim_start_matches("risk "),
-            ));
+            parts.push(format!(r#"<circle cx="{x:.1}" cy="{y:.1}" r="{width}.9" fill="{colour}"/>"#));
+            let style = format!(r#"font-size="10" fill="{colour}""#);
+            parts.extend(
+                label_offset.map(|(right, down)| {
+                    text(x + right, y + down, &style, label.trim_start_matches("risk "))
+                }),
+            );
         }
+        let line = line.join(" ");
         parts.push(format!(
-            r#"<polyline points="{}" fill="none" stroke="{colour}" stroke-width="2"/>"#,
-            line.join(" ")
+            r#"<polyline points="{line}" fill="none" stroke="{colour}" stroke-width="{width}"/>"#
         ));
     }
 }

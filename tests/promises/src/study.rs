@@ -12,14 +12,19 @@ use crate::scenario::Scenario;
 /// A named series of policies, each with the label of its safety stock.
 pub type Curve = (&'static str, Vec<(String, Policy)>);
 
+/// The flat safety stocks of the 15-minute upload. The large ones refuse as many lines as a cautious plan does.
+pub const FLAT_UNITS: [u64; 6] = [0, 1, 2, 3, 5, 8];
+
 pub fn curves() -> [Curve; 4] {
-    let flat = |policy: Policy| (0..=3).map(|units| (units.to_string(), policy.with_flat(units))).collect();
+    let flat = |policy: Policy, all: &[u64]| {
+        all.iter().map(|&units| (units.to_string(), policy.with_flat(units))).collect()
+    };
     let planned = [0.5, 0.3, 0.2, 0.1, DEFAULT_RISK, 0.02, 0.01]
         .map(|risk| (format!("risk {risk}"), Policy::planned(risk)));
     [
-        ("nightly upload", flat(Policy::NIGHTLY)),
-        ("15-minute upload", flat(Policy::FIFTEEN_MINUTES)),
-        ("Holdfast without planning", flat(Policy::LIVE)),
+        ("nightly upload", flat(Policy::NIGHTLY, &FLAT_UNITS[..4])),
+        ("15-minute upload", flat(Policy::FIFTEEN_MINUTES, &FLAT_UNITS)),
+        ("Holdfast without planning", flat(Policy::LIVE, &FLAT_UNITS[..4])),
         ("Holdfast with planning", planned.into()),
     ]
 }

@@ -5,7 +5,7 @@ use holdfast_planner::DEFAULT_RISK;
 use crate::outcome::Outcome;
 use crate::policy::Policy;
 use crate::scenario::{HOUR, MINUTE, Scenario};
-use crate::study::{Study, curves};
+use crate::study::{FLAT_UNITS, Study, curves};
 
 const PLANNED: Policy = Policy::planned(DEFAULT_RISK);
 const COMPARISON: &str = "broken per 1,000 | times fewer (range of seeds) | lines kept (range of seeds)";
@@ -56,7 +56,7 @@ pub fn against_flat(study: &mut Study) -> String {
     let ([.., (_, plans)], mut rows) = (curves(), Vec::new());
     for (name, is_grouped) in [("groups", true), ("single stores", false)] {
         let scenario = Scenario { is_grouped, ..Scenario::BASE };
-        for units in 1..=3 {
+        for &units in &FLAT_UNITS[1..] {
             let (kept, broken) = study.point(scenario, Policy::FIFTEEN_MINUTES.with_flat(units));
             let points = plans.iter().map(|(label, plan)| (label, study.point(scenario, *plan)));
             let best = points

@@ -51,7 +51,7 @@ impl CountsArgs {
                 Ok((stocktake, true)) => opened.push(stocktake),
                 Ok((stocktake, false)) => still_open.push(stocktake),
                 Err(Error::Refused(problem)) => {
-                    refusals.push(format!("{}: {}", counts[0].store_id, problem.detail))
+                    refusals.push(format!("{}: {}", counts[0].store_id, problem.detail));
                 }
                 Err(error) if opened.is_empty() => return Err(error.into()),
                 Err(error) => {

@@ -168,7 +168,7 @@ impl Chain {
             Event::Order { number, basket } => self.order(store, *number, basket),
             Event::Pick { number } => self.pick(*number),
             &Event::Loss { item, qty } => {
-                self.stores[store].shelves[item].lost += self.take(store, item, qty)
+                self.stores[store].shelves[item].lost += self.take(store, item, qty);
             }
             Event::Delivery(supplies) => self.deliver(store, supplies),
             Event::Count => {

@@ -18,7 +18,7 @@ pub fn restore(chunks: impl Iterator<Item = Vec<u8>>) -> Result<Inventory, Resto
         let (to_read, unread) = channel::<Vec<u8>>();
         let (done, read) = channel();
         let mut reader = PieceReader::default();
-        scope.spawn(move || unread.iter().try_for_each(|chunk| done.send(reader.read(&chunk))));
+        scope.spawn(move || unread.iter().try_for_each(|chunk| done.send(reader.read(&chunk)).ok()));
         let mut in_flight = 0_usize;
         Inventory::assemble(std::iter::from_fn(move || {
             while in_flight < READ_AHEAD_CHUNKS
