@@ -1252,7 +1252,7 @@ export interface components {
       reference?: Reference | null;
       /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that are shipped: it needs `DEFERRED`, and every line must name this group. */
       rerouteGroupId?: GroupId | null;
-      /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
+      /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`. A cart's deadline is never shortened. */
       ttlSeconds?: number | null;
     };
     /** Changes a row's policy. An absent member stays unchanged. */
@@ -1759,12 +1759,12 @@ export interface components {
       "POST /cluster/snapshot": { response: SnapshotTaken; };
       "GET /config": {
         query?: { consistency?: Consistency; };
-        response: { deadLetterCapBytes: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
       };
       "PUT /config": {
         query?: { acceptDataLoss?: boolean; };
-        body?: { deadLetterCapBytes?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; };
-        response: { deadLetterCapBytes: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
+        body?: { deadLetterCapBytes?: number; defaultOrderTtlMs?: number; endedWindowMs?: number; eventTableCapBytes?: number; eventWindowMs?: number; expiriesPerEntry?: number; keyTableCapBytes?: number; keyWindowMs?: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes?: number; maxDeadLetters?: number; maxHoldLines?: number; maxOrderPayments?: number; maxSubscriptions?: number; maxTtlMs?: number; recentHistoryBytes?: number; };
+        response: { deadLetterCapBytes: number; defaultOrderTtlMs?: number; endedWindowMs: number; eventTableCapBytes: number; eventWindowMs: number; expiriesPerEntry: number; keyTableCapBytes: number; keyWindowMs: number; ledgerRetentionBytes?: number; ledgerRetentionMs?: number; maxDeadLetterBytes: number; maxDeadLetters: number; maxHoldLines: number; maxOrderPayments: number; maxSubscriptions: number; maxTtlMs: number; recentHistoryBytes?: number; };
       };
       "GET /dead-letters": {
         query?: { storeId?: StoreId; status?: "DEAD" | "REQUEUED"; after?: number; limit?: number; consistency?: Consistency; };

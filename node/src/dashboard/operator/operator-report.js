@@ -44,7 +44,7 @@ const body = h("div", { id: "report-body" });
 /** @type {PagedTable<StoreFigures>} */
 const stores = new PagedTable("Stores, with the most broken promises first", [
   { title: "Store", cell: ({ storeId }) => h("bdi", {}, storeId) },
-  ...Object.entries(MEASURES).map(([title, of]) => ({ title, isNumber: true, cell: (/** @type {Figures} */ figures) => text(of(figures)) })),
+  ...Object.entries(MEASURES).map(([title, of]) => ({ title, isNumber: true, cell: (/** @type {StoreFigures} */ figures) => text(of(figures)) })),
 ]);
 /** Identifies the latest read. The response to an earlier one is dropped. */
 let turn = 0;

@@ -168,7 +168,7 @@ const unpaid = {
   rank: ({ createdAt }) => (createdAt ? Date.parse(createdAt) : 0),
   columns: [
     { title: "Order", cell: orderCell },
-    { title: "Items", cell: ({ lines }) => unitsCell(lines.map(({ itemId, reserved }) => ({ itemId, qty: reserved }))) },
+    { title: "Items", cell: ({ lines }) => unitsCell(lines.map(({ itemId, reserved = 0 }) => ({ itemId, qty: reserved }))) },
     { title: "Expires", cell: ({ expiresAt }) => (expiresAt ? time(expiresAt) : "never") },
     { title: "Unpaid for", cell: ({ createdAt }) => (createdAt ? age(createdAt) : "unknown"), isNumber: true },
   ],

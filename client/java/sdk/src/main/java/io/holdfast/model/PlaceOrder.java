@@ -51,8 +51,8 @@ public final class PlaceOrder extends JsonModel {
    * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. May be null. */
   public String rerouteGroupId() { return read("rerouteGroupId", JsonNode::asText); }
 
-  /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened.
-   * May be null. */
+  /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
+   * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. May be null. */
   public Long ttlSeconds() { return read("ttlSeconds", JsonNode::asLong); }
 
   public enum Fulfillment { IMMEDIATE, DEFERRED }
@@ -103,10 +103,12 @@ public final class PlaceOrder extends JsonModel {
      * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. */
     public Builder rerouteGroupId(String value) { set("rerouteGroupId", value, true); return this; }
 
-    /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
+    /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
+     * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. */
     public Builder ttlSeconds(long value) { set("ttlSeconds", value, true); return this; }
 
-    /** How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened. */
+    /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a
+     * <code>defaultOrderTtlMs</code>. A cart's deadline is never shortened. */
     public Builder ttlSeconds(Long value) { set("ttlSeconds", value, true); return this; }
 
     public PlaceOrder build() { return new PlaceOrder(finish("PlaceOrder")); }
