@@ -1,5 +1,6 @@
 """Calls through a load balancer. With these timeouts, only a copy can save a call that a silent node has."""
 
+import time
 from typing import Any
 
 import pytest
@@ -51,6 +52,19 @@ def test_an_unauthorized_copy_leaves_the_outcome_unknown(connect: Any, front: An
     front.steps = [HANG, problem(403, "forbidden")]
     with pytest.raises(holdfast.OutcomeUnknownError):
         connect(front.address, **PATIENT).retire("S1", "A")
+
+
+def test_a_refused_original_waits_for_its_copies(connect: Any, front: Any) -> None:
+    def refuse_once_copied(_: Request) -> Reply:
+        eventually(lambda: len(front.requests) > 1)
+        return problem(400, "malformed")
+
+    def succeed_later(_: Request) -> Reply:
+        time.sleep(0.5)
+        return Reply()
+
+    front.steps = [refuse_once_copied, succeed_later]
+    assert connect(front.address, **PATIENT).retire("S1", "A") == {}
 
 
 def test_a_write_without_a_key_is_not_copied(connect: Any, front: Any) -> None:

@@ -1,6 +1,7 @@
 """Which failures are retried, what a retry sends, and which error ends a call."""
 
 import json
+import os
 import pickle
 import time
 import uuid
@@ -44,6 +45,12 @@ def test_every_attempt_has_the_same_ids_key_and_body(connect: Any, serve: Any) -
         problem(401, "unauthenticated"),
         problem(403, "forbidden"),
         problem(500, "ledger_damaged"),
+        problem(400, "malformed"),
+        problem(404, "unknown_route"),
+        problem(405, "method_not_allowed"),
+        problem(413, "too_large"),
+        problem(415, "unsupported_media_type"),
+        problem(422, "model_version"),
         Reply(404, b"<html>"),
     ],
     ids=lambda reply: str(reply.status),
@@ -163,6 +170,20 @@ def test_lost_responses_have_one_effect(
     assert [it["kind"] for it in admin.history(store, "A")] == ["RESERVED", "RECEIVED", "CREATED"]
 
 
+def test_a_plain_proxy_in_front_of_tls_nodes_gets_every_retry(
+    connect: Any, serve: Any, forward: Any, admin: Any, store: str
+) -> None:
+    def lose(request: Request) -> str:
+        forward(request)
+        eventually(lambda: len(proxy.probes) > 2)
+        return DROP
+
+    proxy = serve(lose, lose, forward)
+    proxy.announce(1, 1, os.environ["HOLDFAST_ENDPOINTS"].split(","))
+    order = connect(proxy.address).place_order({"lines": [{"storeId": store, "itemId": "A", "qty": 1}]})
+    assert (order["status"], admin.row(store, "A")["available"]) == ("PLACED", 9)
+
+
 def test_the_errors_key_resumes_a_write(connect: Any, serve: Any, forward: Any, store: str) -> None:
     proxy = serve(lambda request: forward(request) and DROP, problem(401, "unauthenticated"))
     body = {"lines": [{"storeId": store, "itemId": "A", "qty": 3}]}
@@ -179,3 +200,13 @@ def test_a_callers_own_key_makes_two_calls_one(connect: Any, store: str) -> None
     first, second = (client.reserve(store, "A", {"qty": 2}, idempotency_key=store) for _ in range(2))
     assert first["holdId"] == second["holdId"]
     assert client.row(store, "A")["reserved"] == 2
+
+
+@pytest.mark.parametrize(
+    ("before", "advice"), [([], "with a new hold"), ([Reply(body={"status": "HELD"})], "only confirm H-1")]
+)
+def test_holding_says_how_to_resume(connect: Any, serve: Any, before: list[Reply], advice: str) -> None:
+    client = connect(serve(*before, DROP, problem(403, "forbidden")).address)
+    with pytest.raises(holdfast.OutcomeUnknownError) as caught, client.holding({"holdId": "H-1"}):
+        pass
+    assert str(pickle.loads(pickle.dumps(caught.value))).endswith(advice)

@@ -2,7 +2,12 @@
 
 from typing import Any
 
-from fakes import DROP, HANG, Reply, Request, eventually
+import pytest
+from fakes import DROP, HANG, Reply, Request, eventually, problem
+
+import holdfast
+
+TLS_REQUIRED = problem(400, "malformed")
 
 
 def redirect_to(address: str) -> Reply:
@@ -96,3 +101,37 @@ def test_a_silent_seed_does_not_delay_the_first_call(connect: Any, serve: Any) -
     silent.probe_step = HANG
     connect([silent.address, healthy.address], connect_timeout=30).retire("S1", "A")
     assert (len(silent.requests), len(healthy.requests)) == (0, 1)
+
+
+@pytest.mark.parametrize(
+    ("reply", "is_seed"), [(TLS_REQUIRED, False), (TLS_REQUIRED, True), (Reply(400, b"<html>"), False)]
+)
+def test_a_member_that_rejects_probes_gets_no_request(
+    connect: Any, serve: Any, reply: Reply, is_seed: bool
+) -> None:
+    def drop_after_a_probe(_: Request) -> str:
+        eventually(lambda: len(member.probes) > 1)
+        return DROP
+
+    member = serve(reply)
+    member.probe_step = reply
+    proxy = serve(drop_after_a_probe, DROP, Reply(headers={"holdfast-leader": member.address}))
+    proxy.announce(1, 1, [member.address])
+    client = connect([proxy.address, member.address] if is_seed else proxy.address)
+    assert [client.retire("S1", item) for item in "AB"] == [{}, {}]
+    assert not member.requests
+
+
+def test_a_named_leader_that_rejects_the_scheme_is_left(connect: Any, serve: Any) -> None:
+    leader = serve(TLS_REQUIRED)
+    client = connect(serve(Reply(headers={"holdfast-leader": leader.address})).address)
+    assert [client.retire("S1", item) for item in "ABC"] == [{}, {}, {}]
+    assert len(leader.requests) == 1
+
+
+def test_a_seed_that_requires_tls_gets_no_plain_request(connect: Any, serve: Any) -> None:
+    seed = serve(TLS_REQUIRED)
+    seed.probe_step = TLS_REQUIRED
+    with pytest.raises(holdfast.TlsError):
+        connect(seed.address, connect_timeout=30).retire("S1", "A")
+    assert not seed.requests

@@ -12,10 +12,10 @@ import {
   refusal,
 } from "./errors.js";
 import type { Problem } from "./generated.js";
-import { type Copy, type Hedged, Hedger } from "./hedging.js";
+import { type Copy, type Hedged, Hedger, type RaceRules } from "./hedging.js";
 import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
-import { type ApiResponse, type Attempt, type Failure, classify } from "./response.js";
+import { type ApiResponse, type Attempt, type Failure, classify, isVerdict } from "./response.js";
 import { Semaphore } from "./semaphore.js";
 import { Backoff, Lifetime, Scope } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
@@ -77,7 +77,7 @@ export class Cluster {
     send: (node: string, copy: Copy) => Promise<Outcome | Failure>,
     timeoutMs: number,
     signal: AbortSignal,
-    slowdown = 1,
+    rules: RaceRules<Outcome> = {},
   ): Promise<Hedged<Outcome>> {
     if (!this.#needsHedging) {
       return { outcome: await send(node, { isFirst: true, newConnection: false, signal }), isContested: false };
@@ -87,7 +87,7 @@ export class Cluster {
       this.nodes.failed(node);
       return send(this.nodes.next(node), copy);
     };
-    return this.#hedger.race<Outcome>(sendCopy, timeoutMs, signal, slowdown);
+    return this.#hedger.race<Outcome>(sendCopy, timeoutMs, signal, rules);
   }
 
   async call(call: Call, options: CallOptions): Promise<ApiResponse<unknown>> {
@@ -211,7 +211,10 @@ export class Cluster {
     };
     const { address } = target;
     if (call.kind !== "non-idempotent") {
-      return { address, ...(await this.hedge(address, send, timeoutMs, signal, slowdown)) };
+      const isInconclusive = (it: Attempt): boolean =>
+        call.kind !== "read" &&
+        ((it.kind === "refused" && !isVerdict(it.problem)) || (it.kind === "invalid" && it.status >= 400));
+      return { address, ...(await this.hedge<Attempt>(address, send, timeoutMs, signal, { slowdown, isInconclusive })) };
     }
     const outcome = await send(address, { isFirst: true, newConnection: false, signal });
     return { address, outcome, isContested: false };
@@ -259,11 +262,6 @@ export class Cluster {
     }
     return { kind: kind === "unknown" ? "unknown" : "not-applied", detail };
   }
-}
-
-/** Whether a refusal judges the request. One about the caller or the node says nothing about an earlier attempt. */
-function isVerdict({ status, code }: Problem): boolean {
-  return status < 500 && ![401, 403, 405, 429].includes(status) && code !== "unknown_route";
 }
 
 export function traceHeaders({ traceparent }: CallOptions): Record<string, string> {

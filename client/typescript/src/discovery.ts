@@ -105,7 +105,8 @@ export class Discovery {
       const body = parseObject(await response.text());
       // A TLS port responds like this to plain HTTP. Failing here keeps the API key from being sent unencrypted.
       if (isProblem(body) && body.code === "malformed") return this.nodes.unreachable(node, `${node}: ${body.detail}`);
-      if (response.status >= 500) return this.nodes.unreachable(node);
+      // A seed may be a gateway that serves the API but not this route.
+      if (response.status >= (this.nodes.seeds.includes(node) ? 500 : 300)) return this.nodes.unreachable(node);
       const topology = parseTopology(response.headers.get("holdfast-topology"));
       this.nodes.probed(node, topology);
       if (topology) this.track();

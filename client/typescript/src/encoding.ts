@@ -24,6 +24,7 @@ function pathSegment(name: string, value: unknown): string {
 
 function encode(name: string, value: Scalar): string {
   checkNumber(name, value);
+  checkDate(name, value);
   try {
     return encodeURIComponent(value);
   } catch (cause) {
@@ -38,10 +39,16 @@ function checkNumber(name: string, value: unknown): void {
   }
 }
 
+/** JSON would turn an invalid Date into null, and a null `occurredAt` means "now". */
+function checkDate(name: string, value: unknown): void {
+  if (value instanceof Date && Number.isNaN(value.getTime())) throw new InvalidArgumentError(`${name} is an invalid Date`);
+}
+
 export function serialize(body: unknown): string {
   try {
-    return JSON.stringify(body, (name, value: unknown) => {
+    return JSON.stringify(body, function (this: Record<string, unknown>, name, value: unknown) {
       checkNumber(name, value);
+      checkDate(name, this[name]);
       return value;
     });
   } catch (cause) {

@@ -30,6 +30,13 @@ export interface Hedged<Outcome> {
   isContested: boolean;
 }
 
+export interface RaceRules<Outcome> {
+  /** Stretches the schedule. */
+  slowdown?: number;
+  /** Whether a refusal says nothing about the other copies. If the first request gets one, they are waited for. */
+  isInconclusive?: (outcome: Outcome) => boolean;
+}
+
 export class Hedger {
   #suspectsUntil = -Infinity;
   /** How long the last copy took that overtook another. */
@@ -37,18 +44,19 @@ export class Hedger {
 
   /**
    * Resolves with the first outcome that is not a failure, or else with the last failure, and aborts the other copies.
-   * No copy starts after `timeoutMs`. `slowdown` stretches the schedule.
+   * No copy starts after `timeoutMs`.
    */
   async race<Outcome extends { kind: string }>(
     send: (copy: Copy) => Promise<Outcome | Failure>,
     timeoutMs: number,
     signal: AbortSignal,
-    slowdown = 1,
+    { slowdown = 1, isInconclusive }: RaceRules<Outcome> = {},
   ): Promise<Hedged<Outcome>> {
     const deadline = performance.now() + timeoutMs;
     const pending = new Set<Scope>();
     let timer: ReturnType<typeof setInterval> | undefined;
     let hasUnknown = false;
+    let isDraining = false;
     let notBefore = 0;
     let lastStartedAt = 0;
     let ticks = 0;
@@ -67,6 +75,10 @@ export class Hedger {
               hasUnknown ||= outcome.kind === "unknown";
               notBefore = Math.max(notBefore, now + (outcome.retryAfterMs ?? 0));
               return;
+            }
+            if ((isFirst || isDraining) && isInconclusive?.(outcome)) {
+              isDraining = true;
+              return clearInterval(timer);
             }
             if (!isFirst) this.#copyLatencyMs = now - startedAt;
             if (!isFirst && now - startedAt < PROMPT_RESPONSE_MS) this.#suspectsUntil = now + SUSPICION_MS;

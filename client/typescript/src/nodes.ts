@@ -54,6 +54,8 @@ export function parseTopology(header: string | null): Topology | undefined {
 
 export class Nodes {
   readonly #health = new Map<string, Health>();
+  /** The addresses that the client's settings do not suit. They are avoided until they respond. */
+  readonly #mismatched = new Set<string>();
   /** The leader, or the node that forwards to it. */
   #preferred: string | undefined;
   #forwards = false;
@@ -90,13 +92,14 @@ export class Nodes {
 
   /** The next node in turn that is worth a request. It is `except` only if there is no other. */
   next(except?: string): string {
-    const known = this.#known();
+    const known = this.#known().filter((node) => !this.#mismatched.has(node));
     const usable = known.filter((node) => this.#isUsable(node));
     const choices = [
       usable.filter((node) => node !== except && this.#isUp(node)),
       usable.filter((node) => node !== except),
       usable,
       known.filter((node) => this.seeds.includes(node) || this.#health.get(node)?.nodeId !== undefined),
+      this.seeds,
     ].find((nodes) => nodes.length > 0) as string[];
     return choices[this.#turn++ % choices.length] as string;
   }
@@ -131,6 +134,7 @@ export class Nodes {
   /** Records that `node` did not respond, and the setting that is to blame, if any. */
   unreachable(node: string, misconfiguration?: string): void {
     this.#misconfiguration = misconfiguration ?? this.#misconfiguration;
+    if (misconfiguration !== undefined) this.#mismatched.add(node);
     this.failed(node);
     this.#mark(node, false);
   }
@@ -184,7 +188,7 @@ export class Nodes {
   }
 
   #isUsable(node: string): boolean {
-    return this.#isUp(node) || (this.seeds.includes(node) && !this.isCoolingDown(node));
+    return this.#isUp(node) || (this.seeds.includes(node) && !this.isCoolingDown(node) && !this.#mismatched.has(node));
   }
 
   /** A reachable seed at which the member that advertises `advertised` has responded. */
@@ -202,6 +206,7 @@ export class Nodes {
 
   #mark(node: string, isUp: boolean, nodeId = this.#health.get(node)?.nodeId): void {
     this.hasConnected ||= isUp;
+    if (isUp) this.#mismatched.delete(node);
     this.#health.set(node, { isUp, at: performance.now(), nodeId });
   }
 }

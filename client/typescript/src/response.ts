@@ -10,6 +10,20 @@ const MAX_EXCERPT_LENGTH = 200;
 /** Waiting helps only a node that is full. If it has no leader or is stopping, another node may accept the request at once. */
 const OVERLOAD_CODES = new Set<string>(["overloaded", "key_table_full", "event_table_full", "rate_limited"]);
 
+/** The statuses of the state machine's refusals. */
+const VERDICT_STATUSES = new Set([404, 409, 422]);
+
+/** These have such a status, but a node can return them without looking up the id or the idempotency key. */
+const PRECHECK_CODES = new Set<string>([
+  "invalid_membership",
+  "model_version",
+  "no_sync",
+  "security_off",
+  "setting_out_of_range",
+  "unknown_member",
+  "unknown_route",
+]);
+
 /** A successful response. */
 export interface ApiResponse<Body> {
   body: Body;
@@ -61,6 +75,11 @@ export function classify(node: string, { status, headers }: HttpResponse, text: 
   if (status >= 500 || status === 408) return { kind: "unknown", detail, retryAfterMs };
   if (status === 429) return { kind: "not-applied", detail, retryAfterMs };
   return { kind: "invalid", detail, status };
+}
+
+/** Whether a refusal shows that no earlier attempt of the same write was applied either. */
+export function isVerdict({ status, code }: Problem): boolean {
+  return VERDICT_STATUSES.has(status) && !PRECHECK_CODES.has(code);
 }
 
 /** Accepts any `code`, because a newer node's `retryable` says how to treat one that this SDK does not know. */

@@ -1,8 +1,8 @@
 // Holds stock for the duration of a block of code.
 import { platform } from "#platform";
-import { InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
+import { HoldfastError, InvalidArgumentError, OutcomeUnknownError, RefusedError, messageOf } from "./errors.js";
 import type { ErrorCode, Hold, NewHold } from "./generated.js";
-import type { CallOptions } from "./options.js";
+import type { CallOptions, WriteOptions } from "./options.js";
 
 /** `signal` applies only to creating the hold, because confirming or releasing it must not be cut short. */
 export interface WithHoldOptions extends CallOptions {
@@ -32,8 +32,11 @@ export async function withHold<Result>(
   client: HoldClient,
   request: NewHold,
   block: (hold: Hold) => Result | PromiseLike<Result>,
-  { signal, timeoutMs, traceparent, onReleaseError = warn }: WithHoldOptions,
+  { signal, timeoutMs, traceparent, idempotencyKey, onReleaseError = warn }: WithHoldOptions & WriteOptions,
 ): Promise<Result> {
+  if (idempotencyKey !== undefined) {
+    throw new InvalidArgumentError("withHold takes no idempotencyKey: to sell at most once, give the hold a holdId");
+  }
   const options = { timeoutMs, traceparent };
   const release = async (holdId: string): Promise<void> => {
     try {
@@ -62,7 +65,10 @@ export async function withHold<Result>(
   try {
     await client.confirm(holdId, {}, options);
   } catch (error) {
-    if (!(error instanceof RefusedError && SOLD_OR_ORDERED.includes(error.code))) throw error;
+    if (error instanceof RefusedError && SOLD_OR_ORDERED.includes(error.code)) return result;
+    if (error instanceof HoldfastError) error.ids = { holdId };
+    if (error instanceof OutcomeUnknownError) error.message += `; the block has run, so only confirm ${holdId}`;
+    throw error;
   }
   return result;
 }

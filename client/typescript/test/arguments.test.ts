@@ -74,3 +74,10 @@ test("a list skips empty pages, keeps its filters and fetches lazily", async (t)
   ]);
   assert.equal(node.requests[1]?.url, "/inventory/S1/items?prefix=a%2Bb%26c&limit=5&after=0");
 });
+
+test("an invalid Date is not sent as null", async (t) => {
+  const node = await serve(t, json({}));
+  const sale = connect(t, node.address).sale("S1", "A", { qty: 1, occurredAt: new Date("x") as never });
+  assert.match((await failure(sale, InvalidArgumentError)).message, /occurredAt/);
+  assert.deepEqual(node.requests, []);
+});

@@ -47,6 +47,12 @@ for (const [name, later] of Object.entries({
   "401": problem("unauthenticated", 401),
   "403": problem("forbidden", 403),
   "500": problem("ledger_damaged", 500),
+  "400": problem("malformed", 400),
+  "404": problem("unknown_route", 404),
+  "405": problem("method_not_allowed", 405),
+  "413": problem("too_large", 413),
+  "415": problem("unsupported_media_type", 415),
+  "422": problem("model_version", 422),
   "error page": html(404),
 })) {
   test(`a later ${name} does not make an unknown outcome known`, async (t) => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { PACKAGE, run } from "./support/cluster.js";
-import { type Reply, connect, hang, json, redirect, serve, topology, until } from "./support/servers.js";
+import { type Reply, connect, drop, hang, html, json, problem, redirect, serve, topology, until } from "./support/servers.js";
 
 const sale = ["S1", "A", { qty: 1 }] as const;
 
@@ -98,4 +98,34 @@ test("a process exits without close, even while a member is silent", async (t) =
     process.on("exit", () => console.log(String(performance.now() - done)));`;
   const lingeredMs = Number(await run(PACKAGE, "node", "--input-type=module", "--eval", program, seed.address));
   assert.ok(lingeredMs < 4000, `it lingered for ${lingeredMs} ms`);
+});
+
+for (const [name, reply, isSeed] of [
+  ["a member that requires TLS", problem("malformed", 400), false],
+  ["a seed that requires TLS", problem("malformed", 400), true],
+  ["another server at a member's address", html(400), false],
+] as const) {
+  test(`${name} gets no retry`, async (t) => {
+    const member = await serve(t, reply);
+    const proxy = await serve(t, json({}), drop, drop, drop, json({}));
+    member.onProbe = reply;
+    proxy.onProbe = topology(1, 1, [member]);
+    const client = connect(t, isSeed ? [proxy.address, member.address] : proxy.address);
+    await client.sale(...sale);
+    await until("a probe of the member has ended", () => member.probes.length > 1);
+    await client.sale(...sale);
+    assert.deepEqual(member.requests, []);
+  });
+}
+
+test("a refused original waits for its hedged copies", async (t) => {
+  const hidden = await serve(t);
+  hidden.onProbe = drop;
+  const refuseOnceCopied: Reply = async (...exchange) => {
+    await until("a copy has arrived", () => proxy.requests.length > 1);
+    problem("malformed", 400)(...exchange);
+  };
+  const proxy = await serve(t, refuseOnceCopied, (...exchange) => setTimeout(json({ onHand: 9 }), 500, ...exchange));
+  proxy.onProbe = topology(1, 1, [hidden, hidden]);
+  assert.equal((await connect(t, proxy.address).sale(...sale)).onHand, 9);
 });

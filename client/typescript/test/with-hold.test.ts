@@ -83,3 +83,17 @@ test("a hold that may have been created is released", async (t) => {
   const { ids } = await failure(call, OutcomeUnknownError);
   assert.equal(node.requests[1]?.url, `/holds/${ids.holdId}/release`);
 });
+
+test("an idempotency key is rejected, because it would not cover the block", async (t) => {
+  const node = await serve(t, json({}));
+  const options = { timeoutMs: 4000, idempotencyKey: "k" };
+  await failure(connect(t, node.address).withHold({ lines: [] }, String, options), InvalidArgumentError);
+  assert.deepEqual(node.requests, []);
+});
+
+test("a lost confirmation names the hold to confirm", async (t) => {
+  const node = await serve(t, json({ holdId: "H-1", status: "HELD" }), html(200));
+  const error = await failure(connect(t, node.address).withHold({ lines: [] }, String), OutcomeUnknownError);
+  assert.deepEqual(error.ids, { holdId: "H-1" });
+  assert.match(error.message, /only confirm H-1$/);
+});

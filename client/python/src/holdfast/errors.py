@@ -71,6 +71,7 @@ class OutcomeUnknownError(HoldfastError):
     """The write may or may not have been applied. Repeat the call with `idempotency_key` to find out."""
 
     may_have_applied = True
+    _advice: str | None = None
 
     @property
     def code(self) -> str:
@@ -78,6 +79,8 @@ class OutcomeUnknownError(HoldfastError):
         return "outcome_unknown"
 
     def __str__(self) -> str:
+        if self._advice:
+            return f"the write may have been applied: {self.detail}; {self._advice}"
         advice = f"; repeat the call with idempotency_key={self.idempotency_key!r}"
         return f"the write may have been applied: {self.detail}{advice if self.idempotency_key else ''}"
 

@@ -55,6 +55,7 @@ class _Health:
     is_up: bool = False
     failed_at: float | None = None
     """When the last request or probe failed, unless one has succeeded since."""
+    has_tls_mismatch: bool = False
     node_id: int | None = None
     probed_at: float = -math.inf
     probes: int = 0
@@ -127,12 +128,19 @@ class Nodes:
         usable, possible = [], []
         for node in self._known():
             health, is_seed = self._health[node], node in self._seeds
+            if health.has_tls_mismatch:
+                continue
             is_suspect = health.is_cooling_down or health.is_probing
             if health.is_up or (is_seed and not is_suspect):
                 usable.append(node)
             if is_seed or health.node_id is not None:
                 possible.append(node)
-        return usable or possible
+        return usable or possible or list(self._seeds)
+
+    @_locked
+    def is_unverified(self, node: str) -> bool:
+        """Whether `node` is an advertised address that is not known to serve this client."""
+        return node not in self._seeds and not self._health[node].is_up
 
     @_locked
     def served(self, node: str, leader: str | None) -> None:
@@ -151,6 +159,7 @@ class Nodes:
         self.declined(node)
         health = self._health[node]
         health.is_up, health.failed_at = False, time.monotonic()
+        health.has_tls_mismatch |= tls_mismatch is not None
         self._tls_mismatch = tls_mismatch or self._tls_mismatch
 
     @_locked
@@ -245,7 +254,7 @@ class Nodes:
     def _follow(self, leader: str, via: str | None) -> None:
         health = self._health[leader]
         if leader in self._seeds:
-            self.must_forward = health.is_cooling_down
+            self.must_forward = health.is_cooling_down or health.has_tls_mismatch
         else:
             # Only a probe vouches for a doubtful member, so that no request pays for a connection timeout.
             self.must_forward = not health.is_up and (health.failed_at is not None or health.is_probing)
@@ -254,4 +263,4 @@ class Nodes:
     def _mark_up(self, node: str) -> None:
         self._has_connected = True
         health = self._health[node]
-        health.is_up, health.failed_at = True, None
+        health.is_up, health.failed_at, health.has_tls_mismatch = True, None, False

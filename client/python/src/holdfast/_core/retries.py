@@ -14,8 +14,24 @@ _MAX_BACKOFF_SECONDS = 0.4
 _MIN_ATTEMPT_SECONDS = 0.05
 # Nodes that disagree about the leader would otherwise keep a client in a tight loop.
 _MAX_REDIRECTS = 3
-# These are decided before the cluster looks at the idempotency key.
-_CALLER_STATUSES = (401, 403, 429)
+# The statuses of the state machine's refusals.
+_VERDICT_STATUSES = (404, 409, 422)
+# These have such a status, but a node can return them without looking up the idempotency key.
+_PRECHECK_CODES = (
+    "invalid_membership",
+    "model_version",
+    "no_sync",
+    "security_off",
+    "setting_out_of_range",
+    "unknown_member",
+    "unknown_route",
+)
+
+
+def is_verdict(error: HoldfastError) -> bool:
+    """Whether the error shows that no other attempt of the same write was applied either."""
+    is_refusal = isinstance(error, RefusedError)
+    return is_refusal and error.status in _VERDICT_STATUSES and error.code not in _PRECHECK_CODES
 
 
 class Retries:
@@ -74,9 +90,7 @@ class Retries:
 
     def final(self, error: HoldfastError) -> HoldfastError:
         """The error to raise. Only the cluster's verdict on a write settles an earlier unknown outcome."""
-        status = error.status or 0
-        is_verdict = isinstance(error, RefusedError) and status < 500 and status not in _CALLER_STATUSES
-        if self._unknown and not is_verdict:
+        if self._unknown and not is_verdict(error):
             detail = "; then ".join(dict.fromkeys([self._unknown.detail, error.detail]))
             error = OutcomeUnknownError(
                 detail, problem=error.problem, status=error.status, retry_after=error.retry_after

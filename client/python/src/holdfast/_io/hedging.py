@@ -34,7 +34,14 @@ class Hedges:
         self._sent = 0
         self._sent_at = -math.inf
         self._unapplied: list[Attempt] = []
+        self._finished: list[Attempt] = []
         self._is_over = False
+
+    @property
+    def is_pending(self) -> bool:
+        """Whether a copy in flight can still change the outcome."""
+        is_in_flight = self._sent > len(self._finished) and time.monotonic() < self._deadline
+        return is_in_flight and not isinstance(self.result, Done)
 
     @property
     def may_have_applied(self) -> bool:
@@ -56,3 +63,4 @@ class Hedges:
             self._unapplied.append(attempt)
         if isinstance(attempt, Done) or (isinstance(attempt, Rejected) and self.result is None):
             self.result = attempt
+        self._finished.append(attempt)

@@ -8,10 +8,19 @@ import time
 import weakref
 from typing import Any
 
-from holdfast._core.attempts import Attempt, Done, Failed, Redirected, Rejected, classify
+from holdfast._core.attempts import (
+    Attempt,
+    Done,
+    Failed,
+    Redirected,
+    Rejected,
+    classify,
+    is_problem,
+    parse_object,
+)
 from holdfast._core.calls import Call, CallOptions
 from holdfast._core.nodes import Nodes, Topology
-from holdfast._core.retries import Retries
+from holdfast._core.retries import Retries, is_verdict
 from holdfast._core.settings import Settings, credential
 from holdfast._io.hedging import Hedges
 from holdfast._io.runtime import STALL_SECONDS, Event, Limit, Runtime
@@ -19,6 +28,7 @@ from holdfast._io.transport import NETWORK_ERRORS, Exchange, Transport
 from holdfast.errors import ClientClosedError, HoldfastError, TlsError, TokenProviderError
 
 _REFRESH_SECONDS = 1.0
+_HEDGE_POLL_SECONDS = 0.02
 # A node's own limit is far lower. This one keeps an infinite timeout out of the header.
 _MAX_TIMEOUT_MS = 3_600_000
 _PROBE = Call("GET", "/livez")
@@ -104,6 +114,8 @@ class Session:
             await self._discover(min(retries.seconds_left / 2, self.settings.connect_timeout))
         if self.is_closed:
             raise retries.final(ClientClosedError("the client is closed"))
+        if mismatch := self.nodes.tls_error():
+            raise retries.final(TlsError(mismatch))
         if retries.seconds_left <= 0:
             raise retries.exhausted()
 
@@ -165,6 +177,10 @@ class Session:
         exchange = self.transport.exchange(node, call, headers)
         try:
             attempt = await self._send(node, exchange, Limit(timeout, is_superseded), is_json)
+            if call.is_write and isinstance(attempt, Rejected) and not is_verdict(attempt.error):
+                # The write is known to be unapplied only once every copy has been refused too.
+                while hedges.is_pending and not self.is_closed:
+                    await self.pause(_HEDGE_POLL_SECONDS)
         finally:
             hedges.abandon()
         if hedges.may_have_applied:
@@ -185,6 +201,10 @@ class Session:
             return failure
         attempt = classify(node, response.status_code, response.headers, response.content, is_json=is_json)
         match attempt:
+            case Rejected(refused) if refused.status == 400 and self.nodes.is_unverified(node):
+                # The address may need another scheme. If the request is at fault, a seed refuses it too.
+                self.nodes.unreachable(node)
+                return Failed(f"{node}: {refused}")
             case Done() | Rejected():
                 self.nodes.served(node, response.headers.get("holdfast-leader"))
             case Redirected(leader):
@@ -216,7 +236,11 @@ class Session:
             self.record_unreachable(node, exchange.failure(error))
         else:
             is_first = not self.nodes.has_probed
-            if response.is_server_error:
+            body = parse_object(response.content)
+            if is_problem(body) and body["code"] == "malformed":
+                # A TLS port responds like this to plain HTTP.
+                self.nodes.unreachable(node, f"{node}: {body.get('detail')}")
+            elif response.is_server_error or not (response.is_success or node in self.settings.seeds):
                 self.nodes.unreachable(node)
             else:
                 self.nodes.probed(node, Topology.parse(response.headers.get("holdfast-topology", "")))

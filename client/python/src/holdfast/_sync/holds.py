@@ -10,7 +10,7 @@ from holdfast._core.calls import Id, route, row_route, write
 from holdfast._core.values import id_text
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
-from holdfast.errors import HoldfastError, InvalidRequestError, RefusedError
+from holdfast.errors import HoldfastError, InvalidRequestError, OutcomeUnknownError, RefusedError
 from holdfast.ids import new_hold_id
 
 _logger = logging.getLogger("holdfast")
@@ -41,6 +41,8 @@ class Holds(Base):
         try:
             hold = self.hold({**body, "holdId": hold_id})
         except BaseException as error:
+            if isinstance(error, OutcomeUnknownError):
+                error._advice = "the block has not run, so start again with a new hold"
             # After an interruption or an unknown outcome, the hold may exist.
             if not isinstance(error, HoldfastError) or error.may_have_applied:
                 self._release_after(error, hold_id)
@@ -57,6 +59,8 @@ class Holds(Base):
         except HoldfastError as error:
             if not (isinstance(error, RefusedError) and error.code in _SOLD_OR_ORDERED):
                 error.ids = {"holdId": hold_id}
+                if isinstance(error, OutcomeUnknownError):
+                    error._advice = f"the block has run, so only confirm {hold_id}"
                 raise
 
     def _end_hold(self, hold_id: Id, action: str) -> types.Hold:

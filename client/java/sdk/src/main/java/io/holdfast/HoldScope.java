@@ -28,7 +28,8 @@ final class HoldScope {
 
   CompletableFuture<Hold> begin() {
     return client.hold(body)
-        .exceptionallyCompose(error -> error instanceof OutcomeUnknownException ? abort(error) : CompletableFuture.failedFuture(error))
+        .exceptionallyCompose(error -> error instanceof OutcomeUnknownException unknown
+            ? abort(unknown.advise("the action has not run, so start again with a new hold")) : CompletableFuture.failedFuture(error))
         .thenApply(hold -> {
           if (!hold.status().equals("HELD")) {
             throw new InvalidRequestException(hold.holdId() + " is already " + hold.status() + "; use a new holdId");
@@ -41,6 +42,9 @@ final class HoldScope {
     return client.confirm(body.holdId()).handle((hold, error) -> {
       if (error == null || hasCode(error, SOLD_OR_ORDERED)) {
         return result;
+      }
+      if (error instanceof OutcomeUnknownException unknown) {
+        unknown.advise("the action has run, so only confirm " + body.holdId());
       }
       throw error instanceof HoldfastException failure
           ? failure.identify(failure.idempotencyKey(), Map.of("holdId", body.holdId())) : new CompletionException(error);

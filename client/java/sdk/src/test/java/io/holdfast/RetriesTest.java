@@ -10,12 +10,15 @@ import io.holdfast.error.ClientClosedException;
 import io.holdfast.error.InsufficientStockException;
 import io.holdfast.error.InvalidRequestException;
 import io.holdfast.error.OutcomeUnknownException;
+import io.holdfast.error.TlsException;
 import io.holdfast.error.TokenProviderException;
 import io.holdfast.error.UnauthenticatedException;
 import io.holdfast.error.UnavailableException;
+import io.holdfast.model.NewHold;
 import io.holdfast.model.NewSku;
 import io.holdfast.model.PlaceOrder;
 import io.holdfast.model.Receive;
+import io.holdfast.model.SourcedLineBody;
 import io.holdfast.tools.Balancer;
 import io.holdfast.tools.FakeNode.Reply;
 import io.holdfast.tools.FakeNode;
@@ -29,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +40,7 @@ class RetriesTest {
   private static final PlaceOrder ORDER = PlaceOrder.builder().reference("r").build();
   private static final Reply PLACED = Reply.ok("{'status':'PLACED'}");
   private static final Reply EXPIRED = Reply.problem(401, "unauthenticated", false);
+  private static final Reply MALFORMED = Reply.problem(400, "malformed", false);
   private static final Reply BAD_GATEWAY = new Reply(502, "<html>");
 
   @Test
@@ -45,6 +50,53 @@ class RetriesTest {
       assertEquals(Set.of("orderId", "holdId"), error.ids().keySet());
       assertThrows(UnauthenticatedException.class, () -> client.placeOrder(ORDER, error.idempotencyKey()));
       requireIdenticalCopies(node);
+    }
+  }
+
+  @Test
+  void aRefusalBeforeTheKeyLookupLeavesTheOutcomeUnknown() throws Exception {
+    for (Reply later : List.of(MALFORMED, Reply.problem(404, "unknown_route", false), Reply.problem(413, "too_large", false),
+        Reply.problem(422, "model_version", false))) {
+      try (var node = new FakeNode(n -> n == 0 ? BAD_GATEWAY : later); var client = node.asMember().build()) {
+        assertEquals(later.status(), assertThrows(OutcomeUnknownException.class, () -> client.placeOrder(ORDER)).status());
+      }
+    }
+  }
+
+  @Test
+  void aMemberThatRejectsProbesGetsNoRequest() throws Exception {
+    for (Reply reply : List.of(MALFORMED, new Reply(400, "<html>"))) {
+      try (var member = new FakeNode(n -> reply); var proxy = new FakeNode(n -> n % 4 == 0 ? PLACED : BAD_GATEWAY);
+          var client = proxy.announcing(member).build()) {
+        var probes = member.onProbe(reply);
+        client.placeOrder(ORDER);
+        probes.acquire(2);
+        assertEquals("PLACED", client.placeOrder(ORDER).status());
+        assertEquals(List.of(), member.requests);
+      }
+    }
+  }
+
+  @Test
+  void aSeedThatRequiresTlsGetsNoPlainRequest() throws Exception {
+    try (var node = new FakeNode(n -> MALFORMED); var client = node.asMember().build()) {
+      node.onProbe(MALFORMED);
+      assertThrows(TlsException.class, () -> client.placeOrder(ORDER));
+      assertThrows(TlsException.class, () -> client.subscribe().iterator().next());
+      assertEquals(List.of(), node.requests);
+    }
+  }
+
+  @Test
+  void aRefusedOriginalWaitsForItsCopies() throws Exception {
+    var original = new CompletableFuture<Reply>();
+    var copy = new CompletableFuture<Reply>();
+    try (var node = new FakeNode(n -> (n == 0 ? original : copy).join()); var client = node.asBalancer().build()) {
+      var order = client.async().placeOrder(ORDER);
+      node.arrivals.acquire(2);
+      original.complete(MALFORMED);
+      copy.completeOnTimeout(PLACED, 500, TimeUnit.MILLISECONDS);
+      assertEquals("PLACED", order.join().status());
     }
   }
 
@@ -99,6 +151,30 @@ class RetriesTest {
       token.completeExceptionally(new IOException("the issuer is down"));
       assertThrows(TokenProviderException.class, () -> client.placeOrder(ORDER));
       assertEquals(List.of(), node.requests);
+    }
+  }
+
+  @Test
+  void aTimeoutNamesAHangingTokenProvider() throws Exception {
+    var token = new CompletableFuture<String>();
+    try (var node = new FakeNode(n -> PLACED);
+        var client = node.asMember().tokenProvider(refresh -> node.requests.isEmpty() ? "first" : token.get()).build()) {
+      client.placeOrder(ORDER);
+      var hasty = client.withTimeout(Duration.ofSeconds(1));
+      for (Runnable call : List.<Runnable>of(hasty::whoAmI, () -> hasty.subscribe().iterator().next())) {
+        assertTrue(assertThrows(UnavailableException.class, call::run).getMessage().contains("token provider"));
+      }
+      token.complete("late");
+    }
+  }
+
+  @Test
+  void aLostConfirmationNamesTheHoldToConfirm() throws Exception {
+    var replies = List.of(Reply.ok("{'status':'HELD'}"), BAD_GATEWAY, EXPIRED);
+    var hold = NewHold.builder().lines(SourcedLineBody.builder().storeId("S1").itemId("A").qty(1).build()).build();
+    try (var node = new FakeNode(replies::get); var client = node.asMember().build()) {
+      var error = assertThrows(OutcomeUnknownException.class, () -> client.withHold(hold, it -> "charged"));
+      assertTrue(error.getMessage().endsWith("only confirm " + error.ids().get("holdId")));
     }
   }
 

@@ -7,8 +7,16 @@ import java.time.Duration;
 public class OutcomeUnknownException extends HoldfastException {
   private static final long serialVersionUID = 1;
 
+  private String advice;
+
   public OutcomeUnknownException(String detail, Problem problem, int status, Duration retryAfter) {
     super(detail, problem, status, retryAfter);
+  }
+
+  /** Replaces the message's advice for a call that must not be repeated. The SDK calls it before it throws. */
+  public OutcomeUnknownException advise(String nextStep) {
+    advice = nextStep;
+    return this;
   }
 
   @Override
@@ -23,7 +31,7 @@ public class OutcomeUnknownException extends HoldfastException {
 
   @Override
   public String getMessage() {
-    return "the write may have been applied: " + super.getMessage()
-        + (idempotencyKey() == null ? "" : "; repeat the call with the idempotency key " + idempotencyKey());
+    String repeat = idempotencyKey() == null ? "" : "; repeat the call with the idempotency key " + idempotencyKey();
+    return "the write may have been applied: " + super.getMessage() + (advice == null ? repeat : "; " + advice);
   }
 }

@@ -24,6 +24,8 @@ record Failure(String detail, boolean mayHaveApplied, Problem problem, int statu
   /** Keeps one response from putting a client to sleep for hours. */
   private static final long MAX_RETRY_AFTER_MS = 5000;
 
+  static final Failure NO_TOKEN = of("the token provider did not return in time", false);
+
   static Failure of(String detail, boolean mayHaveApplied) {
     return new Failure(detail, mayHaveApplied, null, 0, null, null);
   }

@@ -44,10 +44,13 @@ final class Invocation {
   private Future<?> timer;
   /** Whether the next attempt is waiting for its backoff or its token, or must never start. */
   private boolean isHeldBack;
+  private boolean awaitsToken;
   private boolean mustForward;
   private boolean needsFreshToken;
   private boolean hasRefreshed;
   private int redirects;
+  /** A refusal that is not a verdict. The write is known to be unapplied only once its copies have been refused too. */
+  private HoldfastException pendingRefusal;
 
   Invocation(Caller caller, Call call, boolean needsJson) {
     session = caller.session();
@@ -68,14 +71,21 @@ final class Invocation {
   }
 
   void launch() {
-    if (result.isDone()) {
+    if (result.isDone() || pendingRefusal != null) {
+      return;
+    }
+    String tlsError = nodes.tlsError();
+    if (tlsError != null) {
+      fail(new TlsException(tlsError));
       return;
     }
     isHeldBack = true;
     boolean isRefresh = needsFreshToken && !hasRefreshed;
     hasRefreshed |= isRefresh;
+    awaitsToken = session.settings.canRefresh();
     session.token(isRefresh).whenCompleteAsync((token, error) -> {
       isHeldBack = false;
+      awaitsToken = false;
       if (error != null) {
         fail((HoldfastException) Caller.unwrap(error));
       } else if (!result.isDone()) {
@@ -146,7 +156,12 @@ final class Invocation {
       launchAfter(0);
     } else if (failure.rejection() != null) {
       nodes.served(attempt.node, leader);
-      fail(failure.rejection());
+      boolean awaitsCopies = !inFlight.isEmpty() && (pendingRefusal != null || attempt.sentAt <= inFlight.get(0).sentAt);
+      if (awaitsCopies && call.isWrite() && !Retries.isVerdict(failure.rejection())) {
+        pendingRefusal = failure.rejection();
+      } else {
+        fail(failure.rejection());
+      }
     } else {
       if (failure.mayHaveApplied()) {
         nodes.unreachable(attempt.node, null);
@@ -195,7 +210,14 @@ final class Invocation {
   }
 
   private void check() {
+    if (pendingRefusal != null && inFlight.isEmpty()) {
+      fail(pendingRefusal);
+      return;
+    }
     if (retries.leftMs() <= 0) {
+      if (awaitsToken) {
+        retries.note(Failure.NO_TOKEN);
+      }
       fail(retries.exhausted());
       return;
     }

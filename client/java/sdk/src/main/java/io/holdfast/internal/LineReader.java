@@ -160,6 +160,10 @@ public abstract class LineReader<T> implements Iterable<T>, AutoCloseable {
   private void connect(boolean needsFreshToken, Retries outage) throws InterruptedException {
     try {
       String token = session.discover().thenCompose(it -> session.token(needsFreshToken)).get(outage.leftMs(), TimeUnit.MILLISECONDS);
+      String tlsError = session.nodes.tlsError();
+      if (tlsError != null) {
+        throw new TlsException(tlsError);
+      }
       node = session.nodes.streamTarget(node);
       var request = session.request(node, call(), token, caller.traceparent()).header("accept", "application/x-ndjson");
       connection = new LineConnection(session, request);
@@ -167,6 +171,9 @@ public abstract class LineReader<T> implements Iterable<T>, AutoCloseable {
     } catch (ExecutionException error) {
       throw (HoldfastException) error.getCause();
     } catch (TimeoutException error) {
+      if (session.settings.canRefresh() && session.discover().isDone()) {
+        outage.note(Failure.NO_TOKEN);
+      }
       throw outage.exhausted();
     }
   }

@@ -27,6 +27,7 @@ final class Nodes {
   private static final class State {
     boolean isUp;
     boolean isProbing;
+    boolean hasTlsMismatch;
     long failedAt = NEVER;
     long probedAt = NEVER;
     long nodeId = -1;
@@ -70,9 +71,11 @@ final class Nodes {
 
   /** The nodes that are worth a request or, if none is, all that could be. Never empty. */
   synchronized List<String> candidates() {
+    List<String> possible =
+        known().filter(it -> !state(it).hasTlsMismatch && (state(it).isUp || seeds.contains(it) || state(it).nodeId >= 0)).toList();
     List<String> usable =
-        known().filter(it -> state(it).isUp || seeds.contains(it) && !state(it).isCoolingDown() && !state(it).isProbing).toList();
-    return usable.isEmpty() ? known().filter(it -> seeds.contains(it) || state(it).nodeId >= 0).toList() : usable;
+        possible.stream().filter(it -> state(it).isUp || seeds.contains(it) && !state(it).isCoolingDown() && !state(it).isProbing).toList();
+    return Stream.of(usable, possible).filter(it -> !it.isEmpty()).findFirst().orElse(seeds);
   }
 
   /** Whether a redirect would be useless, because the leader's address is not known to be reachable. */
@@ -115,8 +118,15 @@ final class Nodes {
     state(node).isUp = false;
     state(node).failedAt = Session.nowMs();
     if (Failure.isTlsMismatch(cause)) {
-      tlsMismatch = node + ": " + Caller.unwrap(cause).getMessage() + "; check the CA and the endpoint's name and scheme";
+      mismatched(node, Caller.unwrap(cause).getMessage() + "; check the CA and the endpoint's name and scheme");
     }
+  }
+
+  /** Records that the client's TLS settings do not suit a node, which is avoided until a probe succeeds. */
+  synchronized void mismatched(String node, String detail) {
+    unreachable(node, null);
+    state(node).hasTlsMismatch = true;
+    tlsMismatch = node + ": " + detail;
   }
 
   /** The TLS failure that makes retrying pointless, if every seed has failed and none ever responded. */
@@ -201,7 +211,7 @@ final class Nodes {
 
   private void follow(String leader, String via) {
     // Only a probe vouches for a member, so that no request pays for a connection timeout.
-    mustForward = seeds.contains(leader) ? state(leader).isCoolingDown() : !state(leader).isUp;
+    mustForward = seeds.contains(leader) ? state(leader).isCoolingDown() || state(leader).hasTlsMismatch : !state(leader).isUp;
     preferred = mustForward ? Optional.ofNullable(seedOf(leader)).orElse(via) : leader;
   }
 
@@ -225,6 +235,7 @@ final class Nodes {
   private void markUp(String node) {
     hasConnected = true;
     state(node).isUp = true;
+    state(node).hasTlsMismatch = false;
     state(node).failedAt = NEVER;
   }
 }

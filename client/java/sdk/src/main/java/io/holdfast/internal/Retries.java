@@ -14,8 +14,11 @@ final class Retries {
   private static final long MAX_BACKOFF_MS = 250;
   /** An attempt with less time could hardly succeed, but could turn "not applied" into "unknown". */
   private static final long MIN_ATTEMPT_MS = 50;
-  /** These are decided before the cluster looks at the idempotency key. */
-  private static final Set<Integer> CALLER_STATUSES = Set.of(401, 403, 429);
+  /** The statuses of the state machine's refusals. */
+  private static final Set<Integer> VERDICT_STATUSES = Set.of(404, 409, 422);
+  /** These have such a status, but a node can return them without looking up the idempotency key. */
+  private static final Set<String> PRECHECK_CODES =
+      Set.of("invalid_membership", "model_version", "no_sync", "security_off", "setting_out_of_range", "unknown_member", "unknown_route");
 
   private final Call call;
   private final long deadline;
@@ -56,11 +59,15 @@ final class Retries {
     return new UnavailableException(last.detail(), lastResponse.problem(), lastResponse.status(), lastResponse.retryAfter());
   }
 
+  /** Whether the error shows that no other attempt of the same write was applied either. */
+  static boolean isVerdict(HoldfastException error) {
+    return error instanceof RefusedException && VERDICT_STATUSES.contains(error.status()) && !PRECHECK_CODES.contains(error.code());
+  }
+
   /** The error to throw. Only the cluster's verdict on a write settles an earlier unknown outcome. */
   HoldfastException conclude(HoldfastException error) {
-    boolean isVerdict = error instanceof RefusedException && error.status() < 500 && !CALLER_STATUSES.contains(error.status());
     HoldfastException result = error;
-    if (unknown != null && !isVerdict) {
+    if (unknown != null && !isVerdict(error)) {
       result = new OutcomeUnknownException(unknown.detail(), error.problem(), error.status(), error.retryAfter());
       result.initCause(error);
     }

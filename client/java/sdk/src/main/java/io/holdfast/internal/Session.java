@@ -141,7 +141,7 @@ public final class Session {
 
   private void probe(String node) {
     // Probes carry no credentials: the address may belong to something else by now.
-    var exchange = send(request(node, Call.read("/livez"), null, null), HttpResponse.BodyHandlers.discarding());
+    var exchange = send(request(node, Call.read("/livez"), null, null), HttpResponse.BodyHandlers.ofByteArray());
     Future<?> timeout = after(settings.connectTimeoutMs(), () -> exchange.cancel(true));
     exchange.whenCompleteAsync((response, error) -> {
       timeout.cancel(false);
@@ -149,6 +149,21 @@ public final class Session {
       if (error != null || response.statusCode() >= 500) {
         nodes.unreachable(node, error);
         return;
+      }
+      if (response.statusCode() / 100 != 2) {
+        var problem = Failure.ofResponse(node, response.statusCode(), response.headers(), Json.parse(response.body())).problem();
+        if (problem != null && problem.code().equals("malformed")) {
+          // A TLS port responds like this to plain HTTP.
+          nodes.mismatched(node, problem.detail());
+          if (nodes.tlsError() != null) {
+            discovered.complete(null);
+          }
+          return;
+        }
+        if (!settings.seeds().contains(node)) {
+          nodes.unreachable(node, null);
+          return;
+        }
       }
       nodes.probed(node, Json.parse(response.headers().firstValue("holdfast-topology").orElse("").getBytes(UTF_8)));
       if (discovered.complete(null)) {

@@ -58,13 +58,29 @@ public final class FakeNode implements AutoCloseable {
 
   /** Advertises this address as a member's, so that a test's request count does not depend on hedging. */
   public ClientBuilder asMember() {
+    return announcing(this);
+  }
+
+  /** Advertises {@code member} as the cluster's only member. */
+  public ClientBuilder announcing(FakeNode member) {
     server.removeContext("/livez");
     server.createContext("/livez", exchange -> {
       exchange.getResponseHeaders().add("holdfast-topology",
-          ("{'epoch':'e','nodeId':1,'leaderId':1,'term':1,'members':[[1,'" + address() + "']]}").replace('\'', '"'));
+          ("{'epoch':'e','nodeId':1,'leaderId':1,'term':1,'members':[[1,'" + member.address() + "']]}").replace('\'', '"'));
       respond(exchange, Reply.ok("{}"));
     });
     return asBalancer().connectTimeout(Duration.ofSeconds(30));
+  }
+
+  /** Responds to probes with {@code reply}. The result gets a permit for each. */
+  public Semaphore onProbe(Reply reply) {
+    var probes = new Semaphore(0);
+    server.removeContext("/livez");
+    server.createContext("/livez", exchange -> {
+      respond(exchange, reply);
+      probes.release();
+    });
+    return probes;
   }
 
   public ClientBuilder asBalancer() {
