@@ -35,7 +35,8 @@ export async function withHold<Result>(
   { signal, timeoutMs, traceparent, idempotencyKey, onReleaseError = warn }: WithHoldOptions & WriteOptions,
 ): Promise<Result> {
   if (idempotencyKey !== undefined) {
-    throw new InvalidArgumentError("withHold takes no idempotencyKey: to sell at most once, give the hold a holdId");
+    // Released programs may pass one, so it is no error.
+    platform.warn("withHold ignores idempotencyKey: to sell at most once, give the hold a holdId");
   }
   const options = { timeoutMs, traceparent };
   const release = async (holdId: string): Promise<void> => {

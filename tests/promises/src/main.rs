@@ -86,7 +86,7 @@ mod tests {
     fn planning_breaks_fewer_promises_with_the_same_customers_and_counting_effort() {
         let mut study = Study::new(1..3);
         let [upload, planned] = [Policy::FIFTEEN_MINUTES, Policy::planned(holdfast_planner::DEFAULT_RISK)]
-            .map(|policy| study.total(SMALL, policy));
+            .map(|policy| study.total(Scenario::BASE, policy));
         assert_eq!(upload.counts, planned.counts);
         assert!(
             planned.all_broken() * 3 < upload.all_broken() && planned.kept_share(upload) > 0.97,
