@@ -69,7 +69,7 @@ pub struct Planner<'a> {
     items: Vec<ItemEvidence>,
 }
 
-/// What is known and estimated of one row.
+/// The state and the estimated rates of one row.
 pub struct Estimate<'a> {
     pub key: Key,
     pub row: &'a RowHistory,

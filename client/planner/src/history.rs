@@ -146,7 +146,7 @@ pub struct StoreHistory {
     pub last_sale: f64,
 }
 
-/// What planning needs to know of a ledger.
+/// The statistics of a ledger from which plans are made.
 pub struct History {
     start: UtcMillis,
     pub(crate) table: RowTable<RowHistory>,

@@ -14,7 +14,7 @@ pub const DEFAULT_RISK: f64 = 0.035;
 /// A plan is made nightly, so an average promise is made this long after it.
 const PLAN_AGE_DAYS: f64 = 0.5;
 
-/// What a safety stock is planned for.
+/// The parameters of a safety stock plan.
 #[derive(Debug, Clone, Copy)]
 pub struct RiskPolicy {
     /// The accepted probability that the last sellable unit of a row is not there at the pick.

@@ -81,7 +81,7 @@ impl Centre {
         }
     }
 
-    /// What `holdfast report` would show for the time since `start`.
+    /// The figures of `holdfast report` for the time since `start`.
     pub fn report(&self, start: i64) -> api::Report {
         let mut summary = Summary::default();
         for record in &self.ledger {

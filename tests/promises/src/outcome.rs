@@ -1,4 +1,4 @@
-//! What the simulated shelves say about a policy.
+//! The results of a policy, measured on the simulated shelves.
 
 /// Why a picker found too little, judged by the state of the shelf when the promise was made.
 #[derive(Clone, Copy)]

@@ -182,7 +182,7 @@ impl Chain {
         }
     }
 
-    /// Takes up to `wanted` units off a shelf, whoever they are promised to.
+    /// Takes up to `wanted` units off a shelf, even if they are reserved.
     fn take(&mut self, store: usize, item: usize, wanted: u64) -> i64 {
         let shelf = &mut self.stores[store].shelves[item];
         let taken = shelf.units.min(wanted.cast_signed());
