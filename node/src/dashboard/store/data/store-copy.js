@@ -79,19 +79,21 @@ export async function openCopy(caller, store) {
 /** Removes every store's copy from the device, after a sign-out or a revocation. */
 export const eraseCopies = () => clear("copy").catch(() => {});
 
-function flush() {
+/** Stores the changed parts now. */
+export async function flush() {
   clearTimeout(saveTimer);
   saveTimer = 0;
   if (changedRows.size > MAX_CHANGED_ROWS) unsaved.add("rows");
   if (unsaved.has("rows")) changedRows.clear();
   copy.status.clockOffsetMs = clockOffset();
-  for (const part of unsaved) {
+  const saves = [...unsaved].map((part) => {
     // The changed rows are stored with the cursor, which is only valid together with them.
     const value = part === "status" ? { status: copy.status, rows: [...changedRows].flatMap((item) => copy.rows.get(item) ?? []) } : copy[part];
     // The page works without a stored copy. It only cannot be reloaded offline.
-    save("copy", scope + part, value).catch(() => {});
-  }
+    return save("copy", scope + part, value).catch(() => {});
+  });
   unsaved.clear();
+  await Promise.all(saves);
 }
 
 /**
@@ -100,7 +102,9 @@ function flush() {
  */
 export function changed(...parts) {
   for (const part of parts) unsaved.add(part);
-  saveTimer ||= setTimeout(flush, SAVE_DELAY_MS);
+  // Notes cannot be read from the cluster again, and a browser may drop a save that starts while the page unloads.
+  if (unsaved.has("notes")) flush();
+  else saveTimer ||= setTimeout(flush, SAVE_DELAY_MS);
   redraw();
 }
 

@@ -7,7 +7,7 @@
 import { isDevice } from "./key.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { connectionChange, isOnline, isOutage, isTransient, request, sleep } from "./store-connection.js";
-import { absorb, copy, putRows, redraw } from "./store-copy.js";
+import { absorb, copy, flush, putRows, redraw } from "./store-copy.js";
 import { inverseOf } from "./store-inverse.js";
 import { load, update } from "./store-storage.js";
 import { randomId, refusalText, replacingBody } from "./store-write.js";
@@ -212,7 +212,15 @@ async function sendOldest() {
   } catch (error) {
     return fail(group, /** @type {any} */ (error));
   }
+  // The stored copy takes over the effects before the outbox drops them. Otherwise a reload in between would show the work as not done.
+  absorbEffects(stored.filter((entry) => group.some(({ id }) => id === entry.id)));
+  await flush();
   return settle(group, { state: "saved", response });
+}
+
+/** @param {Entry[]} entries */
+function absorbEffects(entries) {
+  for (const { store, effects } of entries) if (store === copy.store && effects) absorb(effects);
 }
 
 /** @type {(group: Entry[], error: import("./api.js").Failed & { problem?: import("./store-write.js").Refusal }) => Promise<boolean>} */
@@ -247,8 +255,8 @@ async function settle(entries, outcome) {
 
 /** @type {(entries: Entry[], outcome: Outcome) => void} */
 function announce(entries, outcome) {
-  for (const { id, store, effects } of entries) {
-    if (outcome.state === "saved" && store === copy.store && effects) absorb(effects);
+  if (outcome.state === "saved") absorbEffects(entries);
+  for (const { id } of entries) {
     listeners.get(id)?.(outcome);
     listeners.delete(id);
   }

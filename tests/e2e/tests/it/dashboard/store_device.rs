@@ -23,6 +23,12 @@ const LOSE_RESPONSES: &str = "
         throw new TypeError('lost');
     };";
 
+/// Until the page is reloaded, it makes neither its delayed save of the copy nor the one on unloading.
+const DROP_LATE_SAVES: &str = "
+    const later = window.setTimeout;
+    window.setTimeout = (work, ms) => later(work.name === 'flush' ? () => {} : work, ms);
+    addEventListener('visibilitychange', (event) => event.stopImmediatePropagation(), true);";
+
 /// Returns `None` if this machine has no browser.
 async fn start(nodes: u64, flags: &[String]) -> Option<(Cluster, Http, Phone)> {
     let mut cluster = Cluster::start_with_auth(nodes, &[]).await;
@@ -96,6 +102,27 @@ async fn offline_work_from_two_tabs_survives_reloads_and_is_sent_once_and_in_ord
     phone.shows("[data-key=refused]", "Handed over WEB-1").await;
     phone.act("dismiss").await;
     phone.shows("#store-screen", "Everything is saved").await;
+}
+
+#[tokio::test]
+async fn an_order_stays_handed_over_after_an_immediate_offline_reload() {
+    let Some((_cluster, admin, phone)) = start(1, &[]).await else { return };
+    order(&admin, "WEB-1", &[(COLA, 1)]).await;
+    phone.has_stored("WEB-1").await;
+    phone.scan("WEB-1").await;
+    phone.scan(&COLA.ean()).await;
+    phone.act("ready").await;
+    phone.shows(".s-badges", "Ready since").await;
+    phone.in_sync().await;
+
+    phone.browser.run(DROP_LATE_SAVES).await;
+    phone.act("fulfil").await;
+    phone.save("handed over WEB-1").await;
+    phone.in_sync().await;
+    phone.link.cut(true);
+    phone.browser.reload().await;
+    phone.shows("#store-live", "Offline").await;
+    phone.shows("#store-screen", "Nothing left to pick").await;
 }
 
 #[tokio::test]
