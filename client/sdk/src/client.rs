@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use holdfast_api::{Hold, Problem};
+use holdfast_api::{ErrorCode, Hold, Problem};
 use holdfast_model::Command;
 use reqwest::Method;
 use reqwest::header::HeaderValue;
@@ -267,13 +267,20 @@ impl Client {
                 Attempt::Done { answer, .. } => return Ok(FinalResponse::Done(answer)),
                 Attempt::Refused { problem, answer } => {
                     return match seen.unknown {
-                        Some(detail) if !call.is_read() && problem.code.is_about_caller() => {
-                            Err(Error::OutcomeUnknown(detail))
+                        Some(detail) if !call.is_read() && !is_verdict(problem.code) => {
+                            Err(Error::OutcomeUnknown(format!("{detail}; then {}", problem.detail)))
                         }
                         _ => Ok(FinalResponse::Refused(problem, answer)),
                     };
                 }
-                Attempt::InvalidResponse(detail) => return Err(Error::Protocol(detail)),
+                Attempt::InvalidResponse(detail) => {
+                    return Err(match seen.unknown {
+                        Some(earlier) if !call.is_read() => {
+                            Error::OutcomeUnknown(format!("{earlier}; then {detail}"))
+                        }
+                        _ => Error::Protocol(detail),
+                    });
+                }
                 Attempt::Redirect(leader) => {
                     seen.detail = format!("{node}: redirected to the leader {leader}");
                     must_forward |= leader == *node;
@@ -306,6 +313,25 @@ impl Client {
             }
         }
     }
+}
+
+/// Whether a refusal shows that no earlier attempt at the same write was applied either. A node returns the other refusals without
+/// looking up the id or the idempotency key.
+fn is_verdict(code: ErrorCode) -> bool {
+    use ErrorCode::{
+        InvalidMembership, ModelVersion, NoSync, SecurityOff, SettingOutOfRange, UnknownMember, UnknownRoute,
+    };
+    matches!(code.status(), 404 | 409 | 422)
+        && !matches!(
+            code,
+            InvalidMembership
+                | ModelVersion
+                | NoSync
+                | SecurityOff
+                | SettingOutOfRange
+                | UnknownMember
+                | UnknownRoute
+        )
 }
 
 /// The response that ends a call.

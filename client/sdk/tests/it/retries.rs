@@ -127,9 +127,17 @@ async fn an_unknown_outcome_stays_unknown_when_retries_find_no_leader() {
 }
 
 #[tokio::test]
-async fn an_auth_failure_on_a_retry_leaves_the_outcome_unknown() {
-    for code in [ErrorCode::Unauthenticated, ErrorCode::Forbidden] {
-        let node = Node::start([Act::Cut, Act::problem(code)]).await;
+async fn a_refusal_before_the_key_lookup_on_a_retry_leaves_the_outcome_unknown() {
+    let codes = [
+        ErrorCode::Unauthenticated,
+        ErrorCode::Forbidden,
+        ErrorCode::Malformed,
+        ErrorCode::UnknownRoute,
+        ErrorCode::ModelVersion,
+    ];
+    let from_a_proxy = Act::Answer(404, Vec::new(), b"no such backend".to_vec());
+    for refusal in codes.map(Act::problem).into_iter().chain([from_a_proxy]) {
+        let node = Node::start([Act::Cut, refusal]).await;
         let error = client(&[&node.address]).hold(hold()).await.unwrap_err();
         assert!(matches!(error, Error::OutcomeUnknown(_)), "{error}");
     }
