@@ -30,7 +30,8 @@ def test_stall(
         client = connect(address, api_key=admin_key(), timeout=60)
         # Imports and discovery are not part of the stall.
         client.row(store, "A")
-        results = pool.map(call_until, [time.monotonic() + PAUSE_SECONDS] * CALLERS)
+        # The calls start a second before the pause, and end a second after it.
+        results = pool.map(call_until, [time.monotonic() + PAUSE_SECONDS + 2] * CALLERS)
         time.sleep(1)
         with paused(admin.request("GET", "/cluster")["leader"]["id"]):
             time.sleep(PAUSE_SECONDS)

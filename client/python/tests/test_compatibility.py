@@ -24,6 +24,10 @@ def test_the_released_program_passes_static_checks(record: Path, check: str) -> 
     run(sys.executable, "-m", *check.split(), record / "sdk_program.py")
 
 
+def test_request_types_keep_their_strings_and_are_accepted() -> None:
+    run(sys.executable, "-m", "mypy", "tests/typed_requests.py")
+
+
 @pytest.mark.usefixtures("admin")
 def test_the_released_program_runs_unchanged(record: Path) -> None:
     assert run("env", "PYTHONPATH=src", sys.executable, record / "sdk_program.py") == "done\n"

@@ -9,6 +9,9 @@ from fakes import HANG, Lines, Reply, Request, eventually, problem
 from test_failover import paused
 
 import holdfast
+from holdfast._core.nodes import Nodes
+from holdfast._io.hedging import Hedges
+from holdfast._io.session import Session
 
 PATIENT = {"timeout": 60, "attempt_timeout": 60}
 
@@ -46,6 +49,26 @@ def test_a_slow_original_still_finishes(connect: Any, front: Any) -> None:
 
     front.steps = [outlast_two_copies, HANG]
     assert connect(front.address, **PATIENT).retire("S1", "A") == {"from": "original"}
+
+
+@pytest.mark.parametrize(
+    ("code", "is_silent", "waits"),
+    [("overloaded", True, False), ("overloaded", False, True), ("rate_limited", True, True)],
+)
+def test_only_a_resumed_nodes_retry_after_is_cut_short(
+    connect: Any, front: Any, monkeypatch: pytest.MonkeyPatch, code: str, is_silent: bool, waits: bool
+) -> None:
+    delays = []
+
+    async def pause(_: Session, seconds: float) -> None:
+        delays.append(seconds)
+
+    monkeypatch.setattr(Session, "pause", pause)
+    monkeypatch.setattr(Nodes, "has_silent_member", is_silent)
+    monkeypatch.setattr(Hedges, "send_if_due", lambda *_, **__: None)
+    front.steps = [problem(503, code, retryable=True, retry_after=3), Reply()]
+    connect(front.address, connect_timeout=30, **PATIENT).retire("S1", "A")
+    assert [delay >= 3 for delay in delays] == [waits]
 
 
 def test_an_unauthorized_copy_leaves_the_outcome_unknown(connect: Any, front: Any) -> None:

@@ -132,6 +132,9 @@ def test_a_named_leader_that_rejects_the_scheme_is_left(connect: Any, serve: Any
 def test_a_seed_that_requires_tls_gets_no_plain_request(connect: Any, serve: Any) -> None:
     seed = serve(TLS_REQUIRED)
     seed.probe_step = TLS_REQUIRED
-    with pytest.raises(holdfast.TlsError):
-        connect(seed.address, connect_timeout=30).retire("S1", "A")
+    client = connect(seed.address, connect_timeout=30)
+    for call in (lambda: client.retire("S1", "A"), lambda: next(client.subscribe())):
+        with pytest.raises(holdfast.RefusedError) as caught:
+            call()
+        assert (caught.value.code, caught.value.status) == ("malformed", 400)
     assert not seed.requests

@@ -17,6 +17,7 @@ from pathlib import Path
 
 import httpx
 import unasync
+from inputs import inputs_module
 from schemas import accept_python_values, use_python_classes
 
 PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
@@ -85,14 +86,22 @@ def keep_released_store_event(document: bytes) -> bytes:
     return json.dumps(parsed).encode()
 
 
+def run_generator(document: bytes, header: str) -> str:
+    command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
+    return subprocess.run(command, input=document, stdout=subprocess.PIPE, check=True).stdout.decode()
+
+
 def generate_types(service: str, document: bytes, output: Path) -> None:
     if service == "sync":
         document = keep_released_store_event(add_agent_members(document))
     header = HEADER.format(source=f"the OpenAPI document of holdfast-{service}")
-    command = [str(TOOLS / "datamodel-codegen"), *GENERATOR_OPTIONS, f"--custom-file-header={header}"]
-    subprocess.run([*command, f"--output={output}"], input=accept_python_values(document), check=True)
-    source = use_python_classes(output.read_text())
+    source = run_generator(document, header)
+    # Before Python 3.12, pydantic accepts only the TypedDict of typing_extensions.
+    backport = "from typing_extensions import TypedDict"
+    source = re.sub(r"^(from typing import .*), TypedDict(.*)", rf"\1\2\n{backport}", source, flags=re.M)
     if service == "node":
+        widened = use_python_classes(run_generator(accept_python_values(document), header))
+        output.with_name("inputs.py").write_text(header + inputs_module(widened))
         # _core/responses.py adds these lists.
         source = re.sub(r"(NotRequired\[list.*\n.*)Absent( if there are none)", r"\1Empty\2", source)
     # mypy narrows a union by `"itemId" in record` only if its members are final. The generator's

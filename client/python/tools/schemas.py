@@ -52,7 +52,7 @@ def accept_python_values(document: bytes) -> bytes:
     """Lets the ids and times of requests be UUID and datetime values. Responses keep their strings."""
     parsed = json.loads(document)
     schemas = parsed["components"]["schemas"]
-    for name in (reachable(parsed, "requestBody") | {"AnyStoreEvent"}) - reachable(parsed, "responses"):
+    for name in reachable(parsed, "requestBody") - reachable(parsed, "responses"):
         for schema in list(objects_in(schemas.get(name))):
             for member, field in schema.get("properties", {}).items():
                 if isinstance(field, dict):
@@ -64,6 +64,4 @@ def accept_python_values(document: bytes) -> bytes:
 def use_python_classes(source: str) -> str:
     for placeholder, name in PLACEHOLDERS.items():
         source = re.sub(rf"^{placeholder}: .*\n", "", source, flags=re.M).replace(placeholder, name)
-    # Before Python 3.12, pydantic accepts only the TypedDict of typing_extensions.
-    imports = "from datetime import datetime\nfrom uuid import UUID\nfrom typing_extensions import TypedDict"
-    return re.sub(r"^(from typing import .*), TypedDict(.*)", rf"\1\2\n{imports}", source, flags=re.M)
+    return source

@@ -67,9 +67,13 @@ export class Hedger {
           lastStartedAt = startedAt;
           const scope = new Scope(signal);
           pending.add(scope);
-          const outcome = await send({ isFirst, newConnection, signal: scope.signal }).finally(() => scope.dispose());
+          let outcome = await send({ isFirst, newConnection, signal: scope.signal }).finally(() => scope.dispose());
           pending.delete(scope);
           const now = performance.now();
+          if (isFailure(outcome) && outcome.problem?.code === "overloaded" && now < this.#suspectsUntil) {
+            // A node that resumes sheds its backlog, while the others have room.
+            outcome = { ...outcome, retryAfterMs: TICK_MS };
+          }
           if (pending.size > 0) {
             if (isFailure(outcome)) {
               hasUnknown ||= outcome.kind === "unknown";

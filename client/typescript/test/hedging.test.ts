@@ -36,6 +36,18 @@ test("a slow call finishes although its copies fail or stall, and they are few",
   assert.equal(front.requests.length, 5);
 });
 
+test("Retry-After is not waited for while one node appears paused", async (t) => {
+  // With a frozen clock, every copy is prompt, and a call gives up only if Retry-After exceeds its timeout.
+  const now = performance.now();
+  t.mock.method(performance, "now", () => now);
+  const overloaded = problem("overloaded", 503, { "retry-after": "5" });
+  let next: Reply[] = [hang];
+  const { client } = await behindBalancer(t, (...exchange) => (next.shift() ?? json({ holdId: "H" }))(...exchange));
+  await client.hold(basket);
+  next = [overloaded];
+  assert.equal((await client.hold(basket, { timeoutMs: 4900 })).holdId, "H");
+});
+
 test("a copy's refusal is final only if a key has stored it", async (t) => {
   const refuse = problem("stock_blocked_now", 409);
   await failure((await behindBalancer(t, hang, refuse)).client.hold(basket), ConflictError);

@@ -36,6 +36,7 @@ for (const per of BALANCING) {
       leader.signal("SIGSTOP");
       await sleep(PAUSE_MS);
       leader.signal("SIGCONT");
+      await sleep(1000);
       isRunning = false;
       await Promise.all(loops);
       t.diagnostic(`the slowest of ${latencies.length} calls took ${Math.round(Math.max(...latencies))} ms`);

@@ -1,6 +1,6 @@
 """The client for Holdfast, the replicated inventory service. Start with `Client` or `AsyncClient`."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.client import AsyncClient
 from holdfast._async.pages import AsyncPages
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
@@ -85,6 +85,7 @@ __all__ = [
     "VersionConflictError",
     "WebhookMessage",
     "WebhookVerificationError",
+    "inputs",
     "new_device_secret",
     "new_hold_id",
     "new_idempotency_key",

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any, Literal, NotRequired, TypeAlias, final
-from uuid import UUID
 
 from typing_extensions import TypedDict
 
@@ -845,15 +843,15 @@ class AvailabilityQuery(TypedDict):
     `groupId` is required. A repeated id counts once, and a kit once for each component.
     """
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
-    groupId: NotRequired[GroupId | UUID | None]
+    groupId: NotRequired[GroupId | None]
     """A group whose stores are read."""
-    itemIds: list[ItemId] | list[UUID]
+    itemIds: list[ItemId]
     """The items."""
     liveOnly: NotRequired[bool]
     """Whether nothing is sellable in a store that is silent."""
-    storeIds: NotRequired[list[StoreId] | list[UUID] | None]
+    storeIds: NotRequired[list[StoreId] | None]
     """The stores."""
 
 
@@ -936,11 +934,11 @@ class EventLine(TypedDict):
 class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
-    agentId: NotRequired[Reference | UUID | None]
+    agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
     """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    completeThrough: str | datetime
+    completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
@@ -950,7 +948,7 @@ class Heartbeat(TypedDict):
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
-    stores: NotRequired[list[StoreId] | list[UUID] | None]
+    stores: NotRequired[list[StoreId] | None]
     """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
     ttlSeconds: NotRequired[int | None]
     """How long the ticket can open streams, in seconds. Defaults to 300."""
@@ -1127,15 +1125,15 @@ class StoreEvent(TypedDict):
 
     asOfSeq: NotRequired[int | None]
     counted: NotRequired[int | None]
-    eventId: EventId | UUID
-    itemId: ItemId | UUID
-    occurredAt: str | datetime
-    orderId: NotRequired[OrderId | UUID | None]
+    eventId: EventId
+    itemId: ItemId
+    occurredAt: str
+    orderId: NotRequired[OrderId | None]
     """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
-    reference: NotRequired[Reference | UUID | None]
-    transferId: NotRequired[TransferId | UUID | None]
+    reference: NotRequired[Reference | None]
+    transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
     sentAt: NotRequired[str]
@@ -1182,7 +1180,7 @@ class Wanted(TypedDict):
     """The signing secret, generated if omitted. The previous secret stays valid alongside it."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are delivered. Resets are still sent. Defaults to `[]`."""
-    subscriptionId: NotRequired[SubscriptionId | UUID | None]
+    subscriptionId: NotRequired[SubscriptionId | None]
     """
     The subscription's ID, generated if omitted. If the subscription already exists, the request rotates its secret and enables
     it, and the other fields must match the existing ones.
@@ -1196,26 +1194,26 @@ class AnyStoreEvent(TypedDict):
     """An event reported by a store."""
 
     asOfSeq: NotRequired[int | None]
-    blockId: NotRequired[HoldId | UUID | None]
+    blockId: NotRequired[HoldId | None]
     """The block that has the units of a `WASTE`."""
     code: NotRequired[Code | None]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
-    eventId: EventId | UUID
-    itemId: NotRequired[ItemId | UUID | None]
+    eventId: EventId
+    itemId: NotRequired[ItemId | None]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
     lines: NotRequired[list[EventLine] | None]
     """The units that left in a `FULFILLMENT`."""
-    occurredAt: str | datetime
-    orderId: NotRequired[OrderId | UUID | None]
+    occurredAt: str
+    orderId: NotRequired[OrderId | None]
     """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
-    reference: NotRequired[Reference | UUID | None]
-    transferId: NotRequired[TransferId | UUID | None]
+    reference: NotRequired[Reference | None]
+    transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID"]
-    voidsEventId: NotRequired[EventId | UUID | None]
+    voidsEventId: NotRequired[EventId | None]
     """The event that a `VOID` takes back. It need not have arrived yet."""
     sentAt: NotRequired[str]
     """For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it."""

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime
 from typing import Any, Literal, NotRequired, TypeAlias, final
-from uuid import UUID
 
 from typing_extensions import TypedDict
 
@@ -768,6 +766,20 @@ Reason: TypeAlias = str
 
 
 @final
+class ReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: NotRequired[bool]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    ifOpenQty: NotRequired[int | None]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: NotRequired[str | None]
+    """When the goods arrived, in RFC 3339."""
+    qty: NotRequired[Quantity | None]
+    """The quantity received. Defaults to everything still in transit."""
+
+
+@final
 class Redemption(TypedDict):
     """Redeems an enrolment. A retry with the same secret succeeds."""
 
@@ -811,6 +823,16 @@ RefundId: TypeAlias = str
 
 
 @final
+class RefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    paymentId: NotRequired[PaymentId | None]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: NotRequired[RefundId | None]
+    """A refund for cancelled units."""
+
+
+@final
 class RefusedCode(TypedDict):
     """The refusal count for one error code."""
 
@@ -830,6 +852,18 @@ class RefusedRow(TypedDict):
     """The item of the row that lacked stock."""
     storeId: str
     """The store of the row that lacked stock."""
+
+
+@final
+class Release(TypedDict):
+    """Releases a hold's line. The store and item are in the path."""
+
+    holdId: HoldId
+    """The hold to release."""
+    qty: NotRequired[Quantity | None]
+    """The quantity to release. If absent, the whole hold is released."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
 
 
 @final
@@ -910,6 +944,36 @@ class ReportStore(TypedDict):
     """The store."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
+
+
+@final
+class RerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: NotRequired[HoldId | None]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+
+
+@final
+class Reserve(TypedDict):
+    """Creates a single-line hold. The store and item are in the path."""
+
+    acceptUntil: NotRequired[str | None]
+    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
+    allowPartial: NotRequired[bool]
+    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    force: NotRequired[bool]
+    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
+    holdId: NotRequired[HoldId | None]
+    """The hold id. Generated if absent."""
+    liveOnly: NotRequired[bool]
+    """Whether to take no stock from a store that is silent."""
+    owner: NotRequired[Owner | None]
+    """The owner that the stock is reserved for."""
+    qty: Quantity
+    """The number of units to reserve."""
+    ttlSeconds: NotRequired[int | None]
+    """The time to live in seconds. If absent, the hold never expires."""
 
 
 @final
@@ -1026,6 +1090,22 @@ class RowRef(TypedDict):
     """The row's item."""
     storeId: str
     """The row's store."""
+
+
+@final
+class Sale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: NotRequired[EventId | None]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: NotRequired[str | None]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: Quantity
+    """The quantity sold."""
+    reason: NotRequired[Reason | None]
+    """A free-text note, such as why or where the sale happened."""
+    reference: NotRequired[Reference | None]
+    """An external reference, such as a document number."""
 
 
 Secret: TypeAlias = str
@@ -1289,6 +1369,14 @@ class Transfer(TypedDict):
     """The id that identifies this transfer when it is received, closed or cancelled."""
 
 
+@final
+class TransferChange(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: str | None
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+
+
 TransferId: TypeAlias = str
 """A transfer between two stores."""
 
@@ -1377,11 +1465,11 @@ class Adjust(TypedDict):
     """The number of units to add, or to remove if negative. It must not be 0."""
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     reason: Reason
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
 
 
@@ -1448,15 +1536,15 @@ class AvailabilityQuery(TypedDict):
     `groupId` is required. A repeated id counts once, and a kit once for each component.
     """
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
-    groupId: NotRequired[GroupId | UUID | None]
+    groupId: NotRequired[GroupId | None]
     """A group whose stores are read."""
-    itemIds: list[ItemId] | list[UUID]
+    itemIds: list[ItemId]
     """The items."""
     liveOnly: NotRequired[bool]
     """Whether nothing is sellable in a store that is silent."""
-    storeIds: NotRequired[list[StoreId] | list[UUID] | None]
+    storeIds: NotRequired[list[StoreId] | None]
     """The stores."""
 
 
@@ -1464,7 +1552,7 @@ class AvailabilityQuery(TypedDict):
 class BatchCommandExtend(TypedDict):
     """Extends a hold's deadline."""
 
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     op: Literal["extend"]
     ttlSeconds: int
@@ -1478,10 +1566,10 @@ class BatchCommandCreateSku(TypedDict):
     available: int
     """The opening quantity on hand, 0 or more."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item that the new row counts."""
     op: Literal["createSku"]
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store in which to create the row."""
 
 
@@ -1494,15 +1582,15 @@ class BatchCommandAdjust(TypedDict):
     expectedVersion: NotRequired[int | None]
     """If given, the request is refused unless the row is at this version."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
-    occurredAt: NotRequired[str | datetime | None]
+    itemId: ItemId
+    occurredAt: NotRequired[str | None]
     """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
     op: Literal["adjust"]
     reason: Reason
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1516,60 +1604,60 @@ class BatchCommandCount(TypedDict):
     """
     counted: int
     """The quantity that was counted."""
-    eventId: NotRequired[EventId | UUID | None]
+    eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
-    occurredAt: NotRequired[str | datetime | None]
+    itemId: ItemId
+    occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["count"]
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
 class BatchCommandSale(TypedDict):
     """Records a sale that has already happened."""
 
-    eventId: NotRequired[EventId | UUID | None]
+    eventId: NotRequired[EventId | None]
     """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
-    occurredAt: NotRequired[str | datetime | None]
+    itemId: ItemId
+    occurredAt: NotRequired[str | None]
     """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["sale"]
     qty: Quantity
     """The quantity sold."""
     reason: NotRequired[Reason | None]
     """A free-text note, such as why or where the sale happened."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
 class BatchCommandReceive(TypedDict):
     """Records a receipt of goods."""
 
-    eventId: NotRequired[EventId | UUID | None]
+    eventId: NotRequired[EventId | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["receive"]
     qty: Quantity
     """The quantity received."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1581,7 +1669,7 @@ class BatchCommandPolicy(TypedDict):
     expectedVersion: NotRequired[int | None]
     """If set, the request is refused unless the row has this version."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     lowStockAt: NotRequired[int | None]
     """The sellable quantity at or below which the row is low on stock. Null removes the level."""
     op: Literal["policy"]
@@ -1591,7 +1679,7 @@ class BatchCommandPolicy(TypedDict):
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
     """What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1599,9 +1687,9 @@ class BatchCommandRetire(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     op: Literal["retire"]
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1609,9 +1697,9 @@ class BatchCommandReactivate(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     op: Literal["reactivate"]
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1619,19 +1707,19 @@ class BatchCommandRemove(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     op: Literal["remove"]
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
 class BatchCommandSetGroup(TypedDict):
     """Creates or replaces a group."""
 
-    groupId: GroupId | UUID
+    groupId: GroupId
     idempotencyKey: NotRequired[str | None]
     op: Literal["setGroup"]
-    storeIds: list[StoreId] | list[UUID]
+    storeIds: list[StoreId]
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
@@ -1639,7 +1727,7 @@ class BatchCommandSetGroup(TypedDict):
 class BatchCommandDeleteGroup(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    groupId: GroupId | UUID
+    groupId: GroupId
     idempotencyKey: NotRequired[str | None]
     op: Literal["deleteGroup"]
 
@@ -1652,11 +1740,11 @@ class BatchCommandPayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["payOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
     partial: NotRequired[bool]
@@ -1664,7 +1752,7 @@ class BatchCommandPayOrder(TypedDict):
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
     order ends unpaid.
     """
-    paymentId: PaymentId | UUID
+    paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
@@ -1676,10 +1764,10 @@ class BatchCommandRefundOrder(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["refundOrder"]
-    orderId: OrderId | UUID
-    paymentId: NotRequired[PaymentId | UUID | None]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
     """A payment that is `REFUND_DUE` as a whole."""
-    refundId: NotRequired[RefundId | UUID | None]
+    refundId: NotRequired[RefundId | None]
     """A refund for cancelled units."""
 
 
@@ -1689,7 +1777,7 @@ class BatchCommandExtendOrder(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["extendOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
     ttlSeconds: int
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
@@ -1699,21 +1787,21 @@ class BatchCommandCommitOrder(TypedDict):
     """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
 
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     op: Literal["commitOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
 
 
 @final
 class BatchCommandRerouteOrder(TypedDict):
     """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["rerouteOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
 
 
 @final
@@ -1725,29 +1813,29 @@ class BatchCommandTransfer(TypedDict):
 
     atOnce: NotRequired[bool]
     """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: NotRequired[str | datetime | None]
+    expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: NotRequired[HoldId | UUID | None]
+    fromBlockId: NotRequired[HoldId | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: NotRequired[StoreId | UUID | None]
+    fromStoreId: NotRequired[StoreId | None]
     """The source store, whose stock the transfer takes."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item to send."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     op: Literal["transfer"]
     qty: Quantity
     """The number of units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
-    supplier: NotRequired[Reference | UUID | None]
+    supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
-    toStoreId: StoreId | UUID
+    toStoreId: StoreId
     """The destination store."""
-    transferId: NotRequired[TransferId | UUID | None]
+    transferId: NotRequired[TransferId | None]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -1760,23 +1848,23 @@ class BatchCommandReceiveTransfer(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are in transit."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339."""
     op: Literal["receiveTransfer"]
     qty: NotRequired[Quantity | None]
     """The quantity received. Defaults to everything still in transit."""
-    transferId: TransferId | UUID
+    transferId: TransferId
 
 
 @final
 class BatchCommandChangeTransfer(TypedDict):
     """Changes an open transfer or delivery."""
 
-    expectedAt: str | datetime | None
+    expectedAt: str | None
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["changeTransfer"]
-    transferId: TransferId | UUID
+    transferId: TransferId
 
 
 @final
@@ -1789,7 +1877,7 @@ class BatchCommandCloseTransfer(TypedDict):
     op: Literal["closeTransfer"]
     reason: Reason
     """The reason for the shortfall."""
-    transferId: TransferId | UUID
+    transferId: TransferId
 
 
 @final
@@ -1797,12 +1885,12 @@ class BatchCommandCancelTransfer(TypedDict):
     """Cancels a transfer."""
 
     idempotencyKey: NotRequired[str | None]
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     op: Literal["cancelTransfer"]
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    transferId: TransferId | UUID
+    transferId: TransferId
 
 
 @final
@@ -1830,9 +1918,9 @@ class BatchCommandSubscribe(TypedDict):
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store whose movements are sent."""
-    subscriptionId: NotRequired[SubscriptionId | UUID | None]
+    subscriptionId: NotRequired[SubscriptionId | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
     """The URL that webhook messages are posted to."""
@@ -1844,7 +1932,7 @@ class BatchCommandUnsubscribe(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["unsubscribe"]
-    subscriptionId: SubscriptionId | UUID
+    subscriptionId: SubscriptionId
 
 
 @final
@@ -1853,7 +1941,7 @@ class BatchCommandDeadLetter(TypedDict):
 
     bodyBase64: str
     """The message as base64. It may contain arbitrary bytes."""
-    deadLetterId: NotRequired[DeadLetterId | UUID | None]
+    deadLetterId: NotRequired[DeadLetterId | None]
     """The dead letter id. Generated if absent."""
     direction: Literal["TO_STORE", "FROM_STORE"]
     """`TO_STORE` or `FROM_STORE`."""
@@ -1861,7 +1949,7 @@ class BatchCommandDeadLetter(TypedDict):
     op: Literal["deadLetter"]
     reason: Reason
     """Why the message could not be delivered."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store that the message was addressed to or came from."""
 
 
@@ -1869,7 +1957,7 @@ class BatchCommandDeadLetter(TypedDict):
 class BatchCommandRequeueDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    deadLetterId: DeadLetterId | UUID
+    deadLetterId: DeadLetterId
     idempotencyKey: NotRequired[str | None]
     op: Literal["requeueDeadLetter"]
 
@@ -1878,7 +1966,7 @@ class BatchCommandRequeueDeadLetter(TypedDict):
 class BatchCommandRemoveDeadLetter(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
-    deadLetterId: DeadLetterId | UUID
+    deadLetterId: DeadLetterId
     idempotencyKey: NotRequired[str | None]
     op: Literal["removeDeadLetter"]
 
@@ -1888,7 +1976,7 @@ class BatchCommandDeleteCatalogItem(TypedDict):
     """The empty body of a request without parameters, such as retiring a row."""
 
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     op: Literal["deleteCatalogItem"]
 
 
@@ -1896,17 +1984,17 @@ class BatchCommandDeleteCatalogItem(TypedDict):
 class BatchCommandHeartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
-    agentId: NotRequired[Reference | UUID | None]
+    agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
     """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    completeThrough: str | datetime
+    completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["heartbeat"]
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
@@ -1915,14 +2003,14 @@ class BatchCommandStopMonitoring(TypedDict):
 
     idempotencyKey: NotRequired[str | None]
     op: Literal["stopMonitoring"]
-    storeId: StoreId | UUID
+    storeId: StoreId
 
 
 @final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods were back in the source store, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
@@ -2012,7 +2100,7 @@ class ClusterPosition(TypedDict):
 class CommitOrder(TypedDict):
     """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
 
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
 
 
@@ -2020,7 +2108,7 @@ class CommitOrder(TypedDict):
 class Component(TypedDict):
     """A part of a kit."""
 
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item that is stocked."""
     qty: Quantity
     """Its number of units in one kit."""
@@ -2032,9 +2120,9 @@ class Confirm(TypedDict):
 
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
-    holdId: HoldId | UUID
+    holdId: HoldId
     """The hold to confirm."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     qty: NotRequired[Quantity | None]
     """The quantity to confirm. If absent, the whole hold is confirmed."""
@@ -2053,13 +2141,13 @@ class Count(TypedDict):
     """
     counted: int
     """The quantity that was counted."""
-    eventId: NotRequired[EventId | UUID | None]
+    eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
 
 
@@ -2145,7 +2233,7 @@ class GroupPage(TypedDict):
 class GroupStores(TypedDict):
     """Creates or replaces a group."""
 
-    storeIds: list[StoreId] | list[UUID]
+    storeIds: list[StoreId]
     """The stores in order of preference. A repeated store keeps its first position."""
 
 
@@ -2153,11 +2241,11 @@ class GroupStores(TypedDict):
 class Heartbeat(TypedDict):
     """Says that a store has delivered all of its events up to some time."""
 
-    agentId: NotRequired[Reference | UUID | None]
+    agentId: NotRequired[Reference | None]
     """An id of the sending process, by which the cluster notices two agents for one store."""
     backlog: NotRequired[int]
     """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
-    completeThrough: str | datetime
+    completeThrough: str
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
@@ -2213,11 +2301,11 @@ class ItemCode(TypedDict):
 class LineBody(TypedDict):
     """A quantity of one item in one store."""
 
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item that this line refers to."""
     qty: Quantity
     """The number of units of the item."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store whose stock this line refers to."""
 
 
@@ -2234,7 +2322,7 @@ class NewApiKey(TypedDict):
     The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
     the node generates a secret and returns it once.
     """
-    stores: NotRequired[list[StoreId] | list[UUID] | None]
+    stores: NotRequired[list[StoreId] | None]
     """The stores that the key is restricted to. If absent, it has access to all stores."""
 
 
@@ -2242,13 +2330,13 @@ class NewApiKey(TypedDict):
 class NewBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     lines: list[LineBody]
     """The units to block."""
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the block, such as a recall notice."""
 
 
@@ -2258,13 +2346,13 @@ class NewDeadLetter(TypedDict):
 
     bodyBase64: str
     """The message as base64. It may contain arbitrary bytes."""
-    deadLetterId: NotRequired[DeadLetterId | UUID | None]
+    deadLetterId: NotRequired[DeadLetterId | None]
     """The dead letter id. Generated if absent."""
     direction: Literal["TO_STORE", "FROM_STORE"]
     """`TO_STORE` or `FROM_STORE`."""
     reason: Reason
     """Why the message could not be delivered."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store that the message was addressed to or came from."""
 
 
@@ -2274,7 +2362,7 @@ class NewEnrolment(TypedDict):
 
     name: Actor
     """The name of the device's key, which is recorded as the actor of its commands."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The device's store."""
 
 
@@ -2282,7 +2370,7 @@ class NewEnrolment(TypedDict):
 class NewFeedTicket(TypedDict):
     """Requests a feed ticket."""
 
-    stores: NotRequired[list[StoreId] | list[UUID] | None]
+    stores: NotRequired[list[StoreId] | None]
     """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
     ttlSeconds: NotRequired[int | None]
     """How long the ticket can open streams, in seconds. Defaults to 300."""
@@ -2294,15 +2382,15 @@ class NewFulfillment(TypedDict):
 
     force: NotRequired[bool]
     """Whether the fulfillment may take blocked units."""
-    fulfillmentId: FulfillmentId | UUID
+    fulfillmentId: FulfillmentId
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
 
 
@@ -2314,13 +2402,13 @@ class NewReturn(TypedDict):
     """Whether the units are not sellable. They then arrive in a new block."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the units came back, in RFC 3339."""
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
-    returnId: ReturnId | UUID
+    returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
-    toStoreId: NotRequired[StoreId | UUID | None]
+    toStoreId: NotRequired[StoreId | None]
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
@@ -2340,9 +2428,9 @@ class NewSku(TypedDict):
 
     available: int
     """The opening quantity on hand, 0 or more."""
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item that the new row counts."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store in which to create the row."""
 
 
@@ -2350,15 +2438,15 @@ class NewSku(TypedDict):
 class NewStocktake(TypedDict):
     """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
 
-    itemIds: NotRequired[list[ItemId] | list[UUID] | None]
+    itemIds: NotRequired[list[ItemId] | None]
     """Covers only these items."""
     prefix: NotRequired[str | None]
     """Covers only the items whose id starts with this text."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """A label, such as the aisle."""
-    stocktakeId: NotRequired[StocktakeId | UUID | None]
+    stocktakeId: NotRequired[StocktakeId | None]
     """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store that is counted."""
 
 
@@ -2372,9 +2460,9 @@ class NewSubscription(TypedDict):
     """The secret with which webhook messages are signed."""
     signals: NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
     """If not empty, only movements with one of these signals are sent."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store whose movements are sent."""
-    subscriptionId: NotRequired[SubscriptionId | UUID | None]
+    subscriptionId: NotRequired[SubscriptionId | None]
     """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
     url: WebhookUrl
     """The URL that webhook messages are posted to."""
@@ -2386,9 +2474,9 @@ class NewTally(TypedDict):
 
     code: NotRequired[Code | None]
     """A barcode of the item."""
-    itemId: NotRequired[ItemId | UUID | None]
+    itemId: NotRequired[ItemId | None]
     """The item."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time."""
     place: NotRequired[Place | None]
     """Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally."""
@@ -2396,7 +2484,7 @@ class NewTally(TypedDict):
     """How many were found. With the code of a case, it is the number of cases."""
     revision: NotRequired[int]
     """Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction. Defaults to `0`."""
-    tallyId: TallyId | UUID
+    tallyId: TallyId
     """The caller's id. Sending a known id again corrects that tally."""
     withdrawn: NotRequired[bool]
     """Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty."""
@@ -2411,27 +2499,27 @@ class NewTransfer(TypedDict):
 
     atOnce: NotRequired[bool]
     """Whether the goods of a transfer between stores arrive in the same step."""
-    expectedAt: NotRequired[str | datetime | None]
+    expectedAt: NotRequired[str | None]
     """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
-    fromBlockId: NotRequired[HoldId | UUID | None]
+    fromBlockId: NotRequired[HoldId | None]
     """A block whose units are shipped. They are not incoming, and arrive in a new block."""
-    fromStoreId: NotRequired[StoreId | UUID | None]
+    fromStoreId: NotRequired[StoreId | None]
     """The source store, whose stock the transfer takes."""
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item to send."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
     qty: Quantity
     """The number of units."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the transfer, such as a purchase order."""
-    supplier: NotRequired[Reference | UUID | None]
+    supplier: NotRequired[Reference | None]
     """The name of the supplier of a delivery."""
-    toStoreId: StoreId | UUID
+    toStoreId: StoreId
     """The destination store."""
-    transferId: NotRequired[TransferId | UUID | None]
+    transferId: NotRequired[TransferId | None]
     """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -2544,7 +2632,7 @@ class PayOrder(TypedDict):
     """The amount in the currency's minor units. It requires `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
@@ -2553,7 +2641,7 @@ class PayOrder(TypedDict):
     Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
     order ends unpaid.
     """
-    paymentId: PaymentId | UUID
+    paymentId: PaymentId
     """The payment provider's id for the payment."""
     reacquire: NotRequired[bool | None]
     """Whether an expired order should reserve its stock again, if the stock is still there."""
@@ -2565,11 +2653,11 @@ class PickLine(TypedDict):
 
     ifPicked: NotRequired[int | None]
     """If given, the request is refused unless this many units of the row are picked so far."""
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item. For a kit, name each component."""
     qty: int
     """How many open units are now set aside in total. 0 puts them all back."""
-    storeId: StoreId | UUID
+    storeId: StoreId
     """The store that has picked them."""
 
 
@@ -2709,46 +2797,22 @@ class Problem(TypedDict):
 class Receive(TypedDict):
     """Records a receipt of goods."""
 
-    eventId: NotRequired[EventId | UUID | None]
+    eventId: NotRequired[EventId | None]
     """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     kind: NotRequired[Literal["DELIVERY", "RETURN"]]
     """`DELIVERY` (the default) or `RETURN`."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     qty: Quantity
     """The quantity received."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
-
-
-@final
-class ReceiveTransfer(TypedDict):
-    """Records the receipt of a transfer at its destination."""
-
-    allowExcess: NotRequired[bool]
-    """Whether `qty` may exceed what is in transit. All of it is booked."""
-    ifOpenQty: NotRequired[int | None]
-    """If given, the request is refused unless this many units are in transit."""
-    occurredAt: NotRequired[str | datetime | None]
-    """When the goods arrived, in RFC 3339."""
-    qty: NotRequired[Quantity | None]
-    """The quantity received. Defaults to everything still in transit."""
 
 
 Record: TypeAlias = Movement | OrderEvent
 """A ledger record. Only a movement has a store and an item. `kind` is enough to tell the two types apart."""
-
-
-@final
-class RefundOrder(TypedDict):
-    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
-
-    paymentId: NotRequired[PaymentId | UUID | None]
-    """A payment that is `REFUND_DUE` as a whole."""
-    refundId: NotRequired[RefundId | UUID | None]
-    """A refund for cancelled units."""
 
 
 @final
@@ -2759,18 +2823,6 @@ class Refusals(TypedDict):
     """Refusal counts by error code, highest first."""
     rows: list[RefusedRow]
     """The rows that most often had insufficient stock."""
-
-
-@final
-class Release(TypedDict):
-    """Releases a hold's line. The store and item are in the path."""
-
-    holdId: HoldId | UUID
-    """The hold to release."""
-    qty: NotRequired[Quantity | None]
-    """The quantity to release. If absent, the whole hold is released."""
-    reason: NotRequired[Reason | None]
-    """A free-text reason."""
 
 
 @final
@@ -2800,36 +2852,6 @@ Report = TypedDict(
 
 
 @final
-class RerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
-
-    holdId: NotRequired[HoldId | UUID | None]
-    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
-
-
-@final
-class Reserve(TypedDict):
-    """Creates a single-line hold. The store and item are in the path."""
-
-    acceptUntil: NotRequired[str | datetime | None]
-    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
-    allowPartial: NotRequired[bool]
-    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
-    force: NotRequired[bool]
-    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
-    holdId: NotRequired[HoldId | UUID | None]
-    """The hold id. Generated if absent."""
-    liveOnly: NotRequired[bool]
-    """Whether to take no stock from a store that is silent."""
-    owner: NotRequired[Owner | UUID | None]
-    """The owner that the stock is reserved for."""
-    qty: Quantity
-    """The number of units to reserve."""
-    ttlSeconds: NotRequired[int | None]
-    """The time to live in seconds. If absent, the hold never expires."""
-
-
-@final
 class RowAt(TypedDict):
     """A row as of a past sequence number."""
 
@@ -2849,22 +2871,6 @@ class RowAt(TypedDict):
     """The store that the row belongs to."""
     version: int
     """The row's version as of `atSeq`. It increases with every change."""
-
-
-@final
-class Sale(TypedDict):
-    """Records a sale that has already happened."""
-
-    eventId: NotRequired[EventId | UUID | None]
-    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
-    occurredAt: NotRequired[str | datetime | None]
-    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
-    qty: Quantity
-    """The quantity sold."""
-    reason: NotRequired[Reason | None]
-    """A free-text note, such as why or where the sale happened."""
-    reference: NotRequired[Reference | UUID | None]
-    """An external reference, such as a document number."""
 
 
 @final
@@ -2899,13 +2905,13 @@ class SourcedLineBody(TypedDict):
     Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and
     the `stock` role, and can leave the row oversold.
     """
-    groupId: NotRequired[GroupId | UUID | None]
+    groupId: NotRequired[GroupId | None]
     """The group from which the cluster chooses a store."""
-    itemId: ItemId | UUID
+    itemId: ItemId
     """The item to reserve."""
     qty: Quantity
     """The number of units."""
-    storeId: NotRequired[StoreId | UUID | None]
+    storeId: NotRequired[StoreId | None]
     """The store that supplies the line."""
 
 
@@ -3038,14 +3044,6 @@ class Tally(TypedDict):
 
 
 @final
-class TransferChange(TypedDict):
-    """Changes an open transfer or delivery."""
-
-    expectedAt: str | datetime | None
-    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
-
-
-@final
 class AuditLine3(TypedDict):
     """The error that aborted the audit. No line follows it."""
 
@@ -3060,13 +3058,13 @@ AuditLine: TypeAlias = AuditLine1 | AuditLine2 | AuditLine3
 class BatchCommandReserve(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
@@ -3074,7 +3072,7 @@ class BatchCommandReserve(TypedDict):
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
     op: Literal["reserve"]
-    owner: NotRequired[Owner | UUID | None]
+    owner: NotRequired[Owner | None]
     """The caller's label for the hold's owner, such as a cart id."""
     ttlSeconds: NotRequired[int | None]
     """The time to live in seconds. Without it, the hold never expires."""
@@ -3084,11 +3082,11 @@ class BatchCommandReserve(TypedDict):
 class BatchCommandReplaceHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     lines: list[SourcedLineBody]
     """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
@@ -3103,11 +3101,11 @@ class BatchCommandConfirm(TypedDict):
 
     force: NotRequired[bool]
     """Whether the sale may take blocked units."""
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     op: Literal["confirm"]
     reacquire: NotRequired[bool]
@@ -3118,7 +3116,7 @@ class BatchCommandConfirm(TypedDict):
 class BatchCommandRelease(TypedDict):
     """Releases all or part of a hold."""
 
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[LineBody] | None]
     """The lines to release. If absent, everything still reserved is released."""
@@ -3131,7 +3129,7 @@ class BatchCommandRelease(TypedDict):
 class BatchCommandBlock(TypedDict):
     """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
 
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
@@ -3139,7 +3137,7 @@ class BatchCommandBlock(TypedDict):
     op: Literal["block"]
     reason: Reason
     """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the block, such as a recall notice."""
 
 
@@ -3147,13 +3145,13 @@ class BatchCommandBlock(TypedDict):
 class BatchCommandReleaseBlock(TypedDict):
     """Releases or writes off blocked units."""
 
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
@@ -3161,7 +3159,7 @@ class BatchCommandReleaseBlock(TypedDict):
     op: Literal["releaseBlock"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the change."""
 
 
@@ -3169,13 +3167,13 @@ class BatchCommandReleaseBlock(TypedDict):
 class BatchCommandWriteOff(TypedDict):
     """Releases or writes off blocked units."""
 
-    holdId: HoldId | UUID
+    holdId: HoldId
     idempotencyKey: NotRequired[str | None]
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
@@ -3183,7 +3181,7 @@ class BatchCommandWriteOff(TypedDict):
     op: Literal["writeOff"]
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the change."""
 
 
@@ -3191,15 +3189,15 @@ class BatchCommandWriteOff(TypedDict):
 class BatchCommandPlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    fromHoldId: NotRequired[HoldId | UUID | None]
+    fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
     lines: NotRequired[list[SourcedLineBody] | None]
@@ -3209,22 +3207,19 @@ class BatchCommandPlaceOrder(TypedDict):
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
     op: Literal["placeOrder"]
-    orderId: NotRequired[OrderId | UUID | None]
+    orderId: NotRequired[OrderId | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
-    owner: NotRequired[Owner | UUID | None]
+    owner: NotRequired[Owner | None]
     """The caller's label for the order's owner."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
-    rerouteGroupId: NotRequired[GroupId | UUID | None]
+    rerouteGroupId: NotRequired[GroupId | None]
     """
     Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]
-    """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
-    """
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 
 
 @final
@@ -3234,7 +3229,7 @@ class BatchCommandReplaceOrderLines(TypedDict):
     there is an `editId`.
     """
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3242,19 +3237,19 @@ class BatchCommandReplaceOrderLines(TypedDict):
     """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    editId: NotRequired[EditId | UUID | None]
+    editId: NotRequired[EditId | None]
     """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
     op: Literal["replaceOrderLines"]
-    orderId: OrderId | UUID
+    orderId: OrderId
     reason: NotRequired[Reason | None]
     """Why the order was edited. It requires `editId`."""
 
@@ -3265,7 +3260,7 @@ class BatchCommandCancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
-    chargedBack: NotRequired[list[PaymentId] | list[UUID] | None]
+    chargedBack: NotRequired[list[PaymentId] | None]
     """
     The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
     refunded as usual.
@@ -3273,19 +3268,19 @@ class BatchCommandCancelOrder(TypedDict):
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     op: Literal["cancelOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     refund: NotRequired[bool | None]
     """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
-    refundId: NotRequired[RefundId | UUID | None]
+    refundId: NotRequired[RefundId | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -3295,19 +3290,19 @@ class BatchCommandFulfilOrder(TypedDict):
 
     force: NotRequired[bool]
     """Whether the fulfillment may take blocked units."""
-    fulfillmentId: FulfillmentId | UUID
+    fulfillmentId: FulfillmentId
     """The caller's id for the shipment or pick-up, which makes retries idempotent."""
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
     op: Literal["fulfilOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
 
 
 @final
@@ -3319,15 +3314,15 @@ class BatchCommandReturnOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the units came back, in RFC 3339."""
     op: Literal["returnOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
     reason: NotRequired[Reason | None]
     """A free-text reason, which is also the reason of the block."""
-    returnId: ReturnId | UUID
+    returnId: ReturnId
     """The caller's id for the return, which makes retries idempotent."""
-    toStoreId: NotRequired[StoreId | UUID | None]
+    toStoreId: NotRequired[StoreId | None]
     """The store that receives the units. Without it, each goes back to the store that it left from."""
 
 
@@ -3336,12 +3331,12 @@ class BatchCommandPickOrder(TypedDict):
     """Says how many open units of a committed or paid order are set aside. No balance changes."""
 
     idempotencyKey: NotRequired[str | None]
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
     op: Literal["pickOrder"]
-    orderId: OrderId | UUID
+    orderId: OrderId
 
 
 @final
@@ -3353,7 +3348,7 @@ class BatchCommandPutCatalogItem(TypedDict):
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     idempotencyKey: NotRequired[str | None]
-    itemId: ItemId | UUID
+    itemId: ItemId
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
@@ -3414,14 +3409,14 @@ class CancelOrder(TypedDict):
 
     amountMinor: NotRequired[int | None]
     """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
-    chargedBack: NotRequired[list[PaymentId] | list[UUID] | None]
+    chargedBack: NotRequired[list[PaymentId] | None]
     """
     The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
     refunded as usual.
     """
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
@@ -3431,7 +3426,7 @@ class CancelOrder(TypedDict):
     """A free-text reason."""
     refund: NotRequired[bool | None]
     """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
-    refundId: NotRequired[RefundId | UUID | None]
+    refundId: NotRequired[RefundId | None]
     """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
 
 
@@ -3455,7 +3450,7 @@ class ConfirmHold(TypedDict):
     """Whether the sale may take blocked units."""
     lines: NotRequired[list[LineBody] | None]
     """The lines to confirm. If absent, everything still reserved is confirmed."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
     reacquire: NotRequired[bool]
     """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
@@ -3469,14 +3464,14 @@ class EndBlock(TypedDict):
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
     lines: NotRequired[list[LineBody] | None]
     """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
-    occurredAt: NotRequired[str | datetime | None]
+    occurredAt: NotRequired[str | None]
     """
     When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
     ignores it.
     """
     reason: NotRequired[Reason | None]
     """A free-text reason. Without it, a write-off repeats the reason of the block."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """The business document behind the change."""
 
 
@@ -3521,19 +3516,19 @@ class MovementPage(TypedDict):
 class NewHold(TypedDict):
     """Reserves stock in a new hold. Each line names a store or a group of stores."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowPartial: NotRequired[bool]
     """Whether to reserve as much of each line as is available, instead of all or nothing."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
     lines: list[SourcedLineBody]
     """The lines to reserve."""
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
-    owner: NotRequired[Owner | UUID | None]
+    owner: NotRequired[Owner | None]
     """The caller's label for the hold's owner, such as a cart id."""
     ttlSeconds: NotRequired[int | None]
     """The time to live in seconds. Without it, the hold never expires."""
@@ -3543,7 +3538,7 @@ class NewHold(TypedDict):
 class NewHoldLines(TypedDict):
     """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3623,7 +3618,7 @@ class OrderPage(TypedDict):
 class OrderPicks(TypedDict):
     """Says how many open units of a committed or paid order are set aside. No balance changes."""
 
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
@@ -3645,15 +3640,15 @@ class OrdersAtRisk(TypedDict):
 class PlaceOrder(TypedDict):
     """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
-    fromHoldId: NotRequired[HoldId | UUID | None]
+    fromHoldId: NotRequired[HoldId | None]
     """An open hold that becomes the order's hold without releasing its stock."""
     fulfillment: NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]
     """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The id of the order's new hold. Without it, one is generated."""
     lines: NotRequired[list[SourcedLineBody] | None]
     """The ordered lines."""
@@ -3661,22 +3656,19 @@ class PlaceOrder(TypedDict):
     """Whether to take no stock from a store that is silent."""
     metadata: NotRequired[Metadata | None]
     """The caller's labels, which the order keeps."""
-    orderId: NotRequired[OrderId | UUID | None]
+    orderId: NotRequired[OrderId | None]
     """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
-    owner: NotRequired[Owner | UUID | None]
+    owner: NotRequired[Owner | None]
     """The caller's label for the order's owner."""
-    reference: NotRequired[Reference | UUID | None]
+    reference: NotRequired[Reference | None]
     """An external reference by which the order can be found, such as the shop's order number."""
-    rerouteGroupId: NotRequired[GroupId | UUID | None]
+    rerouteGroupId: NotRequired[GroupId | None]
     """
     Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]
-    """
-    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
-    A cart's deadline is never shortened.
-    """
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
 
 
 @final
@@ -3686,7 +3678,7 @@ class ReplaceOrderLines(TypedDict):
     there is an `editId`.
     """
 
-    acceptUntil: NotRequired[str | datetime | None]
+    acceptUntil: NotRequired[str | None]
     """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
     allowSplit: NotRequired[bool]
     """Whether several stores may share a group line that no single store can supply."""
@@ -3694,11 +3686,11 @@ class ReplaceOrderLines(TypedDict):
     """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
     currency: NotRequired[Currency | None]
     """The currency of the amount."""
-    editId: NotRequired[EditId | UUID | None]
+    editId: NotRequired[EditId | None]
     """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
-    holdId: NotRequired[HoldId | UUID | None]
+    holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
-    ifHoldId: NotRequired[HoldId | UUID | None]
+    ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""

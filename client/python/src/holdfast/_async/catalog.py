@@ -1,6 +1,6 @@
 """The catalog: the names, barcodes and components of items."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Id, route, write
@@ -10,7 +10,7 @@ from holdfast.errors import InvalidRequestError
 
 class AsyncCatalog(AsyncBase):
     async def put_catalog_item(
-        self, item_id: Id, body: types.CatalogEntry, *, idempotency_key: Id | None = None
+        self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
         """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
         call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)

@@ -1,12 +1,12 @@
 """The enrolment of store devices, which exchange a one-time code for an API key."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import AsyncBase
 from holdfast._core.calls import Call, Id, encode, route, write
 
 
 class AsyncDevices(AsyncBase):
-    async def create_enrolment(self, body: types.NewEnrolment) -> types.EnrolmentCode:
+    async def create_enrolment(self, body: inputs.NewEnrolment) -> types.EnrolmentCode:
         """Returns a code that one device can redeem within 15 minutes. It replaces an unredeemed one."""
         # The cluster keeps only the code's hash, so a retry must create a code and not replay the response.
         return await self._send(types.EnrolmentCode, Call("POST", "/enrolments", encode(body), is_write=True))

@@ -2,14 +2,14 @@
 
 from datetime import datetime
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Id, route, row_route, write
 
 
 class AsyncOrders(AsyncBase):
-    async def place_order(self, body: types.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
+    async def place_order(self, body: inputs.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
         """Places an order for `lines`, or for the cart `fromHoldId`.
 
         Without `ttlSeconds` it never expires, unless the cluster sets a default.
@@ -55,7 +55,7 @@ class AsyncOrders(AsyncBase):
         )
 
     async def replace_order_lines(
-        self, order_id: Id, body: types.ReplaceOrderLines, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.ReplaceOrderLines, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Replaces an unpaid order's lines, or moves a paid or committed order's open units to other stores.
 
@@ -74,56 +74,56 @@ class AsyncOrders(AsyncBase):
         return await self._send(types.Order, call)
 
     async def pay_order(
-        self, order_id: Id, body: types.PayOrder, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.PayOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records a payment's result. Check its status in the response: `REFUND_DUE` sold nothing."""
         call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def commit_order(
-        self, order_id: Id, body: types.CommitOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.CommitOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Commits a deferred order without a payment, as for cash on delivery. It no longer expires."""
         call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def reroute_order(
-        self, order_id: Id, body: types.RerouteOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.RerouteOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Moves the lines of an order that allows it off oversold rows, as the order service does."""
         call = write("POST", route("/orders/{}/reroute", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def pick_order(
-        self, order_id: Id, body: types.OrderPicks | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.OrderPicks | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units are set aside, or sets the picked total of each of `lines`."""
         call = write("POST", route("/orders/{}/picks", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def cancel_order(
-        self, order_id: Id, body: types.CancelOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.CancelOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Cancels all open units, or only `lines`. Once paid, a refund is due unless `refund` is False."""
         call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def refund_order(
-        self, order_id: Id, body: types.RefundOrder, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.RefundOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that a due refund has been paid."""
         call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def fulfil_order(
-        self, order_id: Id, body: types.NewFulfillment, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.NewFulfillment, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units of a paid or committed deferred order have left, or only `lines`."""
         call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def return_order(
-        self, order_id: Id, body: types.NewReturn, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.NewReturn, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Takes back units that have left with an order."""
         call = write("POST", route("/orders/{}/returns", order_id), body, idempotency_key)

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Literal, cast
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Call, Id, encode, route, with_query, write
@@ -17,14 +17,14 @@ _POLL_SECONDS = 0.25
 
 class AsyncStocktakes(AsyncBase):
     async def open_stocktake(
-        self, body: types.NewStocktake, *, idempotency_key: Id | None = None
+        self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
         call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
         return await self._send(types.Stocktake, call)
 
     async def add_tallies(
-        self, stocktake_id: Id, tallies: Iterable[types.NewTally], *, idempotency_key: Id | None = None
+        self, stocktake_id: Id, tallies: Iterable[inputs.NewTally], *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Adds 1 to 1,000 tallies, all or none.
 

@@ -1,13 +1,13 @@
 """Heartbeats, and whether stores are silent."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Call, Id, encode, route, write
 
 
 class AsyncStores(AsyncBase):
-    async def heartbeat(self, store_id: Id, body: types.Heartbeat) -> types.StoreStatus:
+    async def heartbeat(self, store_id: Id, body: inputs.Heartbeat) -> types.StoreStatus:
         """Reports how far a store's events are delivered. It then becomes silent unless it reports again."""
         # A repeated heartbeat is harmless, and the cluster would have to store a key for each one.
         call = Call(

@@ -1,6 +1,6 @@
 """Webhook subscriptions and dead letters."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Id, route, write
@@ -11,7 +11,7 @@ _DEAD_LETTER_PAGE_SIZE = 20
 
 class AsyncSubscriptions(AsyncBase):
     async def add_subscription(
-        self, body: types.NewSubscription, *, idempotency_key: Id | None = None
+        self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None
     ) -> types.SubscriptionRef:
         """Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`."""
         call = write("POST", "/subscriptions", body, idempotency_key, {"subscriptionId": "W"})
@@ -46,7 +46,7 @@ class AsyncSubscriptions(AsyncBase):
         return await self._send(types.SubscriptionRef, call)
 
     async def keep_dead_letter(
-        self, body: types.NewDeadLetter, *, idempotency_key: Id | None = None
+        self, body: inputs.NewDeadLetter, *, idempotency_key: Id | None = None
     ) -> types.DeadLetterRef:
         """Stores a message that could not be delivered or applied."""
         call = write("POST", "/dead-letters", body, idempotency_key, {"deadLetterId": "D"})

@@ -2,14 +2,16 @@
 
 from datetime import datetime
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
 from holdfast._core.calls import Id, route, write
 
 
 class AsyncTransfers(AsyncBase):
-    async def transfer(self, body: types.NewTransfer, *, idempotency_key: Id | None = None) -> types.Transfer:
+    async def transfer(
+        self, body: inputs.NewTransfer, *, idempotency_key: Id | None = None
+    ) -> types.Transfer:
         """Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery."""
         call = write("POST", "/transfers", body, idempotency_key, {"transferId": "T"})
         return await self._send(types.Transfer, call)
@@ -50,7 +52,7 @@ class AsyncTransfers(AsyncBase):
         return self._pages(types.Transfer, "/transfers", "transfers", query, page_size, cursor)
 
     async def change_transfer(
-        self, transfer_id: Id, body: types.TransferChange, *, idempotency_key: Id | None = None
+        self, transfer_id: Id, body: inputs.TransferChange, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
         """Changes when an open transfer is expected. None makes it undated, so it cannot be pre-ordered."""
         call = write("PATCH", route("/transfers/{}", transfer_id), body, idempotency_key)
@@ -59,7 +61,7 @@ class AsyncTransfers(AsyncBase):
     async def receive_transfer(
         self,
         transfer_id: Id,
-        body: types.ReceiveTransfer | None = None,
+        body: inputs.ReceiveTransfer | None = None,
         *,
         idempotency_key: Id | None = None,
     ) -> types.Transfer:
@@ -75,7 +77,7 @@ class AsyncTransfers(AsyncBase):
         return await self._send(types.Transfer, call)
 
     async def cancel_transfer(
-        self, transfer_id: Id, body: types.Cancel | None = None, *, idempotency_key: Id | None = None
+        self, transfer_id: Id, body: inputs.Cancel | None = None, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
         """Cancels a transfer of which nothing has been received."""
         call = write("POST", route("/transfers/{}/cancel", transfer_id), body, idempotency_key)

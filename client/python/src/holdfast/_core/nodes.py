@@ -9,11 +9,13 @@ import threading
 import time
 from collections import defaultdict
 from collections.abc import Callable, Sequence
+from copy import copy
 from dataclasses import dataclass, replace
 from typing import Concatenate, ParamSpec, TypeVar
 
 from holdfast._core.attempts import parse_object
 from holdfast._core.settings import address_of
+from holdfast.errors import HoldfastError
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -90,7 +92,7 @@ class Nodes:
         self._topology: Topology | None = None
         self._topology_seen_at = -math.inf
         self._has_connected = False
-        self._tls_mismatch: str | None = None
+        self._tls_mismatch: HoldfastError | None = None
         self.must_forward = False
         """Whether the leader's address is unreachable, so that a redirect to it would be useless."""
         self.has_probed = False
@@ -155,7 +157,7 @@ class Nodes:
             self._preferred = None
 
     @_locked
-    def unreachable(self, node: str, tls_mismatch: str | None = None) -> None:
+    def unreachable(self, node: str, tls_mismatch: HoldfastError | None = None) -> None:
         self.declined(node)
         health = self._health[node]
         health.is_up, health.failed_at = False, time.monotonic()
@@ -163,10 +165,11 @@ class Nodes:
         self._tls_mismatch = tls_mismatch or self._tls_mismatch
 
     @_locked
-    def tls_error(self) -> str | None:
+    def tls_error(self) -> HoldfastError | None:
         """The TLS failure that makes retrying pointless, if every seed has failed and none ever responded."""
         have_failed = all(self._health[seed].failed_at is not None for seed in self._seeds)
-        return self._tls_mismatch if have_failed and not self._has_connected else None
+        # A copy, because each call adds its own key and traceback.
+        return copy(self._tls_mismatch) if have_failed and not self._has_connected else None
 
     @_locked
     def fail_over(self, node: str, term: int, since: float) -> bool:

@@ -1,5 +1,6 @@
 """The wire formats of UUID, datetime and date values."""
 
+from collections.abc import Sequence
 from datetime import UTC, date, datetime
 from uuid import UUID
 
@@ -25,7 +26,7 @@ def to_wire(value: object, name: str = "") -> object:
     if isinstance(value, dict):
         # The keys of metadata are the caller's own.
         return {key: to_wire(it, "" if name == "metadata" else key) for key, it in value.items()}
-    if isinstance(value, list | tuple):
+    if isinstance(value, Sequence) and not isinstance(value, str | bytes | bytearray | memoryview):
         return [to_wire(it) for it in value]
     if isinstance(value, UUID):
         return id_text(value, name)

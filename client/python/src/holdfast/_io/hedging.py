@@ -14,7 +14,8 @@ from holdfast._io.runtime import Limit, Runtime
 
 # The seconds between copies, and their number. With one of three nodes silent, a third of the copies are lost
 # too. Without a sign of that, the cluster may be overloaded, and many copies would make it worse.
-_EAGER = (0.12, 8)
+# Each interval is rounded up to a multiple of CHECK_SECONDS.
+_EAGER = (0.09, 12)
 _CAUTIOUS = (0.45, 2)
 # A larger request is a bulk load, which is slow by itself and expensive to copy.
 _MAX_EAGER_BYTES = 64 << 10

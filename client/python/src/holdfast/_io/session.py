@@ -6,6 +6,7 @@ import os
 import threading
 import time
 import weakref
+from dataclasses import replace
 from typing import Any
 
 from holdfast._core.attempts import (
@@ -25,10 +26,11 @@ from holdfast._core.settings import Settings, credential
 from holdfast._io.hedging import Hedges
 from holdfast._io.runtime import STALL_SECONDS, Event, Limit, Runtime
 from holdfast._io.transport import NETWORK_ERRORS, Exchange, Transport
-from holdfast.errors import ClientClosedError, HoldfastError, TlsError, TokenProviderError
+from holdfast.errors import ClientClosedError, HoldfastError, TlsError, TokenProviderError, refusal
 
 _REFRESH_SECONDS = 1.0
 _HEDGE_POLL_SECONDS = 0.02
+_BACKLOG_RETRY_SECONDS = 0.1
 # A node's own limit is far lower. This one keeps an infinite timeout out of the header.
 _MAX_TIMEOUT_MS = 3_600_000
 _PROBE = Call("GET", "/livez")
@@ -76,6 +78,10 @@ class Session:
                     if is_circling:
                         await self.back_off(retries, Failed(f"{node}: redirected to the leader {leader}"))
                 case Failed() as failure:
+                    is_overloaded = failure.problem and failure.problem["code"] == "overloaded"
+                    if is_overloaded and self.nodes.has_silent_member and self.nodes.is_balancer(node):
+                        # A node that resumes sheds its backlog, while the others have room.
+                        failure = replace(failure, retry_after=_BACKLOG_RETRY_SECONDS)
                     await self.back_off(retries, failure)
 
     async def _token(self, retries: Retries) -> str | None:
@@ -115,7 +121,7 @@ class Session:
         if self.is_closed:
             raise retries.final(ClientClosedError("the client is closed"))
         if mismatch := self.nodes.tls_error():
-            raise retries.final(TlsError(mismatch))
+            raise retries.final(mismatch)
         if retries.seconds_left <= 0:
             raise retries.exhausted()
 
@@ -139,7 +145,7 @@ class Session:
         """Waits for the next attempt, or raises the call's error if there is none."""
         delay = retries.delay_after(failure)
         if mismatch := self.nodes.tls_error():
-            raise retries.final(TlsError(mismatch))
+            raise retries.final(mismatch)
         if delay is None:
             raise retries.exhausted()
         await self.pause(delay)
@@ -149,7 +155,7 @@ class Session:
         await self._closed.wait(seconds)
 
     def record_unreachable(self, node: str, failure: Failed) -> None:
-        self.nodes.unreachable(node, failure.detail if failure.is_tls_mismatch else None)
+        self.nodes.unreachable(node, TlsError(failure.detail) if failure.is_tls_mismatch else None)
 
     async def _attempt(
         self, node: str, call: Call, headers: dict[str, str], timeout: float, is_json: bool, retries: Retries
@@ -239,7 +245,7 @@ class Session:
             body = parse_object(response.content)
             if is_problem(body) and body["code"] == "malformed":
                 # A TLS port responds like this to plain HTTP.
-                self.nodes.unreachable(node, f"{node}: {body.get('detail')}")
+                self.nodes.unreachable(node, refusal(body, response.status_code))
             elif response.is_server_error or not (response.is_success or node in self.settings.seeds):
                 self.nodes.unreachable(node)
             else:

@@ -1,7 +1,7 @@
 # Generated from holdfast/_async/catalog.py. Do not edit: run scripts/sdk-python generate.
 """The catalog: the names, barcodes and components of items."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Id, route, write
 from holdfast._core.catalog import CodeMatch
 from holdfast._sync.base import PAGE_SIZE, Base
@@ -11,7 +11,7 @@ from holdfast.errors import InvalidRequestError
 
 class Catalog(Base):
     def put_catalog_item(
-        self, item_id: Id, body: types.CatalogEntry, *, idempotency_key: Id | None = None
+        self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
     ) -> types.CatalogItem:
         """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
         call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)

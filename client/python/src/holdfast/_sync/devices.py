@@ -1,13 +1,13 @@
 # Generated from holdfast/_async/devices.py. Do not edit: run scripts/sdk-python generate.
 """The enrolment of store devices, which exchange a one-time code for an API key."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Call, Id, encode, route, write
 from holdfast._sync.base import Base
 
 
 class Devices(Base):
-    def create_enrolment(self, body: types.NewEnrolment) -> types.EnrolmentCode:
+    def create_enrolment(self, body: inputs.NewEnrolment) -> types.EnrolmentCode:
         """Returns a code that one device can redeem within 15 minutes. It replaces an unredeemed one."""
         # The cluster keeps only the code's hash, so a retry must create a code and not replay the response.
         return self._send(types.EnrolmentCode, Call("POST", "/enrolments", encode(body), is_write=True))

@@ -5,7 +5,7 @@ import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Id, route, row_route, write
 from holdfast._core.values import id_text
 from holdfast._sync.base import PAGE_SIZE, Base
@@ -20,13 +20,13 @@ _NOTHING_TO_RELEASE = (*_SOLD_OR_ORDERED, "hold_released", "hold_expired", "unkn
 
 
 class Holds(Base):
-    def hold(self, body: types.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
+    def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
         """Reserves all lines or none. Without `ttlSeconds` the hold never expires."""
         call = write("POST", "/holds", body, idempotency_key, {"holdId": "H"})
         return self._send(types.Hold, call)
 
     @contextmanager
-    def holding(self, body: types.NewHold) -> Iterator[types.Hold]:
+    def holding(self, body: inputs.NewHold) -> Iterator[types.Hold]:
         """Holds stock for a block of code: confirms the hold if the block succeeds, and releases it if not.
 
         A hold that the block has confirmed or handed to an order is left as it is. The block's own
@@ -78,7 +78,7 @@ class Holds(Base):
                 _logger.warning("the hold %s could not be released: %s", hold_id, error)
 
     def reserve(
-        self, store_id: Id, item_id: Id, body: types.Reserve, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Reserve, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Creates a hold with one line."""
         call = write("POST", row_route(store_id, item_id, "/reserve"), body, idempotency_key, {"holdId": "H"})
@@ -104,28 +104,28 @@ class Holds(Base):
         return self._pages(types.Hold, "/holds", "holds", query, page_size, cursor)
 
     def confirm(
-        self, hold_id: Id, body: types.ConfirmHold | None = None, *, idempotency_key: Id | None = None
+        self, hold_id: Id, body: inputs.ConfirmHold | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Sells the whole hold, or only `lines`."""
         call = write("POST", route("/holds/{}/confirm", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def release(
-        self, hold_id: Id, body: types.ReleaseHold | None = None, *, idempotency_key: Id | None = None
+        self, hold_id: Id, body: inputs.ReleaseHold | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Puts the whole hold back on sale, or only `lines`."""
         call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def confirm_line(
-        self, store_id: Id, item_id: Id, body: types.Confirm, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Confirm, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Sells `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/confirm"), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def release_line(
-        self, store_id: Id, item_id: Id, body: types.Release, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Release, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Releases `qty` units of a hold's line on this row, or the whole hold."""
         call = write("POST", row_route(store_id, item_id, "/release"), body, idempotency_key)
@@ -137,26 +137,26 @@ class Holds(Base):
         return self._send(types.Hold, call)
 
     def replace_hold_lines(
-        self, hold_id: Id, body: types.NewHoldLines, *, idempotency_key: Id | None = None
+        self, hold_id: Id, body: inputs.NewHoldLines, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Replaces a cart's lines, all or nothing. The hold keeps its id and deadline, even with no lines."""
         call = write("PUT", route("/holds/{}/lines", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
-    def block(self, body: types.NewBlock, *, idempotency_key: Id | None = None) -> types.Hold:
+    def block(self, body: inputs.NewBlock, *, idempotency_key: Id | None = None) -> types.Hold:
         """Takes units off sale until they are released or written off."""
         call = write("POST", "/blocks", body, idempotency_key, {"holdId": "H"})
         return self._send(types.Hold, call)
 
     def release_block(
-        self, hold_id: Id, body: types.EndBlock | None = None, *, idempotency_key: Id | None = None
+        self, hold_id: Id, body: inputs.EndBlock | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Puts a block's units back on sale, or only `lines`."""
         call = write("POST", route("/blocks/{}/release", hold_id), body, idempotency_key)
         return self._send(types.Hold, call)
 
     def write_off(
-        self, hold_id: Id, body: types.EndBlock | None = None, *, idempotency_key: Id | None = None
+        self, hold_id: Id, body: inputs.EndBlock | None = None, *, idempotency_key: Id | None = None
     ) -> types.Hold:
         """Removes a block's units from the on-hand quantity, or only `lines`."""
         call = write("POST", route("/blocks/{}/write-off", hold_id), body, idempotency_key)

@@ -3,14 +3,14 @@
 
 from datetime import datetime
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Id, route, row_route, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
 
 
 class Orders(Base):
-    def place_order(self, body: types.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
+    def place_order(self, body: inputs.PlaceOrder, *, idempotency_key: Id | None = None) -> types.Order:
         """Places an order for `lines`, or for the cart `fromHoldId`.
 
         Without `ttlSeconds` it never expires, unless the cluster sets a default.
@@ -56,7 +56,7 @@ class Orders(Base):
         )
 
     def replace_order_lines(
-        self, order_id: Id, body: types.ReplaceOrderLines, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.ReplaceOrderLines, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Replaces an unpaid order's lines, or moves a paid or committed order's open units to other stores.
 
@@ -75,56 +75,56 @@ class Orders(Base):
         return self._send(types.Order, call)
 
     def pay_order(
-        self, order_id: Id, body: types.PayOrder, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.PayOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records a payment's result. Check its status in the response: `REFUND_DUE` sold nothing."""
         call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def commit_order(
-        self, order_id: Id, body: types.CommitOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.CommitOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Commits a deferred order without a payment, as for cash on delivery. It no longer expires."""
         call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def reroute_order(
-        self, order_id: Id, body: types.RerouteOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.RerouteOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Moves the lines of an order that allows it off oversold rows, as the order service does."""
         call = write("POST", route("/orders/{}/reroute", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def pick_order(
-        self, order_id: Id, body: types.OrderPicks | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.OrderPicks | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units are set aside, or sets the picked total of each of `lines`."""
         call = write("POST", route("/orders/{}/picks", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def cancel_order(
-        self, order_id: Id, body: types.CancelOrder | None = None, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.CancelOrder | None = None, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Cancels all open units, or only `lines`. Once paid, a refund is due unless `refund` is False."""
         call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def refund_order(
-        self, order_id: Id, body: types.RefundOrder, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.RefundOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that a due refund has been paid."""
         call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def fulfil_order(
-        self, order_id: Id, body: types.NewFulfillment, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.NewFulfillment, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Records that all open units of a paid or committed deferred order have left, or only `lines`."""
         call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
         return self._send(types.Order, call)
 
     def return_order(
-        self, order_id: Id, body: types.NewReturn, *, idempotency_key: Id | None = None
+        self, order_id: Id, body: inputs.NewReturn, *, idempotency_key: Id | None = None
     ) -> types.Order:
         """Takes back units that have left with an order."""
         call = write("POST", route("/orders/{}/returns", order_id), body, idempotency_key)

@@ -3,7 +3,7 @@
 
 from collections.abc import Iterable
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Call, Id, as_list, encode, route, row_route, with_query, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
@@ -13,7 +13,7 @@ _GROUP_PAGE_SIZE = 100
 
 
 class Stock(Base):
-    def create_sku(self, body: types.NewSku, *, idempotency_key: Id | None = None) -> types.Row:
+    def create_sku(self, body: inputs.NewSku, *, idempotency_key: Id | None = None) -> types.Row:
         """Creates the row of one item in one store."""
         call = write("POST", "/admin/newSKU", body, idempotency_key)
         return self._send(types.Row, call)
@@ -55,28 +55,28 @@ class Stock(Base):
         return self._pages(types.Row, "/oversold", "rows", {}, page_size, cursor)
 
     def adjust(
-        self, store_id: Id, item_id: Id, body: types.Adjust, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Adjust, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Adds `delta` to the available quantity."""
         call = write("POST", row_route(store_id, item_id, "/adjust"), body, idempotency_key)
         return self._send(types.Row, call)
 
     def count(
-        self, store_id: Id, item_id: Id, body: types.Count, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Count, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Records a physical stock count."""
         call = write("POST", row_route(store_id, item_id, "/count"), body, idempotency_key)
         return self._send(types.Row, call)
 
     def sale(
-        self, store_id: Id, item_id: Id, body: types.Sale, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Sale, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Records a sale that has already happened. It is never refused for lack of stock."""
         call = write("POST", row_route(store_id, item_id, "/sale"), body, idempotency_key)
         return self._send(types.Row, call)
 
     def receive(
-        self, store_id: Id, item_id: Id, body: types.Receive, *, idempotency_key: Id | None = None
+        self, store_id: Id, item_id: Id, body: inputs.Receive, *, idempotency_key: Id | None = None
     ) -> types.Row:
         """Records goods that have arrived."""
         call = write("POST", row_route(store_id, item_id, "/receive"), body, idempotency_key)
@@ -104,7 +104,7 @@ class Stock(Base):
         call = write("DELETE", row_route(store_id, item_id), None, idempotency_key)
         return self._send(types.Row, call)
 
-    def availability(self, query: types.AvailabilityQuery) -> types.Availability:
+    def availability(self, query: inputs.AvailabilityQuery) -> types.Availability:
         """Reads many items in many stores, all at one sequence number."""
         target = with_query("/availability", {"consistency": self._options.consistency})
         return self._send(types.Availability, Call("POST", target, encode(query)))
@@ -133,7 +133,7 @@ class Stock(Base):
 
     def batch(
         self,
-        commands: Iterable[types.BatchCommand],
+        commands: Iterable[inputs.BatchCommand],
         *,
         atomic: bool = False,
         idempotency_key: Id | None = None,

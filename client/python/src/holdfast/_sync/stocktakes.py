@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, Literal, cast
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Call, Id, encode, route, with_query, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
@@ -18,14 +18,14 @@ _POLL_SECONDS = 0.25
 
 class Stocktakes(Base):
     def open_stocktake(
-        self, body: types.NewStocktake, *, idempotency_key: Id | None = None
+        self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
         call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
         return self._send(types.Stocktake, call)
 
     def add_tallies(
-        self, stocktake_id: Id, tallies: Iterable[types.NewTally], *, idempotency_key: Id | None = None
+        self, stocktake_id: Id, tallies: Iterable[inputs.NewTally], *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
         """Adds 1 to 1,000 tallies, all or none.
 

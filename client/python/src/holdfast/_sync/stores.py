@@ -1,14 +1,14 @@
 # Generated from holdfast/_async/stores.py. Do not edit: run scripts/sdk-python generate.
 """Heartbeats, and whether stores are silent."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Call, Id, encode, route, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
 
 
 class Stores(Base):
-    def heartbeat(self, store_id: Id, body: types.Heartbeat) -> types.StoreStatus:
+    def heartbeat(self, store_id: Id, body: inputs.Heartbeat) -> types.StoreStatus:
         """Reports how far a store's events are delivered. It then becomes silent unless it reports again."""
         # A repeated heartbeat is harmless, and the cluster would have to store a key for each one.
         call = Call(

@@ -1,7 +1,7 @@
 # Generated from holdfast/_async/subscriptions.py. Do not edit: run scripts/sdk-python generate.
 """Webhook subscriptions and dead letters."""
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Id, route, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
@@ -12,7 +12,7 @@ _DEAD_LETTER_PAGE_SIZE = 20
 
 class Subscriptions(Base):
     def add_subscription(
-        self, body: types.NewSubscription, *, idempotency_key: Id | None = None
+        self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None
     ) -> types.SubscriptionRef:
         """Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`."""
         call = write("POST", "/subscriptions", body, idempotency_key, {"subscriptionId": "W"})
@@ -45,7 +45,7 @@ class Subscriptions(Base):
         return self._send(types.SubscriptionRef, call)
 
     def keep_dead_letter(
-        self, body: types.NewDeadLetter, *, idempotency_key: Id | None = None
+        self, body: inputs.NewDeadLetter, *, idempotency_key: Id | None = None
     ) -> types.DeadLetterRef:
         """Stores a message that could not be delivered or applied."""
         call = write("POST", "/dead-letters", body, idempotency_key, {"deadLetterId": "D"})

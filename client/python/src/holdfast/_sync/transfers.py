@@ -3,14 +3,14 @@
 
 from datetime import datetime
 
-from holdfast import types
+from holdfast import inputs, types
 from holdfast._core.calls import Id, route, write
 from holdfast._sync.base import PAGE_SIZE, Base
 from holdfast._sync.pages import Pages
 
 
 class Transfers(Base):
-    def transfer(self, body: types.NewTransfer, *, idempotency_key: Id | None = None) -> types.Transfer:
+    def transfer(self, body: inputs.NewTransfer, *, idempotency_key: Id | None = None) -> types.Transfer:
         """Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery."""
         call = write("POST", "/transfers", body, idempotency_key, {"transferId": "T"})
         return self._send(types.Transfer, call)
@@ -51,7 +51,7 @@ class Transfers(Base):
         return self._pages(types.Transfer, "/transfers", "transfers", query, page_size, cursor)
 
     def change_transfer(
-        self, transfer_id: Id, body: types.TransferChange, *, idempotency_key: Id | None = None
+        self, transfer_id: Id, body: inputs.TransferChange, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
         """Changes when an open transfer is expected. None makes it undated, so it cannot be pre-ordered."""
         call = write("PATCH", route("/transfers/{}", transfer_id), body, idempotency_key)
@@ -60,7 +60,7 @@ class Transfers(Base):
     def receive_transfer(
         self,
         transfer_id: Id,
-        body: types.ReceiveTransfer | None = None,
+        body: inputs.ReceiveTransfer | None = None,
         *,
         idempotency_key: Id | None = None,
     ) -> types.Transfer:
@@ -76,7 +76,7 @@ class Transfers(Base):
         return self._send(types.Transfer, call)
 
     def cancel_transfer(
-        self, transfer_id: Id, body: types.Cancel | None = None, *, idempotency_key: Id | None = None
+        self, transfer_id: Id, body: inputs.Cancel | None = None, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
         """Cancels a transfer of which nothing has been received."""
         call = write("POST", route("/transfers/{}/cancel", transfer_id), body, idempotency_key)

@@ -59,6 +59,14 @@ record Failure(String detail, boolean mayHaveApplied, Problem problem, int statu
         isUnknown || status == 429 ? null : new ProtocolException(detail, status));
   }
 
+  boolean isOverload() {
+    return problem != null && problem.code().equals("overloaded");
+  }
+
+  Failure withRetryAfterMs(long delayMs) {
+    return new Failure(detail, mayHaveApplied, problem, status, Duration.ofMillis(delayMs), rejection);
+  }
+
   long minDelayMs() {
     boolean isNodeLocal = problem != null && NODE_LOCAL_CODES.contains(problem.code());
     return retryAfter == null || isNodeLocal ? 0 : Math.min(retryAfter.toMillis(), MAX_RETRY_AFTER_MS);

@@ -168,7 +168,9 @@ final class Invocation {
       } else {
         nodes.declined(attempt.node);
       }
-      backOff(failure);
+      // A node that resumes sheds its backlog, while the others have room.
+      boolean isBacklog = failure.isOverload() && nodes.mayBeBalancer(attempt.node) && nodes.isDegraded(attempt.node);
+      backOff(isBacklog ? failure.withRetryAfterMs(CHECK_INTERVAL_MS) : failure);
     }
   }
 

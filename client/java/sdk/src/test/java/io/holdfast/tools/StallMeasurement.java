@@ -48,14 +48,12 @@ public final class StallMeasurement {
     try {
       sleep(PAUSE_MS / 2);
       longestMs.set(0);
-      Programs.whileLeaderIsPaused(client, () -> {
-        sleep(PAUSE_MS);
-        isDone.set(true);
-        callers.forEach(CompletableFuture::join);
-      });
+      Programs.whileLeaderIsPaused(client, () -> sleep(PAUSE_MS));
+      sleep(1000);
     } finally {
       isDone.set(true);
     }
+    callers.forEach(CompletableFuture::join);
     System.out.println(store + ": longest call " + longestMs + " ms, " + writes + " writes, " + client.row(store, "A").onHand()
         + " applied");
   }

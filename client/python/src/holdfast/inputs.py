@@ -1,0 +1,1463 @@
+# Generated from the OpenAPI document of holdfast-node. Do not edit: run scripts/sdk-python generate.
+"""Request bodies whose ids may be `UUID` values and whose times may be `datetime` values.
+
+Each type also accepts its namesake in `holdfast.types`, whose fields are mutable and hold strings.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import datetime
+from typing import Literal, NotRequired, TypeAlias
+from uuid import UUID
+
+from typing_extensions import ReadOnly, TypedDict
+
+from holdfast.types import (
+    Actor,
+    BatchCommandReverse,
+    Code,
+    Currency,
+    DeadLetterId,
+    Description,
+    EditId,
+    EventId,
+    FulfillmentId,
+    GroupId,
+    HoldId,
+    ItemCode,
+    ItemId,
+    ItemName,
+    Metadata,
+    OrderId,
+    Owner,
+    PaymentId,
+    Place,
+    Quantity,
+    Reason,
+    Reference,
+    RefundId,
+    ReturnId,
+    Role,
+    Secret,
+    SignalBasis,
+    StocktakeId,
+    StoreId,
+    SubscriptionId,
+    TallyId,
+    TransferId,
+    WebhookUrl,
+)
+
+
+class Adjust(TypedDict):
+    """Adjusts a row's available stock."""
+
+    delta: ReadOnly[int]
+    """The number of units to add, or to remove if negative. It must not be 0."""
+    expectedVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless the row is at this version."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
+    reason: ReadOnly[Reason]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+
+
+class AvailabilityQuery(TypedDict):
+    """
+    Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of `storeIds` and
+    `groupId` is required. A repeated id counts once, and a kit once for each component.
+    """
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, `sellable` and `total` include the incoming units that are due between now and this time, in RFC 3339."""
+    groupId: ReadOnly[NotRequired[GroupId | UUID | None]]
+    """A group whose stores are read."""
+    itemIds: ReadOnly[list[ItemId] | list[UUID]]
+    """The items."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether nothing is sellable in a store that is silent."""
+    storeIds: ReadOnly[NotRequired[list[StoreId] | list[UUID] | None]]
+    """The stores."""
+
+
+class BatchCommandExtend(TypedDict):
+    """Extends a hold's deadline."""
+
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["extend"]]
+    ttlSeconds: ReadOnly[int]
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+class BatchCommandCreateSku(TypedDict):
+    """Creates a stock row."""
+
+    available: ReadOnly[int]
+    """The opening quantity on hand, 0 or more."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    """The item that the new row counts."""
+    op: ReadOnly[Literal["createSku"]]
+    storeId: ReadOnly[StoreId | UUID]
+    """The store in which to create the row."""
+
+
+class BatchCommandAdjust(TypedDict):
+    """Adjusts a row's available stock."""
+
+    delta: ReadOnly[int]
+    """The number of units to add, or to remove if negative. It must not be 0."""
+    expectedVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless the row is at this version."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero."""
+    op: ReadOnly[Literal["adjust"]]
+    reason: ReadOnly[Reason]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandCount(TypedDict):
+    """Records a physical stock count."""
+
+    asOfSeq: ReadOnly[NotRequired[int | None]]
+    """
+    The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
+    treated as happening after the count.
+    """
+    counted: ReadOnly[int]
+    """The quantity that was counted."""
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: ReadOnly[Literal["count"]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandSale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: ReadOnly[Literal["sale"]]
+    qty: ReadOnly[Quantity]
+    """The quantity sold."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text note, such as why or where the sale happened."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandReceive(TypedDict):
+    """Records a receipt of goods."""
+
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    op: ReadOnly[Literal["receive"]]
+    qty: ReadOnly[Quantity]
+    """The quantity received."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandPolicy(TypedDict):
+    """Changes a row's policy. An absent member stays unchanged."""
+
+    backorderLimit: ReadOnly[NotRequired[int | None]]
+    """The number of units that may be sold before they are in stock."""
+    expectedVersion: ReadOnly[NotRequired[int | None]]
+    """If set, the request is refused unless the row has this version."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    lowStockAt: ReadOnly[NotRequired[int | None]]
+    """The sellable quantity at or below which the row is low on stock. Null removes the level."""
+    op: ReadOnly[Literal["policy"]]
+    plannedSafetyStock: ReadOnly[NotRequired[int | None]]
+    """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
+    safetyStock: ReadOnly[NotRequired[int | None]]
+    """The number of units that holds may not reserve."""
+    signalBasis: ReadOnly[NotRequired[SignalBasis | None]]
+    """What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandRetire(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    op: ReadOnly[Literal["retire"]]
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandReactivate(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    op: ReadOnly[Literal["reactivate"]]
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandRemove(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    op: ReadOnly[Literal["remove"]]
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandSetGroup(TypedDict):
+    """Creates or replaces a group."""
+
+    groupId: ReadOnly[GroupId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["setGroup"]]
+    storeIds: ReadOnly[list[StoreId] | list[UUID]]
+    """The stores in order of preference. A repeated store keeps its first position."""
+
+
+class BatchCommandDeleteGroup(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    groupId: ReadOnly[GroupId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["deleteGroup"]]
+
+
+class BatchCommandPayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["payOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
+    """`SUCCEEDED` or `FAILED`."""
+    partial: ReadOnly[NotRequired[bool]]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment provider's id for the payment."""
+    reacquire: ReadOnly[NotRequired[bool | None]]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+class BatchCommandRefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["refundOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """A refund for cancelled units."""
+
+
+class BatchCommandExtendOrder(TypedDict):
+    """Extends a hold's deadline."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["extendOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    ttlSeconds: ReadOnly[int]
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+class BatchCommandCommitOrder(TypedDict):
+    """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    op: ReadOnly[Literal["commitOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+
+
+class BatchCommandRerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["rerouteOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+
+
+class BatchCommandTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: ReadOnly[NotRequired[bool]]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
+    fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The source store, whose stock the transfer takes."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    """The item to send."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
+    op: ReadOnly[Literal["transfer"]]
+    qty: ReadOnly[Quantity]
+    """The number of units."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the transfer, such as a purchase order."""
+    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The name of the supplier of a delivery."""
+    toStoreId: ReadOnly[StoreId | UUID]
+    """The destination store."""
+    transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: ReadOnly[NotRequired[bool]]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339."""
+    op: ReadOnly[Literal["receiveTransfer"]]
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The quantity received. Defaults to everything still in transit."""
+    transferId: ReadOnly[TransferId | UUID]
+
+
+class BatchCommandChangeTransfer(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: ReadOnly[str | datetime | None]
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["changeTransfer"]]
+    transferId: ReadOnly[TransferId | UUID]
+
+
+class BatchCommandCloseTransfer(TypedDict):
+    """Closes a transfer whose remaining units will not arrive."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are in transit."""
+    op: ReadOnly[Literal["closeTransfer"]]
+    reason: ReadOnly[Reason]
+    """The reason for the shortfall."""
+    transferId: ReadOnly[TransferId | UUID]
+
+
+class BatchCommandCancelTransfer(TypedDict):
+    """Cancels a transfer."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods were back in the source store, in RFC 3339."""
+    op: ReadOnly[Literal["cancelTransfer"]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    transferId: ReadOnly[TransferId | UUID]
+
+
+class BatchCommandSubscribe(TypedDict):
+    """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
+
+    description: ReadOnly[NotRequired[Description | None]]
+    """A human-readable description."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["subscribe"]]
+    secret: ReadOnly[Secret]
+    """The secret with which webhook messages are signed."""
+    signals: ReadOnly[
+        NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    ]
+    """If not empty, only movements with one of these signals are sent."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store whose movements are sent."""
+    subscriptionId: ReadOnly[NotRequired[SubscriptionId | UUID | None]]
+    """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
+    url: ReadOnly[WebhookUrl]
+    """The URL that webhook messages are posted to."""
+
+
+class BatchCommandUnsubscribe(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["unsubscribe"]]
+    subscriptionId: ReadOnly[SubscriptionId | UUID]
+
+
+class BatchCommandDeadLetter(TypedDict):
+    """Stores an undeliverable message as a dead letter."""
+
+    bodyBase64: ReadOnly[str]
+    """The message as base64. It may contain arbitrary bytes."""
+    deadLetterId: ReadOnly[NotRequired[DeadLetterId | UUID | None]]
+    """The dead letter id. Generated if absent."""
+    direction: ReadOnly[Literal["TO_STORE", "FROM_STORE"]]
+    """`TO_STORE` or `FROM_STORE`."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["deadLetter"]]
+    reason: ReadOnly[Reason]
+    """Why the message could not be delivered."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store that the message was addressed to or came from."""
+
+
+class BatchCommandRequeueDeadLetter(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    deadLetterId: ReadOnly[DeadLetterId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["requeueDeadLetter"]]
+
+
+class BatchCommandRemoveDeadLetter(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    deadLetterId: ReadOnly[DeadLetterId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["removeDeadLetter"]]
+
+
+class BatchCommandDeleteCatalogItem(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    op: ReadOnly[Literal["deleteCatalogItem"]]
+
+
+class BatchCommandHeartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: ReadOnly[NotRequired[int]]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    completeThrough: ReadOnly[str | datetime]
+    """That time, in RFC 3339. A time in the future counts as now."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["heartbeat"]]
+    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class BatchCommandStopMonitoring(TypedDict):
+    """The empty body of a request without parameters, such as retiring a row."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["stopMonitoring"]]
+    storeId: ReadOnly[StoreId | UUID]
+
+
+class Cancel(TypedDict):
+    """Cancels a transfer."""
+
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods were back in the source store, in RFC 3339."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+
+
+class CommitOrder(TypedDict):
+    """Commits a deferred order without a payment, as for cash on delivery or an invoice."""
+
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+
+
+class Component(TypedDict):
+    """A part of a kit."""
+
+    itemId: ReadOnly[ItemId | UUID]
+    """The item that is stocked."""
+    qty: ReadOnly[Quantity]
+    """Its number of units in one kit."""
+
+
+class Confirm(TypedDict):
+    """Confirms a hold's line as sold. The store and item are in the path."""
+
+    force: ReadOnly[NotRequired[bool]]
+    """Whether the sale may take blocked units."""
+    holdId: ReadOnly[HoldId | UUID]
+    """The hold to confirm."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The quantity to confirm. If absent, the whole hold is confirmed."""
+    reacquire: ReadOnly[NotRequired[bool]]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class Count(TypedDict):
+    """Records a physical stock count."""
+
+    asOfSeq: ReadOnly[NotRequired[int | None]]
+    """
+    The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
+    treated as happening after the count.
+    """
+    counted: ReadOnly[int]
+    """The quantity that was counted."""
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+
+
+class GroupStores(TypedDict):
+    """Creates or replaces a group."""
+
+    storeIds: ReadOnly[list[StoreId] | list[UUID]]
+    """The stores in order of preference. A repeated store keeps its first position."""
+
+
+class Heartbeat(TypedDict):
+    """Says that a store has delivered all of its events up to some time."""
+
+    agentId: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An id of the sending process, by which the cluster notices two agents for one store."""
+    backlog: ReadOnly[NotRequired[int]]
+    """The number of events that the store has yet to deliver. A silent store is live again only when it is 0. Defaults to `0`."""
+    completeThrough: ReadOnly[str | datetime]
+    """That time, in RFC 3339. A time in the future counts as now."""
+    silentAfterSeconds: ReadOnly[NotRequired[int | None]]
+    """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+
+
+class LineBody(TypedDict):
+    """A quantity of one item in one store."""
+
+    itemId: ReadOnly[ItemId | UUID]
+    """The item that this line refers to."""
+    qty: ReadOnly[Quantity]
+    """The number of units of the item."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store whose stock this line refers to."""
+
+
+class NewApiKey(TypedDict):
+    """Creates an API key."""
+
+    name: ReadOnly[Actor]
+    """The key's name, which is recorded as the actor of every command sent with it."""
+    roles: ReadOnly[list[Role]]
+    """At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access."""
+    secretHash: ReadOnly[NotRequired[str | None]]
+    """
+    The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
+    the node generates a secret and returns it once.
+    """
+    stores: ReadOnly[NotRequired[list[StoreId] | list[UUID] | None]]
+    """The stores that the key is restricted to. If absent, it has access to all stores."""
+
+
+class NewBlock(TypedDict):
+    """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
+
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
+    lines: ReadOnly[Sequence[LineBody]]
+    """The units to block."""
+    reason: ReadOnly[Reason]
+    """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the block, such as a recall notice."""
+
+
+class NewDeadLetter(TypedDict):
+    """Stores an undeliverable message as a dead letter."""
+
+    bodyBase64: ReadOnly[str]
+    """The message as base64. It may contain arbitrary bytes."""
+    deadLetterId: ReadOnly[NotRequired[DeadLetterId | UUID | None]]
+    """The dead letter id. Generated if absent."""
+    direction: ReadOnly[Literal["TO_STORE", "FROM_STORE"]]
+    """`TO_STORE` or `FROM_STORE`."""
+    reason: ReadOnly[Reason]
+    """Why the message could not be delivered."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store that the message was addressed to or came from."""
+
+
+class NewEnrolment(TypedDict):
+    """Creates a code with which one device gets an API key that has the `stock` role in one store."""
+
+    name: ReadOnly[Actor]
+    """The name of the device's key, which is recorded as the actor of its commands."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The device's store."""
+
+
+class NewFeedTicket(TypedDict):
+    """Requests a feed ticket."""
+
+    stores: ReadOnly[NotRequired[list[StoreId] | list[UUID] | None]]
+    """Restricts the ticket to these of the caller's stores. If absent, the ticket has the caller's scope."""
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """How long the ticket can open streams, in seconds. Defaults to 300."""
+
+
+class NewFulfillment(TypedDict):
+    """Records that units of a paid order have left their stores."""
+
+    force: ReadOnly[NotRequired[bool]]
+    """Whether the fulfillment may take blocked units."""
+    fulfillmentId: ReadOnly[FulfillmentId | UUID]
+    """The caller's id for the shipment or pick-up, which makes retries idempotent."""
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units that left. Without it, all open units."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+
+
+class NewReturn(TypedDict):
+    """Takes back units that have left with an order."""
+
+    blocked: ReadOnly[NotRequired[bool]]
+    """Whether the units are not sellable. They then arrive in a new block."""
+    lines: ReadOnly[Sequence[LineBody]]
+    """The returned units, each under the store that it left from."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units came back, in RFC 3339."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason, which is also the reason of the block."""
+    returnId: ReadOnly[ReturnId | UUID]
+    """The caller's id for the return, which makes retries idempotent."""
+    toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The store that receives the units. Without it, each goes back to the store that it left from."""
+
+
+class NewSku(TypedDict):
+    """Creates a stock row."""
+
+    available: ReadOnly[int]
+    """The opening quantity on hand, 0 or more."""
+    itemId: ReadOnly[ItemId | UUID]
+    """The item that the new row counts."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store in which to create the row."""
+
+
+class NewStocktake(TypedDict):
+    """Opens a stocktake. Without `itemIds` or `prefix` it covers the whole store."""
+
+    itemIds: ReadOnly[NotRequired[list[ItemId] | list[UUID] | None]]
+    """Covers only these items."""
+    prefix: ReadOnly[NotRequired[str | None]]
+    """Covers only the items whose id starts with this text."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """A label, such as the aisle."""
+    stocktakeId: ReadOnly[NotRequired[StocktakeId | UUID | None]]
+    """The stocktake's id, which makes retries idempotent. Without it, the cluster generates one."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store that is counted."""
+
+
+class NewSubscription(TypedDict):
+    """Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret."""
+
+    description: ReadOnly[NotRequired[Description | None]]
+    """A human-readable description."""
+    secret: ReadOnly[Secret]
+    """The secret with which webhook messages are signed."""
+    signals: ReadOnly[
+        NotRequired[list[Literal["LOW_STOCK", "OUT_OF_STOCK", "BACK_IN_STOCK", "LOW_STOCK_CLEARED"]]]
+    ]
+    """If not empty, only movements with one of these signals are sent."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store whose movements are sent."""
+    subscriptionId: ReadOnly[NotRequired[SubscriptionId | UUID | None]]
+    """The caller's id for the subscription, which makes retries idempotent. Without it, one is generated."""
+    url: ReadOnly[WebhookUrl]
+    """The URL that webhook messages are posted to."""
+
+
+class NewTally(TypedDict):
+    """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
+
+    code: ReadOnly[NotRequired[Code | None]]
+    """A barcode of the item."""
+    itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
+    """The item."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When they were counted, in RFC 3339. Without it, a new tally occurs on arrival and a correction keeps its time."""
+    place: ReadOnly[NotRequired[Place | None]]
+    """Where they were found. The item's count occurs at its last tally in `SALES_FLOOR`, or else at its last tally."""
+    qty: ReadOnly[int]
+    """How many were found. With the code of a case, it is the number of cases."""
+    revision: ReadOnly[NotRequired[int]]
+    """Raise it with each correction. A lower revision than the stored one is ignored, so a delayed retry cannot undo a correction. Defaults to `0`."""
+    tallyId: ReadOnly[TallyId | UUID]
+    """The caller's id. Sending a known id again corrects that tally."""
+    withdrawn: ReadOnly[NotRequired[bool]]
+    """Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty."""
+
+
+class NewTransfer(TypedDict):
+    """
+    Ships goods between two stores, or announces a supplier's delivery. A delivery has no `fromStoreId`, and needs an
+    `expectedAt` or a `supplier`.
+    """
+
+    atOnce: ReadOnly[NotRequired[bool]]
+    """Whether the goods of a transfer between stores arrive in the same step."""
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods are expected, in RFC 3339. Passing this time never makes stock arrive."""
+    fromBlockId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """A block whose units are shipped. They are not incoming, and arrive in a new block."""
+    fromStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The source store, whose stock the transfer takes."""
+    itemId: ReadOnly[ItemId | UUID]
+    """The item to send."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left the source store, in RFC 3339. With it, the shipment is booked whatever the stock."""
+    qty: ReadOnly[Quantity]
+    """The number of units."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the transfer, such as a purchase order."""
+    supplier: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The name of the supplier of a delivery."""
+    toStoreId: ReadOnly[StoreId | UUID]
+    """The destination store."""
+    transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
+    """The caller's id for the transfer, which makes retries idempotent. Without it, one is generated."""
+
+
+class PayOrder(TypedDict):
+    """Reports the result of a payment attempt."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount in the currency's minor units. It requires `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
+    """`SUCCEEDED` or `FAILED`."""
+    partial: ReadOnly[NotRequired[bool]]
+    """
+    Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the
+    order ends unpaid.
+    """
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment provider's id for the payment."""
+    reacquire: ReadOnly[NotRequired[bool | None]]
+    """Whether an expired order should reserve its stock again, if the stock is still there."""
+
+
+class PickLine(TypedDict):
+    """The picked units of one row."""
+
+    ifPicked: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units of the row are picked so far."""
+    itemId: ReadOnly[ItemId | UUID]
+    """The item. For a kit, name each component."""
+    qty: ReadOnly[int]
+    """How many open units are now set aside in total. 0 puts them all back."""
+    storeId: ReadOnly[StoreId | UUID]
+    """The store that has picked them."""
+
+
+class Receive(TypedDict):
+    """Records a receipt of goods."""
+
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    kind: ReadOnly[NotRequired[Literal["DELIVERY", "RETURN"]]]
+    """`DELIVERY` (the default) or `RETURN`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: ReadOnly[Quantity]
+    """The quantity received."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+
+
+class ReceiveTransfer(TypedDict):
+    """Records the receipt of a transfer at its destination."""
+
+    allowExcess: ReadOnly[NotRequired[bool]]
+    """Whether `qty` may exceed what is in transit. All of it is booked."""
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are in transit."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods arrived, in RFC 3339."""
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The quantity received. Defaults to everything still in transit."""
+
+
+class RefundOrder(TypedDict):
+    """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
+
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """A payment that is `REFUND_DUE` as a whole."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """A refund for cancelled units."""
+
+
+class Release(TypedDict):
+    """Releases a hold's line. The store and item are in the path."""
+
+    holdId: ReadOnly[HoldId | UUID]
+    """The hold to release."""
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The quantity to release. If absent, the whole hold is released."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+
+
+class ReleaseHold(TypedDict):
+    """Releases all or part of a hold."""
+
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The lines to release. If absent, everything still reserved is released."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+
+
+class RerouteOrder(TypedDict):
+    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+
+
+class Reserve(TypedDict):
+    """Creates a single-line hold. The store and item are in the path."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the hold may also take incoming units that are due by this time, in RFC 3339."""
+    allowPartial: ReadOnly[NotRequired[bool]]
+    """If stock is insufficient, reserve what is available instead of refusing. Defaults to `false`."""
+    force: ReadOnly[NotRequired[bool]]
+    """Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs the `stock` role."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The hold id. Generated if absent."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    owner: ReadOnly[NotRequired[Owner | UUID | None]]
+    """The owner that the stock is reserved for."""
+    qty: ReadOnly[Quantity]
+    """The number of units to reserve."""
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """The time to live in seconds. If absent, the hold never expires."""
+
+
+class Sale(TypedDict):
+    """Records a sale that has already happened."""
+
+    eventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the sale happened, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
+    qty: ReadOnly[Quantity]
+    """The quantity sold."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text note, such as why or where the sale happened."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference, such as a document number."""
+
+
+class SourcedLineBody(TypedDict):
+    """A quantity of an item, from a store or from a group of stores. Exactly one of `storeId` and `groupId` is required."""
+
+    allowSplit: ReadOnly[NotRequired[bool | None]]
+    """Whether several stores of the group may share the line. It overrides the request's `allowSplit`."""
+    force: ReadOnly[NotRequired[bool]]
+    """
+    Whether to reserve the units even beyond what is sellable, because they are in the caller's hand. It needs a `storeId` and
+    the `stock` role, and can leave the row oversold.
+    """
+    groupId: ReadOnly[NotRequired[GroupId | UUID | None]]
+    """The group from which the cluster chooses a store."""
+    itemId: ReadOnly[ItemId | UUID]
+    """The item to reserve."""
+    qty: ReadOnly[Quantity]
+    """The number of units."""
+    storeId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The store that supplies the line."""
+
+
+class TransferChange(TypedDict):
+    """Changes an open transfer or delivery."""
+
+    expectedAt: ReadOnly[str | datetime | None]
+    """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+
+
+class BatchCommandReserve(TypedDict):
+    """Reserves stock in a new hold. Each line names a store or a group of stores."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowPartial: ReadOnly[NotRequired[bool]]
+    """Whether to reserve as much of each line as is available, instead of all or nothing."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines to reserve."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    op: ReadOnly[Literal["reserve"]]
+    owner: ReadOnly[NotRequired[Owner | UUID | None]]
+    """The caller's label for the hold's owner, such as a cart id."""
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """The time to live in seconds. Without it, the hold never expires."""
+
+
+class BatchCommandReplaceHoldLines(TypedDict):
+    """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    op: ReadOnly[Literal["replaceHoldLines"]]
+
+
+class BatchCommandConfirm(TypedDict):
+    """Confirms all or part of a hold as sold."""
+
+    force: ReadOnly[NotRequired[bool]]
+    """Whether the sale may take blocked units."""
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The lines to confirm. If absent, everything still reserved is confirmed."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
+    op: ReadOnly[Literal["confirm"]]
+    reacquire: ReadOnly[NotRequired[bool]]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class BatchCommandRelease(TypedDict):
+    """Releases all or part of a hold."""
+
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The lines to release. If absent, everything still reserved is released."""
+    op: ReadOnly[Literal["release"]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+
+
+class BatchCommandBlock(TypedDict):
+    """Takes units off sale until they are released or written off. It is never refused for lack of stock."""
+
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The caller's id for the block, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[Sequence[LineBody]]
+    """The units to block."""
+    op: ReadOnly[Literal["block"]]
+    reason: ReadOnly[Reason]
+    """Why the units must not be sold, such as "damaged", "quarantined" or "recalled"."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the block, such as a recall notice."""
+
+
+class BatchCommandReleaseBlock(TypedDict):
+    """Releases or writes off blocked units."""
+
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
+    op: ReadOnly[Literal["releaseBlock"]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the change."""
+
+
+class BatchCommandWriteOff(TypedDict):
+    """Releases or writes off blocked units."""
+
+    holdId: ReadOnly[HoldId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
+    op: ReadOnly[Literal["writeOff"]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the change."""
+
+
+class BatchCommandPlaceOrder(TypedDict):
+    """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """An open hold that becomes the order's hold without releasing its stock."""
+    fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
+    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the order's new hold. Without it, one is generated."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
+    """The ordered lines."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    metadata: ReadOnly[NotRequired[Metadata | None]]
+    """The caller's labels, which the order keeps."""
+    op: ReadOnly[Literal["placeOrder"]]
+    orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
+    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    owner: ReadOnly[NotRequired[Owner | UUID | None]]
+    """The caller's label for the order's owner."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference by which the order can be found, such as the shop's order number."""
+    rerouteGroupId: ReadOnly[NotRequired[GroupId | UUID | None]]
+    """
+    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    are shipped: it needs `DEFERRED`, and every line must name this group.
+    """
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+
+
+class BatchCommandReplaceOrderLines(TypedDict):
+    """
+    Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
+    there is an `editId`.
+    """
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    editId: ReadOnly[NotRequired[EditId | UUID | None]]
+    """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines that the order reserves afterwards."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    op: ReadOnly[Literal["replaceOrderLines"]]
+    orderId: ReadOnly[OrderId | UUID]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """Why the order was edited. It requires `editId`."""
+
+
+class BatchCommandCancelOrder(TypedDict):
+    """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    chargedBack: ReadOnly[NotRequired[list[PaymentId] | list[UUID] | None]]
+    """
+    The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
+    refunded as usual.
+    """
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
+    op: ReadOnly[Literal["cancelOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    refund: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
+
+
+class BatchCommandFulfilOrder(TypedDict):
+    """Records that units of a paid order have left their stores."""
+
+    force: ReadOnly[NotRequired[bool]]
+    """Whether the fulfillment may take blocked units."""
+    fulfillmentId: ReadOnly[FulfillmentId | UUID]
+    """The caller's id for the shipment or pick-up, which makes retries idempotent."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units that left. Without it, all open units."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+    op: ReadOnly[Literal["fulfilOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+
+
+class BatchCommandReturnOrder(TypedDict):
+    """Takes back units that have left with an order."""
+
+    blocked: ReadOnly[NotRequired[bool]]
+    """Whether the units are not sellable. They then arrive in a new block."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    lines: ReadOnly[Sequence[LineBody]]
+    """The returned units, each under the store that it left from."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the units came back, in RFC 3339."""
+    op: ReadOnly[Literal["returnOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason, which is also the reason of the block."""
+    returnId: ReadOnly[ReturnId | UUID]
+    """The caller's id for the return, which makes retries idempotent."""
+    toStoreId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """The store that receives the units. Without it, each goes back to the store that it left from."""
+
+
+class BatchCommandPickOrder(TypedDict):
+    """Says how many open units of a committed or paid order are set aside. No balance changes."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: ReadOnly[NotRequired[Sequence[PickLine] | None]]
+    """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
+    op: ReadOnly[Literal["pickOrder"]]
+    orderId: ReadOnly[OrderId | UUID]
+
+
+class BatchCommandPutCatalogItem(TypedDict):
+    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+
+    codes: ReadOnly[NotRequired[list[ItemCode]]]
+    """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
+    components: ReadOnly[NotRequired[Sequence[Component]]]
+    """The contents of a kit. A kit has no rows, and cannot be a component."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[ItemId | UUID]
+    name: ReadOnly[NotRequired[ItemName | None]]
+    """The name that people know the item by."""
+    op: ReadOnly[Literal["putCatalogItem"]]
+
+
+BatchCommand: TypeAlias = (
+    BatchCommandReserve
+    | BatchCommandReplaceHoldLines
+    | BatchCommandConfirm
+    | BatchCommandRelease
+    | BatchCommandExtend
+    | BatchCommandBlock
+    | BatchCommandReleaseBlock
+    | BatchCommandWriteOff
+    | BatchCommandCreateSku
+    | BatchCommandAdjust
+    | BatchCommandCount
+    | BatchCommandSale
+    | BatchCommandReceive
+    | BatchCommandPolicy
+    | BatchCommandRetire
+    | BatchCommandReactivate
+    | BatchCommandRemove
+    | BatchCommandSetGroup
+    | BatchCommandDeleteGroup
+    | BatchCommandPlaceOrder
+    | BatchCommandReplaceOrderLines
+    | BatchCommandPayOrder
+    | BatchCommandCancelOrder
+    | BatchCommandRefundOrder
+    | BatchCommandExtendOrder
+    | BatchCommandFulfilOrder
+    | BatchCommandReturnOrder
+    | BatchCommandCommitOrder
+    | BatchCommandRerouteOrder
+    | BatchCommandPickOrder
+    | BatchCommandTransfer
+    | BatchCommandReceiveTransfer
+    | BatchCommandChangeTransfer
+    | BatchCommandCloseTransfer
+    | BatchCommandCancelTransfer
+    | BatchCommandReverse
+    | BatchCommandSubscribe
+    | BatchCommandUnsubscribe
+    | BatchCommandDeadLetter
+    | BatchCommandRequeueDeadLetter
+    | BatchCommandRemoveDeadLetter
+    | BatchCommandPutCatalogItem
+    | BatchCommandDeleteCatalogItem
+    | BatchCommandHeartbeat
+    | BatchCommandStopMonitoring
+)
+
+
+class CancelOrder(TypedDict):
+    """Cancels an unpaid order, or open units of a paid order with deferred fulfillment."""
+
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount to refund, in minor units. It requires `currency`. Cancelling a whole order defaults to the payment's amount."""
+    chargedBack: ReadOnly[NotRequired[list[PaymentId] | list[UUID] | None]]
+    """
+    The `paymentId`s that the buyer's bank has taken back. Nothing is refunded from them, now or later; the other payments are
+    refunded as usual.
+    """
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    refund: ReadOnly[NotRequired[bool | None]]
+    """With `false`, the stock is freed and nothing is owed, as after a chargeback."""
+    refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
+    """The refund's id, unique within the order, which makes retries idempotent. Without it, one is generated."""
+
+
+class CatalogEntry(TypedDict):
+    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+
+    codes: ReadOnly[NotRequired[list[ItemCode]]]
+    """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
+    components: ReadOnly[NotRequired[Sequence[Component]]]
+    """The contents of a kit. A kit has no rows, and cannot be a component."""
+    name: ReadOnly[NotRequired[ItemName | None]]
+    """The name that people know the item by."""
+
+
+class ConfirmHold(TypedDict):
+    """Confirms all or part of a hold as sold."""
+
+    force: ReadOnly[NotRequired[bool]]
+    """Whether the sale may take blocked units."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The lines to confirm. If absent, everything still reserved is confirmed."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """When the goods left, in RFC 3339. With it, the sale is booked whatever the stock, even if the hold has expired."""
+    reacquire: ReadOnly[NotRequired[bool]]
+    """If the hold has expired, try to reserve its stock again. Defaults to `false`."""
+
+
+class EndBlock(TypedDict):
+    """Releases or writes off blocked units."""
+
+    ifOpenQty: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
+    """The units to end, which requires an `Idempotency-Key`. Without it, all that are still blocked."""
+    occurredAt: ReadOnly[NotRequired[str | datetime | None]]
+    """
+    When written-off units were thrown away, in RFC 3339. With it, on hand may fall below zero. A release moves no goods, and
+    ignores it.
+    """
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason. Without it, a write-off repeats the reason of the block."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The business document behind the change."""
+
+
+class NewHold(TypedDict):
+    """Reserves stock in a new hold. Each line names a store or a group of stores."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowPartial: ReadOnly[NotRequired[bool]]
+    """Whether to reserve as much of each line as is available, instead of all or nothing."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The caller's id for the hold, which makes retries idempotent. Without it, one is generated."""
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines to reserve."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    owner: ReadOnly[NotRequired[Owner | UUID | None]]
+    """The caller's label for the hold's owner, such as a cart id."""
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """The time to live in seconds. Without it, the hold never expires."""
+
+
+class NewHoldLines(TypedDict):
+    """Replaces what an open hold reserves, all or nothing. Its own units count as available to it."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+
+
+class OrderPicks(TypedDict):
+    """Says how many open units of a committed or paid order are set aside. No balance changes."""
+
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: ReadOnly[NotRequired[Sequence[PickLine] | None]]
+    """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
+
+
+class PlaceOrder(TypedDict):
+    """Places an order. Exactly one of `lines` and `fromHoldId` is required."""
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    fromHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """An open hold that becomes the order's hold without releasing its stock."""
+    fulfillment: ReadOnly[NotRequired[Literal["IMMEDIATE", "DEFERRED"] | None]]
+    """`IMMEDIATE` (the default) sells the goods at payment. `DEFERRED` keeps them on hand and reserved until fulfillment."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the order's new hold. Without it, one is generated."""
+    lines: ReadOnly[NotRequired[Sequence[SourcedLineBody] | None]]
+    """The ordered lines."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    metadata: ReadOnly[NotRequired[Metadata | None]]
+    """The caller's labels, which the order keeps."""
+    orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
+    """The caller's id for the order, which makes retries idempotent. Without it, one is generated."""
+    owner: ReadOnly[NotRequired[Owner | UUID | None]]
+    """The caller's label for the order's owner."""
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """An external reference by which the order can be found, such as the shop's order number."""
+    rerouteGroupId: ReadOnly[NotRequired[GroupId | UUID | None]]
+    """
+    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    are shipped: it needs `DEFERRED`, and every line must name this group.
+    """
+    ttlSeconds: ReadOnly[NotRequired[int | None]]
+    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+
+
+class ReplaceOrderLines(TypedDict):
+    """
+    Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals unless
+    there is an `editId`.
+    """
+
+    acceptUntil: ReadOnly[NotRequired[str | datetime | None]]
+    """If given, the lines may also take incoming units that are due by this time, in RFC 3339."""
+    allowSplit: ReadOnly[NotRequired[bool]]
+    """Whether several stores may share a group line that no single store can supply."""
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """The amount that an edit gives back, in minor units. It requires `editId` and `currency`."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    editId: ReadOnly[NotRequired[EditId | UUID | None]]
+    """The caller's id for an edit, which may change the item totals of a paid order. It makes retries idempotent."""
+    holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    lines: ReadOnly[Sequence[SourcedLineBody]]
+    """The lines that the order reserves afterwards."""
+    liveOnly: ReadOnly[NotRequired[bool]]
+    """Whether to take no stock from a store that is silent."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """Why the order was edited. It requires `editId`."""
+
+
+class BatchBody(TypedDict):
+    atomic: ReadOnly[NotRequired[bool]]
+    """Whether all commands take effect or none does. If one is refused, the response is 409 `batch_aborted`. Only reversals and commands on rows, holds, orders and transfers may be in an atomic batch. Defaults to `false`."""
+    commands: ReadOnly[Sequence[BatchCommand]]
