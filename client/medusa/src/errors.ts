@@ -4,18 +4,21 @@ import { ShopDataError } from "./stock/rows";
 
 const { INVALID_DATA, NOT_ALLOWED, UNEXPECTED_STATE } = MedusaError.Types;
 
+const NOT_FOR_SALE = ["insufficient_stock", "item_retired", "unknown_item"];
+
 /** Translates an error for Medusa's HTTP API, which hides the message of any other type. */
 export function toMedusaError(error: unknown): unknown {
   if (error instanceof ShopDataError) return new MedusaError(INVALID_DATA, error.message);
   if (error instanceof BatchAbortedError) {
-    const shortage = error.failures.find(({ code }) => code === "insufficient_stock");
+    const shortage = error.failures.find(({ code }) => NOT_FOR_SALE.includes(code));
     if (shortage) {
       const message = `Not enough stock available: ${shortage.detail}`;
       return new MedusaError(NOT_ALLOWED, message, MedusaError.Codes.INSUFFICIENT_INVENTORY);
     }
   }
   if (error instanceof RefusedError) {
-    return new MedusaError(NOT_ALLOWED, `Holdfast refused the change: ${error.message}`, "inventory_refused");
+    const cause = (error instanceof BatchAbortedError && error.failures[0]?.detail) || error.message;
+    return new MedusaError(NOT_ALLOWED, `Holdfast refused the change: ${cause}`, "inventory_refused");
   }
   if (error instanceof HoldfastError) {
     // Shoppers see this message, so it leaves out the nodes' addresses.

@@ -2,6 +2,7 @@
 import type { Logger } from "@medusajs/framework/types";
 import { BigNumber } from "@medusajs/framework/utils";
 import { type Client, HoldfastError, RefusedError } from "holdfast-sdk";
+import { currentAction } from "./action";
 import { type Database, sql } from "./stock/database";
 import { type Balance, type RowId, readBalances, rowKey } from "./stock/rows";
 
@@ -66,6 +67,8 @@ export class LiveQuantities {
 
 function assign(entity: Entity, balances: Balance[]): void {
   for (const [field, quantityOf] of Object.entries(FIELDS)) {
+    // Only Medusa's own reservations stand in the way of a deletion, not a safety stock or another channel's holds.
+    if (field === "reserved_quantity" && currentAction.getStore()?.checksDeletion) continue;
     const total = balances.reduce((sum, balance) => sum + quantityOf(balance), 0);
     if (field in entity) entity[field] = total;
     if (`raw_${field}` in entity) entity[`raw_${field}`] = new BigNumber(total).raw;

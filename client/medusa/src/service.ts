@@ -14,14 +14,17 @@ import type {
 import { BigNumber, MathBN } from "@medusajs/framework/utils";
 import { InventoryModuleService } from "@medusajs/inventory/dist/services";
 import { Client, HoldfastError, RefusedError } from "holdfast-sdk";
+import { currentAction } from "./action";
 import { CheckoutQueue } from "./checkout-queue";
 import { toMedusaError } from "./errors";
 import { LiveQuantities, type QuantityField } from "./live-quantities";
 import { type HoldfastOptions, type Settings, resolveOptions } from "./options";
+import { OrderLocks } from "./order-locks";
+import { checkDeletion, checkSkuChange } from "./stock/catalog";
 import { Claims, type Demand } from "./stock/claims";
 import { type Database, lockSkus, sql } from "./stock/database";
-import { deliver, enqueue } from "./stock/outbox";
-import { ShopDataError, apiRow, createRow, rowOf, wholeUnits } from "./stock/rows";
+import { type NewEntry, enqueue, markPaired, originalOf } from "./stock/outbox";
+import { apiRow, createRow, rowOf, wholeUnits } from "./stock/rows";
 import { type Run, runOf } from "./stock/run";
 import { sweep } from "./stock/sweeper";
 
@@ -41,10 +44,19 @@ interface LevelCheck {
   ensureInventoryLevels(data: unknown, options: unknown, context: Context): Promise<unknown>;
 }
 
+/** Medusa generates these methods, so they cannot be overridden. Each has its context at the given position. */
+const DELETIONS = {
+  deleteInventoryItems: 1,
+  deleteInventoryLevels: 1,
+  softDeleteInventoryItems: 2,
+  softDeleteInventoryLevels: 2,
+};
+
 const toNumber = (quantity: BigNumberInput) => MathBN.convert(quantity).toNumber();
 const flush = (context: Context) => (context.transactionManager as SqlEntityManager).flush();
 
 export class HoldfastInventoryService extends InventoryModuleService {
+  readonly orderLocks: OrderLocks;
   private readonly settings: Settings;
   private readonly client: Client;
   private readonly db: Database;
@@ -59,6 +71,8 @@ export class HoldfastInventoryService extends InventoryModuleService {
     this.client = Client.fromEnv(this.settings.client);
     this.db = dependencies.manager.getKnex();
     this.logger = dependencies.logger;
+    this.orderLocks = new OrderLocks(this.db);
+    this.guardDeletions();
 
     // Every result passes through `serialize`, whichever method or relation loaded it.
     const live = new LiveQuantities(this.db, this.client, this.settings.readTimeoutMs, this.logger);
@@ -90,6 +104,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
       clearInterval(this.sweepTimer);
       await this.client.close();
       await this.sweeping;
+      await this.orderLocks.close();
     },
   };
 
@@ -114,19 +129,21 @@ export class HoldfastInventoryService extends InventoryModuleService {
     );
   }
 
-  override createReservationItems_(
+  override async createReservationItems_(
     input: InventoryTypes.CreateReservationItemInput[],
     context: Context = {},
   ): ReturnType<InventoryModuleService["createReservationItems_"]> {
     const run = runOf(context.idempotencyKey);
-    return this.transact(context, async (tx, inner) => {
+    const { created, skus } = await this.transact(context, async (tx, inner) => {
       const skus = await this.lockItems(tx, input);
       const created = await super.createReservationItems_(input, inner);
       await flush(inner);
       const ids = created.map(({ id }) => id);
       await new Claims(tx, this.client, run).reconcile(ids, skus, this.settings.settleSeconds);
-      return created;
+      return { created, skus };
     }).finally(() => this.checkouts.leave(run.id));
+    if (run.force || run.releasesFirst) await this.deliverCommitted(context, run, skus);
+    return created;
   }
 
   override updateReservationItems_(
@@ -197,8 +214,19 @@ export class HoldfastInventoryService extends InventoryModuleService {
       const level = await super.adjustInventory_(itemId, locationId, adjustment, inner);
       if (delta !== 0) {
         const receipt = run.returns ? "return" : "delivery";
-        const entry = { ...row, run: run.id, qty: Math.abs(delta), awaits_reservation: run.adjustsFirst };
-        await enqueue(tx, { ...entry, kind: delta < 0 ? "sale" : receipt }, this.settings.settleSeconds);
+        const entry: NewEntry = {
+          ...row,
+          run: run.id,
+          kind: delta < 0 ? "sale" : receipt,
+          qty: Math.abs(delta),
+          awaits_reservation: run.adjustsFirst,
+          order_number: currentAction.getStore()?.orderNumber,
+        };
+        if (run.compensating) {
+          entry.reverses = await originalOf(tx, entry);
+          await markPaired(tx, run.id, [row.sku]);
+        }
+        await enqueue(tx, entry, this.settings.settleSeconds);
       }
       return { level, sku: row.sku };
     });
@@ -242,21 +270,32 @@ export class HoldfastInventoryService extends InventoryModuleService {
   ): ReturnType<InventoryModuleService["updateInventoryItems_"]> {
     return this.transact(context, async (tx, inner) => {
       for (const { id, sku } of input) {
-        if (sku === undefined) continue;
-        const [stocked] = await sql<{ sku: string }>(
-          tx,
-          `select sku from inventory_item i join inventory_level l on l.inventory_item_id = i.id
-           where i.id = ? and sku <> '' and l.deleted_at is null limit 1`,
-          id,
-        );
-        if (stocked && stocked.sku !== sku) {
-          throw new ShopDataError(
-            `Holdfast stocks this item as ${stocked.sku}: remove its locations to change the SKU`,
-          );
-        }
+        if (sku !== undefined) await checkSkuChange(tx, this.client, id, sku);
       }
       return super.updateInventoryItems_(input, inner);
     });
+  }
+
+  private guardDeletions(): void {
+    const methods = this as unknown as Record<keyof typeof DELETIONS, (...args: unknown[]) => Promise<unknown>>;
+    for (const name of Object.keys(DELETIONS) as (keyof typeof DELETIONS)[]) {
+      const remove = methods[name].bind(this);
+      const position = DELETIONS[name];
+      const records = name.endsWith("Items") ? this.inventoryItemService_ : this.inventoryLevelService_;
+      methods[name] = (...args) =>
+        this.transact(args[position] ?? {}, async (tx, inner) => {
+          const $or = [args[0]].flat().map((selector) => (typeof selector === "string" ? { id: selector } : selector));
+          const selected = ($or.length > 0 ? await records.list({ $or }, {}, inner) : []) as { id: string }[];
+          await checkDeletion(
+            tx,
+            selected.map(({ id }) => id),
+          );
+          // Medusa's check is over, so the response shows Holdfast's quantities again.
+          delete currentAction.getStore()?.checksDeletion;
+          args[position] = inner;
+          return remove(...args);
+        });
+    }
   }
 
   private async stockOf(tx: Database, levels: InventoryTypes.UpdateInventoryLevelInput[]) {
@@ -294,7 +333,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
       await new Claims(tx, this.client, run).reconcile(changed, skus, this.settings.settleSeconds);
       return { result, skus };
     });
-    if (!run.releasesFirst) await this.deliverCommitted(context, run, skus);
+    if (!run.releasesFirst && !run.adjustsLast) await this.deliverCommitted(context, run, skus);
     return result;
   }
 
@@ -325,7 +364,7 @@ export class HoldfastInventoryService extends InventoryModuleService {
     // A transaction that the caller opened may still roll back.
     if (context.transactionManager || skus.length === 0) return;
     try {
-      await this.db.transaction((tx) => deliver(tx, this.client, run.id, skus));
+      await this.db.transaction((tx) => new Claims(tx, this.client, run).deliver(skus));
     } catch (error) {
       this.logger.warn(`A stock change waits in the outbox for Holdfast: ${String(error)}`);
     }

@@ -51,6 +51,27 @@ const QUERIES = {
   unfinished_adjustment: `
     select id::text, format('%s booked a %s of %s at %s/%s, but changed no reservation', run, kind, qty, store_id, sku), created_at
     from holdfast_outbox where awaits_reservation and delivered_at is not null`,
+  // A receipt is confirmed and restocked by parallel steps, so their times can differ a little.
+  excess_return: `
+    select id, format('returns restocked %s more of %s than they received', restocked - received, sku), last_at from (
+      select sku, sum(case kind when 'sale' then -qty else qty end) as restocked, min(created_at) as first_at,
+        max(created_at) as last_at
+      from holdfast_outbox where run like 'confirm-return-receive:%' group by sku
+    ) booked join inventory_item i using (sku) cross join lateral (
+      select coalesce(sum((a.details->>'quantity')::float8 * vi.required_quantity), 0) as received
+      from order_change_action a join order_change c on c.id = a.order_change_id
+      join order_line_item li on li.id = a.details->>'reference_id'
+      join product_variant_inventory_item vi on vi.variant_id = li.variant_id and vi.inventory_item_id = i.id
+      where a.action = 'RECEIVE_RETURN_ITEM' and a.deleted_at is null and c.confirmed_at > first_at - interval '5 minutes'
+    ) returns where i.deleted_at is null and restocked > received`,
+  // Kits, multipacks and variants that share an item have SKUs of their own.
+  sku_mismatch: `
+    select v.id, format('the variant %s sells the stock of %s', v.sku, i.sku), greatest(v.updated_at, i.updated_at)
+    from product_variant v join product_variant_inventory_item vi on vi.variant_id = v.id and vi.deleted_at is null
+    join inventory_item i on i.id = vi.inventory_item_id
+    where v.deleted_at is null and v.manage_inventory and v.sku <> i.sku and vi.required_quantity = 1 and not exists (
+      select from product_variant_inventory_item other
+      where other.id <> vi.id and other.deleted_at is null and (other.variant_id = v.id or other.inventory_item_id = i.id))`,
   undelivered_change: `
     select id::text, format('a %s of %s at %s/%s: %s', kind, qty, store_id, sku, coalesce(error, 'not sent yet')), created_at
     from holdfast_outbox where delivered_at is null`,
@@ -58,18 +79,45 @@ const QUERIES = {
 
 /** A workflow that changed something within `minAgeSeconds` may still be running, and is left out. */
 export async function audit(db: Database, client: Client, minAgeSeconds: number): Promise<Finding[]> {
-  const findings = [...(await auditLevels(db, client)), ...(await auditHolds(db, client))];
+  const findings = [
+    ...(await auditLevels(db, client)),
+    ...(await auditHolds(db, client)),
+    ...(await shortRows(db, client)),
+  ];
   for (const [kind, query] of Object.entries(QUERIES)) {
     const aged = `select id, detail from (${query}) found (id, detail, changed_at)
-                  where changed_at <= now() - make_interval(secs => ?) order by id`;
+                  where changed_at <= now() - make_interval(secs => ?)
+                  and (id, detail) not in (select id, detail from holdfast_dismissal) order by id`;
     for (const row of await sql<Omit<Finding, "kind">>(db, aged, minAgeSeconds)) findings.push({ kind, ...row });
   }
   return findings;
 }
 
+/** Only a person can tell that these have been dealt with. */
+const DISMISSIBLE = ["unfinished_adjustment", "excess_return", "sku_mismatch"] as const;
+
 export async function dismiss(db: Database, id: string): Promise<void> {
-  const query = "delete from holdfast_outbox where id::text = ? and delivered_at is not null returning id";
-  if ((await sql(db, query, id)).length === 0) throw new Error(`${id} is not the id of an unfinished_adjustment`);
+  const all = DISMISSIBLE.map((kind) => QUERIES[kind]).join(" union all ");
+  const found = await sql<object>(db, `select id, detail from (${all}) found (id, detail) where id = ?`, id);
+  if (found.length === 0) throw new Error(`${id} is not the id of a finding of these kinds: ${DISMISSIBLE.join(", ")}`);
+  await db("holdfast_dismissal").insert(found).onConflict().ignore();
+}
+
+/** The rows that cannot supply Medusa's reservations, apart from intended backorders. */
+export async function shortRows(db: Database, client: Client): Promise<Finding[]> {
+  const rows = await sql<RowId & { qty: number }>(
+    db,
+    `select store_id, sku, sum(quantity)::float8 as qty
+     from reservation_item r join inventory_item i on i.id = r.inventory_item_id join holdfast_location using (location_id)
+     where r.deleted_at is null and quantity > 0 and allow_backorder is not true and sku <> '' group by 1, 2 order by 1, 2`,
+  );
+  const balances = await readBalances(client, rows);
+  return rows.flatMap((row) => {
+    const balance = balances.get(rowKey(row));
+    if (!balance || balance.sellable >= 0 || balance.onHand >= row.qty) return [];
+    const detail = `Medusa reserves ${row.qty}, with ${balance.onHand} on hand`;
+    return { kind: "oversold_row", id: `${row.store_id}/${row.sku}`, detail };
+  });
 }
 
 async function auditLevels(db: Database, client: Client): Promise<Finding[]> {

@@ -11,6 +11,7 @@ import {
   rowOf,
   wholeUnits,
 } from "../stock/rows";
+import { shortRows } from "./audit";
 import { repair } from "./repair";
 
 /** Concurrent writes share a group commit. This is the SDK's default limit on requests in flight. */
@@ -66,6 +67,7 @@ export async function importStock(db: Database, client: Client, print: (line: st
     await Promise.all(levels.slice(start, start + CONCURRENT_ROWS).map(importLevel));
   }
   const held = await repair(db, client);
+  for (const { id, detail } of await shortRows(db, client)) print(`${id} is oversold: ${detail}`);
   print(`rows created: ${created}, rows kept: ${levels.length - created}, reservations held: ${held}`);
 }
 

@@ -17,7 +17,7 @@ const USAGE = `usage: holdfast-medusa COMMAND
     --min-age-seconds N  leave out workflows that are younger (default 120)
     --json               print the findings as a JSON list
   repair               make the holds match the reservations, and deliver the outbox
-  dismiss ID           forget an unfinished_adjustment that you have dealt with
+  dismiss ID           forget an unfinished_adjustment, excess_return or sku_mismatch that you have dealt with
 
 It reads DATABASE_URL, DATABASE_SCHEMA and HOLDFAST_* from the environment or from .env.
 Exit codes: 0 success, 1 the audit has findings, 2 error.`;

@@ -19,10 +19,12 @@ export async function repair(db: Database, client: Client): Promise<number> {
   await sql(db, "delete from holdfast_claim where hold_id = any(?)", lost);
   const reservations = await mismatchedReservations(db);
   for (const { id, sku } of reservations) {
+    const run = { ...runOf(), force: true };
     await db.transaction(async (tx) => {
       await lockSkus(tx, [sku]);
-      await new Claims(tx, client, { ...runOf(), force: true }).reconcile([id], [sku], 0);
+      await new Claims(tx, client, run).reconcile([id], [sku], 0);
     });
+    await db.transaction((tx) => new Claims(tx, client, run).deliver([sku]));
   }
   await sweep(db, client);
   return reservations.length;
@@ -35,7 +37,8 @@ export function mismatchedReservations(db: Database) {
        select r.id, i.sku, r.quantity as reserved, 0 as claimed
        from reservation_item r join inventory_item i on i.id = r.inventory_item_id where r.deleted_at is null
        union all select reservation_id, sku, 0, qty from holdfast_claim
-     ) sides group by id having sum(reserved) <> sum(claimed)`,
+     ) sides where not exists (select from holdfast_outbox where delivered_at is null and reservation_id = sides.id)
+     group by id having sum(reserved) <> sum(claimed)`,
   );
 }
 

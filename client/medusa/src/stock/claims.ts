@@ -1,8 +1,9 @@
-// A claim ties a hold to a reservation. Units are taken before PostgreSQL commits and given back through the outbox
-// afterwards, so Holdfast never holds less than Medusa has reserved.
-import { type BatchCommand, type Client, newHoldId } from "holdfast-sdk";
-import { type Database, ownerOf, sql } from "./database";
-import { enqueue, markPaired, pending, send } from "./outbox";
+// A claim ties a hold to a reservation. New units are taken before PostgreSQL commits, and given back through the outbox
+// afterwards. Units that an order already had are taken through the outbox, in one batch with whatever frees them.
+import { type Client, newHoldId } from "holdfast-sdk";
+import type { Step } from "./batch";
+import { type Database, lockSkus, ownerOf, sql } from "./database";
+import { type Entry, enqueue, markPaired, pending, send } from "./outbox";
 import { type LevelId, type RowId, ShopDataError, apiRow, rowKey, rowOf, wholeUnits } from "./rows";
 import type { Run } from "./run";
 
@@ -16,7 +17,15 @@ interface Claim extends RowId {
   qty: number;
 }
 
-type Reserve = Extract<BatchCommand, { op: "reserve" }>;
+/** The units that a reservation lacks holds for. */
+interface Shortfall {
+  id: string;
+  row: RowId;
+  qty: number;
+  allow_backorder: boolean;
+}
+
+const total = (parts: { qty: number }[]) => parts.reduce((sum, { qty }) => sum + qty, 0);
 
 /** Changes the claims of one run within one transaction. */
 export class Claims {
@@ -31,9 +40,33 @@ export class Claims {
     await markPaired(this.tx, this.run.id, skus);
     // Read first: the releases that this transaction adds must wait for its commit.
     const committed = await pending(this.tx, this.run.id, skus);
-    const takes: Reserve[] = [];
-    for (const id of new Set(reservationIds)) takes.push(...(await this.reconcileOne(id, settleSeconds)));
-    if (takes.length > 0) await send(this.tx, this.client, committed, takes);
+    const shortfalls = await this.trim(reservationIds, settleSeconds);
+    const promised = shortfalls.filter(({ row }) => this.isPromised(row, shortfalls, committed));
+    if (promised.length === shortfalls.length) {
+      // Holdfast has nothing to decide, so an outage must not fail the change. Medusa never retries a failed rollback.
+      for (const { id, row, qty } of promised) {
+        await enqueue(this.tx, { ...row, kind: "hold", run: this.run.id, reservation_id: id, qty }, settleSeconds);
+      }
+      return;
+    }
+    const takes = [];
+    for (const shortfall of shortfalls) takes.push(await this.take(shortfall, promised.includes(shortfall)));
+    await send(
+      this.tx,
+      this.client,
+      committed.filter(({ kind }) => kind !== "hold"),
+      takes,
+    );
+  }
+
+  /** Sends the run's committed outbox entries. */
+  async deliver(skus: string[]): Promise<void> {
+    await lockSkus(this.tx, skus);
+    const entries = await pending(this.tx, this.run.id, skus);
+    const reservationIds = entries.flatMap(({ reservation_id }) => reservation_id ?? []);
+    const takes = [];
+    for (const shortfall of await this.trim(reservationIds, 0)) takes.push(await this.take(shortfall, true));
+    await send(this.tx, this.client, entries, takes);
   }
 
   /** Takes short holds and queues their release, which `reconcile` sends together with the order's own holds. */
@@ -43,16 +76,39 @@ export class Claims {
     const skus = lines.map(({ row }) => row.sku);
     // No other run touches these holds. Locking the SKUs would queue orders behind carts that are about to be refused.
     const earlierAttempt = await pending(this.tx, this.run.id, skus);
-    const takes: Reserve[] = [];
+    const takes: Step[] = [];
     for (const { row, qty, allow_backorder } of lines) {
       const take = await this.claim(null, row, wholeUnits(qty, row.sku), allow_backorder);
       await this.release({ ...row, hold_id: take.holdId, qty }, ttlSeconds);
-      takes.push({ ...take, ttlSeconds });
+      takes.push({ command: { ...take, ttlSeconds } });
     }
     await send(this.tx, this.client, earlierAttempt, takes);
   }
 
-  private async reconcileOne(id: string, settleSeconds: number): Promise<Reserve[]> {
+  /** An edit that takes no more of a row than it releases makes no new promise. */
+  private isPromised(row: RowId, shortfalls: Shortfall[], committed: Entry[]): boolean {
+    const released = committed.filter((entry) => entry.kind === "release" && rowKey(entry) === rowKey(row));
+    const wanted = shortfalls.filter((shortfall) => rowKey(shortfall.row) === rowKey(row));
+    return this.run.force || (this.run.releasesFirst && total(wanted) <= total(released));
+  }
+
+  /** Growth takes a further hold. Unlike an enlarged one, the sweeper can recognise it after a rollback. */
+  private async take({ id, row, qty, allow_backorder }: Shortfall, promised: boolean): Promise<Step> {
+    const command = await this.claim(id, row, qty, promised || allow_backorder);
+    if (!promised) return { command };
+    // A retired row refuses even a forced hold. The batch is atomic, so nobody else can use the row meanwhile.
+    const key = apiRow(row);
+    return { command, fallbacks: { item_retired: [{ op: "reactivate", ...key }, command, { op: "retire", ...key }] } };
+  }
+
+  /** Queues the release of what the reservations no longer need, and returns what they lack. */
+  private async trim(reservationIds: string[], settleSeconds: number): Promise<Shortfall[]> {
+    const shortfalls = [];
+    for (const id of new Set(reservationIds)) shortfalls.push(...(await this.trimOne(id, settleSeconds)));
+    return shortfalls;
+  }
+
+  private async trimOne(id: string, settleSeconds: number): Promise<Shortfall[]> {
     const [demand] = await sql<Demand>(
       this.tx,
       `select inventory_item_id, location_id, quantity::float8 as qty, coalesce(allow_backorder, false) as allow_backorder
@@ -72,8 +128,7 @@ export class Claims {
       missing -= kept;
       if (kept < claim.qty) await this.release({ ...claim, qty: claim.qty - kept }, settleSeconds);
     }
-    // Growth takes a further hold. Unlike an enlarged one, the sweeper can recognise it after a rollback.
-    return row && missing > 0 ? [await this.claim(id, row, missing, this.run.force || demand.allow_backorder)] : [];
+    return row && missing > 0 ? [{ id, row, qty: missing, allow_backorder: demand.allow_backorder }] : [];
   }
 
   /** The claim must be inserted before its hold exists: the sweeper relies on that. */

@@ -1,24 +1,30 @@
 // Changes that Holdfast gets only after PostgreSQL has committed them. Each is idempotent without a time limit: a fact
-// has an event id, and a release states what remains of its hold.
-import { BatchAbortedError, type BatchCommand, type Client } from "holdfast-sdk";
-import { type Database, lockSkus, sql } from "./database";
+// has an event id, a release states what remains of its hold, and a hold takes only what its reservation lacks.
+import type { BatchCommand, Client } from "holdfast-sdk";
+import { type Step, apply } from "./batch";
+import { type Database, sql } from "./database";
 import { type RowId, apiRow } from "./rows";
 
 export interface NewEntry extends RowId {
   run: string;
-  kind: "release" | "sale" | "return" | "delivery";
+  kind: "hold" | "release" | "sale" | "return" | "delivery";
   qty: number;
   hold_id?: string;
+  reservation_id?: string;
+  order_number?: string;
+  /** The entry that this one undoes, because its workflow rolled back. */
+  reverses?: string;
   /** Set until the run changes the matching reservation. If it never does, the entry stays for the audit. */
   awaits_reservation?: boolean;
 }
 
-interface Entry extends NewEntry {
+export interface Entry extends NewEntry {
   id: string;
   created_at: Date;
 }
 
-const HOLD_ENDED = ["hold_expired", "hold_released", "hold_confirmed", "unknown_hold"];
+/** A hold that has already ended needs no release. */
+const HOLD_ENDED = { hold_expired: [], hold_released: [], hold_confirmed: [], unknown_hold: [] };
 
 /** The sweeper delivers the entry after `dueSeconds`, unless its run has done so. */
 export async function enqueue(tx: Database, entry: NewEntry, dueSeconds: number): Promise<void> {
@@ -29,30 +35,44 @@ export async function enqueue(tx: Database, entry: NewEntry, dueSeconds: number)
 export function pending(tx: Database, run: string, skus: string[]): Promise<Entry[]> {
   return sql(
     tx,
-    `select id, run, kind, store_id, sku, qty::float8, hold_id, created_at from holdfast_outbox
-     where run = ? and sku = any(?) and delivered_at is null order by created_at`,
+    `select id, run, kind, store_id, sku, qty::float8, hold_id, reservation_id, order_number, reverses, created_at
+     from holdfast_outbox where run = ? and sku = any(?) and delivered_at is null order by created_at`,
     run,
     skus,
   );
 }
 
 export async function markPaired(tx: Database, run: string, skus: string[]): Promise<void> {
-  await sql(tx, "delete from holdfast_outbox where run = ? and sku = any(?) and delivered_at is not null", run, skus);
   await sql(tx, "update holdfast_outbox set awaits_reservation = false where run = ? and sku = any(?)", run, skus);
 }
 
-export async function deliver(tx: Database, client: Client, run: string, skus: string[]): Promise<void> {
-  await lockSkus(tx, skus);
-  await send(tx, client, await pending(tx, run, skus));
+/** The id of the run's earlier fact that `undo` cancels out. */
+export async function originalOf(tx: Database, undo: NewEntry): Promise<string | undefined> {
+  const [original] = await sql<{ id: string }>(
+    tx,
+    `select id from holdfast_outbox o where run = ? and store_id = ? and sku = ? and qty = ? and kind = any(?)
+     and reverses is null and not exists (select from holdfast_outbox where run = o.run and reverses = o.id)`,
+    undo.run,
+    undo.store_id,
+    undo.sku,
+    undo.qty,
+    undo.kind === "sale" ? ["return", "delivery"] : ["sale"],
+  );
+  return original?.id;
 }
 
 /** Applies committed `entries` and then `takes` as one atomic batch. Shared holds need their SKUs locked. */
-export async function send(tx: Database, client: Client, entries: Entry[], takes: BatchCommand[] = []): Promise<void> {
+export async function send(tx: Database, client: Client, entries: Entry[], takes: Step[]): Promise<void> {
   const ids = entries.map(({ id }) => id);
   const holdIds = entries.flatMap(({ hold_id }) => hold_id ?? []);
-  await apply(client, [...(await releases(tx, holdIds, ids)), ...entries.flatMap(factOf), ...takes]);
+  // A reversal names a movement, so its original must be in the ledger first.
+  const undone = entries.filter(({ id }) => entries.some(({ reverses }) => reverses === id));
+  await apply(client, await facts(client, undone));
+  const rest = entries.filter((entry) => !undone.includes(entry));
+  await apply(client, [...(await releases(tx, holdIds, ids)), ...(await facts(client, rest)), ...takes]);
   if (ids.length === 0) return;
-  await sql(tx, "delete from holdfast_outbox where id = any(?) and not awaits_reservation", ids);
+  // Facts stay for reversals and the audit, until the sweeper removes them.
+  await sql(tx, "delete from holdfast_outbox where id = any(?) and kind in ('hold', 'release')", ids);
   await sql(tx, "update holdfast_outbox set delivered_at = now(), error = null where id = any(?)", ids);
   await sql(
     tx,
@@ -63,7 +83,7 @@ export async function send(tx: Database, client: Client, entries: Entry[], takes
 }
 
 /** Shrinks each hold to its claim, plus the units that other runs have yet to release. */
-async function releases(tx: Database, holdIds: string[], entryIds: string[]): Promise<BatchCommand[]> {
+async function releases(tx: Database, holdIds: string[], entryIds: string[]): Promise<Step[]> {
   const holds = await sql<RowId & { hold_id: string; qty: number }>(
     tx,
     `select hold_id, store_id, sku, qty::float8 + (
@@ -72,38 +92,44 @@ async function releases(tx: Database, holdIds: string[], entryIds: string[]): Pr
     entryIds,
     holdIds,
   );
-  return holds.map(({ hold_id: holdId, qty, ...row }) =>
-    qty === 0
-      ? { op: "release", holdId }
-      : { op: "replaceHoldLines", holdId, lines: [{ ...apiRow(row), qty, force: true }] },
-  );
+  return holds.map(({ hold_id: holdId, qty, ...row }) => ({
+    command:
+      qty === 0
+        ? { op: "release", holdId }
+        : { op: "replaceHoldLines", holdId, lines: [{ ...apiRow(row), qty, force: true }] },
+    fallbacks: HOLD_ENDED,
+  }));
 }
 
-function factOf(entry: Entry): BatchCommand[] {
-  const occurredAt = entry.created_at.toISOString();
-  const fact = { ...apiRow(entry), qty: entry.qty, eventId: `medusa:${entry.id}`, occurredAt, reason: "Medusa" };
-  switch (entry.kind) {
-    case "release":
-      return [];
-    case "sale":
-      return [{ op: "sale", ...fact }];
-    case "return":
-      return [{ op: "receive", kind: "RETURN", ...fact }];
-    case "delivery":
-      return [{ op: "receive", kind: "DELIVERY", ...fact }];
+const eventIdOf = (entryId: string) => `medusa:${entryId}`;
+
+async function facts(client: Client, entries: Entry[]): Promise<Step[]> {
+  const steps: Step[] = [];
+  for (const entry of entries) {
+    const { id, kind, qty, reverses, order_number } = entry;
+    if (kind === "hold" || kind === "release") continue;
+    const reason = `Medusa${order_number ? ` order #${order_number}` : ""}${reverses ? ", rolled back" : ""}`;
+    const fields = {
+      ...apiRow(entry),
+      qty,
+      eventId: eventIdOf(id),
+      occurredAt: entry.created_at.toISOString(),
+      reason,
+    };
+    const fact: BatchCommand =
+      kind === "sale"
+        ? { op: "sale", ...fields }
+        : { op: "receive", kind: kind === "return" ? "RETURN" : "DELIVERY", ...fields };
+    const seq = reverses && (await movementOf(client, entry, eventIdOf(reverses)));
+    const fallbacks = { already_reversed: [], not_reversible: [fact] };
+    steps.push(seq ? { command: { op: "reverse", seq, reason }, fallbacks } : { command: fact });
   }
+  return steps;
 }
 
-/** A hold that has already ended needs no release, and must not block the rest of the batch. */
-async function apply(client: Client, commands: BatchCommand[]): Promise<void> {
-  if (commands.length === 0) return;
-  try {
-    await client.batchAtomic(commands);
-  } catch (error) {
-    if (!(error instanceof BatchAbortedError)) throw error;
-    const ended = error.failures.filter(({ code }) => HOLD_ENDED.includes(code)).map(({ index }) => index);
-    const rest = commands.filter(({ op }, index) => op === "reserve" || !ended.includes(index));
-    if (rest.length === commands.length) throw error;
-    await apply(client, rest);
+async function movementOf(client: Client, row: RowId, eventId: string): Promise<number | undefined> {
+  for await (const movement of client.history(row.store_id, row.sku)) {
+    if ("eventId" in movement && movement.eventId === eventId) return movement.reversesSeq ?? movement.seq;
   }
+  return undefined;
 }

@@ -10,6 +10,10 @@ export interface Run {
   adjustsFirst: boolean;
   /** Reservations are deleted and then created again. */
   releasesFirst: boolean;
+  /** The workflow is rolling back. */
+  compensating: boolean;
+  /** A change of a reservation is followed by the matching stock adjustment. */
+  adjustsLast: boolean;
   /** The units were promised before, so reserving them must not fail for lack of stock. */
   force: boolean;
   /** Added stock comes back from an order. */
@@ -29,6 +33,8 @@ export function runOf(idempotencyKey = ""): Run {
     id: parts.slice(0, -2).join(":") || randomUUID(),
     adjustsFirst: !compensating && FULFILLMENTS.includes(workflow),
     releasesFirst: !compensating && EDITS.includes(workflow),
+    compensating,
+    adjustsLast: compensating && FULFILLMENTS.includes(workflow),
     force: compensating || FULFILLMENTS.includes(workflow),
     returns: RETURNS.includes(workflow),
   };

@@ -1,11 +1,25 @@
 // Finishes what a crash or an outage interrupted. Any number of processes may sweep concurrently.
 import { type Client, type Hold, RefusedError } from "holdfast-sdk";
+import { Claims } from "./claims";
 import { type Database, ownerOf, sql, unlessLocked } from "./database";
-import { deliver } from "./outbox";
+import { runOf } from "./run";
+
+/** How long a delivered fact can be reversed and audited. */
+const FACT_RETENTION = "30 days";
 
 export async function sweep(db: Database, client: Client): Promise<void> {
   await deliverOverdue(db, client);
-  for (const holdId of await orphans(db, await openHolds(db, client))) {
+  await sql(
+    db,
+    "delete from holdfast_outbox where delivered_at < now() - ?::interval and not awaits_reservation",
+    FACT_RETENTION,
+  );
+  const holds = await openHolds(db, client);
+  for (const holdId of await orphans(db, holds)) {
+    // If a batch took effect but its response was lost, this hold guards an order's units until the batch is sent again.
+    const awaited = "select from holdfast_outbox where delivered_at is null and kind = 'hold' and sku = any(?)";
+    const skus = holds.get(holdId)?.lines.map(({ itemId }) => itemId) ?? [];
+    if ((await sql(db, awaited, skus)).length > 0) continue;
     await client.release(holdId, { reason: "not committed in Medusa" });
   }
 }
@@ -18,7 +32,7 @@ async function deliverOverdue(db: Database, client: Client): Promise<void> {
   );
   for (const { run, sku } of overdue) {
     try {
-      await unlessLocked(db, (tx) => deliver(tx, client, run, [sku]));
+      await unlessLocked(db, (tx) => new Claims(tx, client, { ...runOf(), id: run }).deliver([sku]));
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       await sql(db, "update holdfast_outbox set error = ? where run = ? and sku = ?", error.message, run, sku);

@@ -71,9 +71,7 @@ export async function crashTests(site, victim, survivor) {
   await eventually(async () => assert.deepEqual(await site.sql(CONNECTIONS), []));
   // The victim's deadlines are long, so that nothing is delivered behind a test's back. Bring them forward.
   await site.sql("update holdfast_outbox set due_at = now()");
-  await eventually(async () =>
-    assert.deepEqual(await site.sql("select * from holdfast_outbox where delivered_at is null"), []),
-  );
+  await site.delivered();
   for (const { product, row } of crashes) {
     await eventually(async () => assert.deepEqual(await site.row(product), row, product.sku));
   }
@@ -104,6 +102,12 @@ export async function crashTests(site, victim, survivor) {
       audit.filter((finding) => finding !== dismissed),
     );
   });
+
+  await test("a killed process leaves no order locked", async () => {
+    const { product } = crashes.at(-1);
+    const [order] = await site.sql(`select id from "order" where email ilike $1`, `${product.sku}@%`);
+    assert.equal((await survivor.cancel(order)).order.status, "canceled");
+  });
 }
 
 const CONNECTIONS =
@@ -113,7 +117,7 @@ const CONNECTIONS =
 function parallelStepsFinished(site, victim) {
   return eventually(async () => {
     const before = await site.sql(CONNECTIONS);
-    assert.ok(before.every(({ state, wait_event }) => state === "idle" || wait_event === "advisory"));
+    assert.ok(before.every(({ state, wait_event }) => state.startsWith("idle") || wait_event === "advisory"));
     for (let n = 0; n < 50; n++) await (await fetch(`${victim.server.url}/health`)).text();
     assert.deepEqual(await site.sql(CONNECTIONS), before);
   });

@@ -43,23 +43,67 @@ export async function faultTests(site, shop, sweeping) {
     assert.deepEqual(await site.row(product), [5, 3]);
   });
 
-  await test("while Holdfast is down, pages load, checkout fails clearly and a fulfillment is queued", async () => {
-    const product = await shop.product("OUTAGE", 10);
-    const order = await shop.order(product, 3);
-    const cart = await shop.cart(product, 1);
-    for (const node of [1, 2, 3]) await site.cluster("kill", node);
-    try {
-      assert.equal(await sweeping.pageQuantity(product), 7);
-      const unavailable = { status: 500, code: "inventory_unavailable", message: /Holdfast\) is unavailable/ };
-      await assert.rejects(sweeping.complete(cart), unavailable);
-      assert.equal(await site.orderCount(product), 1);
-      await sweeping.fulfil(order, 2);
-    } finally {
-      await site.cluster("up");
-    }
-    await eventually(async () => assert.deepEqual(await site.row(product), [8, 1]));
+  await outageTests(site, shop, sweeping);
+}
+
+/** Each prepares a request on an order of 4 out of 10 units. Then come its error, and the row after the outage. */
+const DURING_OUTAGE = {
+  "a fulfillment is queued": [(shop, order) => () => shop.fulfil(order, 2), undefined, [8, 2]],
+  "a cancellation is queued": [(shop, order) => () => shop.cancel(order), undefined, [10, 0]],
+  "a fulfillment's cancellation is queued": [
+    async (shop, order) => shop.post.bind(shop, `${await shop.fulfil(order, 2)}/cancel`),
+    undefined,
+    [10, 4],
+  ],
+  "an edit that reduces an order is queued": [
+    async (shop, order) => shop.post.bind(shop, await shop.requestEdit(order, 2)),
+    undefined,
+    [10, 2],
+  ],
+  "an edit that enlarges an order fails and keeps its units": [
+    async (shop, order) => shop.post.bind(shop, await shop.requestEdit(order, 6)),
+    /Holdfast\) is unavailable/,
+    [10, 4],
+  ],
+  "a fulfillment that Medusa refuses is rolled back": [
+    (shop, order) => shop.requestEdit(order, 3).then(() => () => shop.fulfil(order, 1)),
+    /active order change/,
+    [10, 4],
+  ],
+};
+
+async function outageTests(site, shop, sweeping) {
+  const cases = [];
+  for (const [name, [prepare, error, row]] of Object.entries(DURING_OUTAGE)) {
+    const product = await shop.product(`OUTAGE-${cases.length}`, 10);
+    cases.push({ name, product, error, row, request: await prepare(sweeping, await shop.order(product, 4)) });
+  }
+  const product = await shop.product("OUTAGE", 10);
+  const cart = await shop.cart(product, 1);
+
+  for (const node of [1, 2, 3]) await site.cluster("kill", node);
+  const requests = Promise.allSettled(cases.map(({ request }) => request()));
+  await test("while Holdfast is down, pages load and checkout fails clearly", async () => {
+    assert.equal(await sweeping.pageQuantity(product), 10);
+    const unavailable = { status: 500, code: "inventory_unavailable", message: /Holdfast\) is unavailable/ };
+    await assert.rejects(sweeping.complete(cart), unavailable);
+    assert.equal(await site.orderCount(product), 0);
+  });
+  const results = await requests;
+  await site.cluster("up");
+  await site.delivered();
+
+  for (const [index, { name, product, error, row }] of cases.entries()) {
+    await test(`while Holdfast is down, ${name}`, async () => {
+      if (error) assert.match(String(results[index].reason), error);
+      else assert.ifError(results[index].reason);
+      // A delivery that timed out while the cluster started can leave a second hold until the next sweep.
+      await eventually(async () => assert.deepEqual(await site.row(product), row));
+    });
+  }
+  await test("after the outage, the refused cart completes and the audit has no findings", async () => {
     await shop.complete(cart);
-    assert.deepEqual(await site.row(product), [8, 2]);
+    assert.deepEqual(await site.row(product), [10, 1]);
     assert.deepEqual(await site.audit(), []);
   });
 }

@@ -54,6 +54,37 @@ export async function tradingTests(site, shop, sweeping) {
     await site.holdfast.sale("LEEDS", "EDIT", { qty: 8 });
     await assert.rejects(shop.post(confirm), SOLD_OUT);
     assert.deepEqual(await site.row(product), [1, 2]);
+    await shop.setStock(product, 2);
+  });
+
+  await test("an oversold row is reported, and its order can be reduced", async () => {
+    const product = await shop.product("SHORT", 4);
+    const order = await shop.order(product, 4);
+    await site.holdfast.sale("LEEDS", "SHORT", { qty: 2 });
+    await shop.post(await shop.requestEdit(order, 3));
+    assert.deepEqual(await site.row(product), [2, 3]);
+    const detail = "Medusa reserves 3, with 2 on hand";
+    assert.deepEqual(await site.audit(), [{ kind: "oversold_row", id: "LEEDS/SHORT", detail }]);
+    assert.ok((await site.cli("import")).includes(`LEEDS/SHORT is oversold: ${detail}`));
+    await shop.cancel(order);
+  });
+
+  await test("a refused fulfillment or cancellation of one is reversed in the ledger, under the order's number", async () => {
+    const product = await shop.product("REFUSED", 10);
+    const order = await shop.order(product, 4);
+    const fulfillment = await shop.fulfil(order, 2);
+    await shop.requestEdit(order, 3);
+    await assert.rejects(shop.fulfil(order, 1), /active order change/);
+    await assert.rejects(shop.post(`${fulfillment}/cancel`), /active order change/);
+    const { onHand, reserved, sold, received } = await site.holdfast.row("LEEDS", product.sku);
+    assert.deepEqual({ onHand, reserved, sold, received }, { onHand: 8, reserved: 2, sold: 2, received: 0 });
+    const facts = [];
+    for await (const { kind, reason } of site.holdfast.movements({ storeId: "LEEDS", itemId: product.sku })) {
+      if (reason?.startsWith("Medusa")) facts.push(`${kind} ${reason}`);
+    }
+    const name = `Medusa order #${(await shop.get(`/admin/orders/${order.id}`)).order.display_id}`;
+    const reversed = `REVERSED ${name}, rolled back`;
+    assert.deepEqual(facts, [`SOLD ${name}`, `SOLD ${name}`, reversed, `RECEIVED ${name}`, reversed]);
   });
 
   await test("an edit that removes a line releases its units", async () => {

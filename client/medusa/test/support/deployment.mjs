@@ -1,6 +1,7 @@
 // A Medusa project with its own PostgreSQL, beside the cluster that scripts/with-cluster has started.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
+import { hash } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -75,6 +76,13 @@ export class Deployment {
     return JSON.parse(stdout);
   }
 
+  /** Waits until a sweep has emptied the outbox. */
+  delivered() {
+    return eventually(async () =>
+      assert.deepEqual(await this.sql("select * from holdfast_outbox where delivered_at is null"), []),
+    );
+  }
+
   cluster(...args) {
     return run(join(ROOT, "scripts/cluster"), [...args, "--dir", dirname(process.env.HOLDFAST_CURL)]);
   }
@@ -119,7 +127,8 @@ export class Deployment {
   /** Medusa's own migrations are slow, so their result is kept as a template until Medusa is installed again. */
   async #migrate(url) {
     const [version] = (await run("postgres", ["--version"])).match(/\d+/);
-    const template = join(ROOT, `target/medusa/migrated-${version}.sql`);
+    const config = hash("sha1", fs.readFileSync(join(this.dir, "medusa-config.js")));
+    const template = join(ROOT, `target/medusa/migrated-${version}-${config}.sql`);
     if (fs.existsSync(template)) return run("psql", ["-Xq1", "-v", "ON_ERROR_STOP=1", "-f", template, url]);
     await run(MEDUSA, ["db:migrate"], { cwd: this.dir, env: this.env });
     await run("pg_dump", ["-f", `${template}.${process.pid}`, url]);

@@ -11,9 +11,11 @@ export function samples(heading) {
 }
 
 export async function configure(site) {
-  const [settings, hook, credentials] = samples("Configure");
+  const [settings, hook, middlewares, credentials] = samples("Configure");
   writeFileSync(join(site.dir, "guide-config.js"), `module.exports = { ${settings} };`);
   mkdirSync(join(site.dir, "src/workflows/hooks"), { recursive: true });
   writeFileSync(join(site.dir, "src/workflows/hooks/holdfast.js"), ts.transpile(hook, { module: "commonjs" }));
+  mkdirSync(join(site.dir, "src/api"), { recursive: true });
+  writeFileSync(join(site.dir, "src/api/middlewares.js"), ts.transpile(middlewares, { module: "commonjs" }));
   await site.shell(credentials);
 }

@@ -71,7 +71,7 @@ export class Shop {
     };
   }
 
-  async product(sku, stock, variant = {}) {
+  async listing(sku, variant) {
     const { product } = await this.post("/admin/products?fields=id,variants.id", {
       title: sku,
       status: "published",
@@ -80,10 +80,15 @@ export class Shop {
       options: [{ title: "Size", values: ["M"] }],
       variants: [{ title: sku, sku, manage_inventory: true, options: { Size: "M" }, prices: PRICES, ...variant }],
     });
+    return { sku, id: product.id, variantId: product.variants[0].id };
+  }
+
+  async product(sku, stock, variant = {}) {
+    const listing = await this.listing(sku, variant);
     const itemId = (await this.get(`/admin/inventory-items?sku=${sku}`)).inventory_items[0].id;
     const levels = `/admin/inventory-items/${itemId}/location-levels`;
     await this.post(levels, { location_id: this.ids.location, stocked_quantity: stock });
-    return { sku, id: product.id, variantId: product.variants[0].id, itemId, levels };
+    return { ...listing, itemId, levels };
   }
 
   /** Stocked, reserved and available. */
@@ -151,9 +156,38 @@ export class Shop {
     const items = [{ id: lineId, quantity }];
     await this.post(`${path}/request-items`, { items });
     await this.post(`${path}/request`);
+    return this.receive(created.return.id, items);
+  }
+
+  async receive(returnId, items) {
+    const path = `/admin/returns/${returnId}`;
     await this.post(`${path}/receive`);
     await this.post(`${path}/receive-items`, { items });
     return `${path}/receive/confirm`;
+  }
+
+  async draft(product, quantity) {
+    const { draft_order: draft } = await this.post("/admin/draft-orders", {
+      region_id: this.ids.region,
+      sales_channel_id: this.ids.channel,
+      email: `${product.sku}@shop.example`,
+      shipping_address: { country_code: "gb" },
+      items: [{ variant_id: product.variantId, quantity }],
+      shipping_methods: [{ name: "Post", shipping_option_id: this.ids.shipping, amount: 5 }],
+    });
+    return { id: draft.id, lineId: draft.items[0].id };
+  }
+
+  /** Exchanges one unit of the order for one of `product`. */
+  async exchange({ id, lineId }, product) {
+    const { exchange } = await this.post("/admin/exchanges", { order_id: id });
+    const path = `/admin/exchanges/${exchange.id}`;
+    const inbound = await this.post(`${path}/inbound/items`, { items: [{ id: lineId, quantity: 1 }] });
+    await this.post(`/admin/returns/${inbound.return.id}`, { location_id: this.ids.location });
+    await this.post(`${path}/outbound/items`, { items: [{ variant_id: product.variantId, quantity: 1 }] });
+    await this.post(`${path}/outbound/shipping-method`, { shipping_option_id: this.ids.shipping });
+    await this.post(`${path}/request`);
+    return { id: exchange.id, returnId: inbound.return.id };
   }
 
   cancel({ id }) {
