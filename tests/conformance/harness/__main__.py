@@ -16,10 +16,13 @@ from .driver import MISSING_TOOLS
 # The script that installs and runs each driver, and the driver's flags. The Rust driver is a program of its own.
 SCRIPTS = {
     "typescript": ("sdk-typescript", []),
+    "typescript-coalesced": ("sdk-typescript", ["--coalesce"]),
     "python": ("sdk-python", []),
     "python-async": ("sdk-python", ["--async"]),
+    "python-coalesced": ("sdk-python", ["--async", "--coalesce"]),
     "java": ("sdk-java", []),
     "java-async": ("sdk-java", ["--async"]),
+    "java-coalesced": ("sdk-java", ["--async", "--coalesce"]),
 }
 COLUMNS = [
     "paid",
@@ -65,7 +68,7 @@ def figures(report: scenario.Report, seconds: float) -> list[str]:
 
 def print_row(language: str, result: str, cells: list[str]) -> None:
     aligned = "".join(cell.rjust(len(column) + 2) for cell, column in zip(cells, COLUMNS, strict=False))
-    print(f"{language:<14}{result:<7}{aligned}".rstrip(), flush=True)
+    print(f"{language:<22}{result:<7}{aligned}".rstrip(), flush=True)
 
 
 def run_language(language: str, binaries: Path, rust_driver: Path | None) -> str:
