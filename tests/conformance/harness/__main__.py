@@ -76,7 +76,7 @@ def run_language(language: str, binaries: Path, rust_driver: Path | None) -> str
     try:
         command = driver_command(language, rust_driver)
         started = time.monotonic()
-        report = scenario.run(command, binaries)
+        report = scenario.run(command, binaries, coalesces="--coalesce" in command)
         cells, problems = figures(report, time.monotonic() - started), report.violations
         result = "FAILED" if problems else "ok"
     except MissingTools:

@@ -54,7 +54,7 @@ class Report:
     violations: list[str]
 
 
-def run(command: list[str], binaries: Path) -> Report:
+def run(command: list[str], binaries: Path, *, coalesces: bool) -> Report:
     with Cluster.running(binaries) as cluster:
         seed = _await_leader(cluster, NODES)
         for row, units in OPENING_STOCK.items():
@@ -62,14 +62,16 @@ def run(command: list[str], binaries: Path) -> Report:
         status = cluster.request(seed, "/cluster")
         after: int = status["appliedSeq"]
         with Driver.running(command, cluster.client_environment(seed), BUYERS, f"{status['epoch']}.{after}") as driver:
-            return _Scenario(cluster, driver, after).run(seed)
+            return _Scenario(cluster, driver, after, coalesces).run(seed)
 
 
 class _Scenario:
-    def __init__(self, cluster: Cluster, driver: Driver, after: int) -> None:
+    def __init__(self, cluster: Cluster, driver: Driver, after: int, coalesces: bool) -> None:
         self._cluster = cluster
         self._driver = driver
         self._after = after
+        self._coalesces = coalesces
+        self._faults_injected = 0
         self._workload = Workload()
 
     def run(self, seed: int) -> Report:
@@ -144,18 +146,27 @@ class _Scenario:
         writes: list[Operation] = []
         for _ in range(2):
             writes += (workload.receipt(), workload.stocked_order())
-        other_buyers = BUYERS - len(writes)
+        bursts, other_buyers = [[write] for write in writes], BUYERS - len(writes)
+        if self._coalesces:
+            # Only the first request reaches the leader, and later writes queue behind it. So no other may be in flight,
+            # and because it may carry a single write, receipts and orders take turns to go first.
+            bursts, other_buyers = [writes[::-1] if self._faults_injected % 2 else writes], 0
+        self._faults_injected += 1
         self._wait("buyers to become free", lambda: len(driver.in_flight) <= other_buyers)
         self._top_up(other_buyers)
 
         for follower in _others(leader):
             cluster.pause(follower)
         isolated_at, deadline = time.time(), time.monotonic() + APPEND_TIMEOUT_SECONDS
-        for write in writes:
+        for burst in bursts:
             index = self._last_log_index(leader)
-            driver.submit(write)
+            for write in burst:
+                driver.submit(write)
             while self._last_log_index(leader) == index and time.monotonic() < deadline:
                 driver.receive(POLL_SECONDS / 4)
+        if self._coalesces:
+            # These wait in the SDK's queue when the fault strikes.
+            self._top_up(BUYERS)
         fault(leader)
         injected_at = time.time()
         driver.receive(0)
