@@ -8,7 +8,7 @@ import { Client, RefusedError } from "holdfast-sdk";
  * @typedef {{ op: "receive", reference: string, storeId: string, itemId: string, qty: number }} ReceiveOperation
  */
 
-const client = Client.fromEnv({ callTimeoutMs: 60_000 });
+const client = Client.fromEnv({ callTimeoutMs: 60_000, coalesce: process.argv.includes("--coalesce") });
 
 /** @param {object} event */
 const print = (event) => console.log(JSON.stringify(event));

@@ -1,5 +1,6 @@
 // The retry loop: it follows redirects, fails over and backs off until a call succeeds, is refused or times out.
 import { platform } from "#platform";
+import { Coalescer, NeverSent } from "./coalescer.js";
 import { Credentials } from "./credentials.js";
 import { Discovery } from "./discovery.js";
 import {
@@ -17,7 +18,7 @@ import { Nodes, type Target } from "./nodes.js";
 import { type CallOptions, type Config, checkTimeout } from "./options.js";
 import { type ApiResponse, type Attempt, type Failure, classify, isVerdict } from "./response.js";
 import { Semaphore } from "./semaphore.js";
-import { Backoff, Lifetime, Scope } from "./timing.js";
+import { Backoff, Lifetime, Scope, Superseded } from "./timing.js";
 import { Transport, transportFailure } from "./transport.js";
 
 /** Redirects that are followed without a delay. Nodes that disagree about the leader could cause a tight loop. */
@@ -43,6 +44,7 @@ export class Cluster {
   readonly #config: Config;
   readonly #hedger = new Hedger();
   readonly #inFlight: Semaphore;
+  readonly #coalescer: Coalescer | undefined;
   readonly closed = new Lifetime();
   readonly attemptTimeoutMs: number;
   readonly nodes: Nodes;
@@ -55,6 +57,7 @@ export class Cluster {
     this.attemptTimeoutMs = config.attemptTimeoutMs;
     this.nodes = new Nodes(config.seeds);
     this.transport = new Transport(config);
+    this.#coalescer = config.coalesce ? new Coalescer(this.transport) : undefined;
     this.discovery = new Discovery(this.nodes, this.transport, config.connectTimeoutMs, this.closed);
   }
 
@@ -220,13 +223,16 @@ export class Cluster {
     return { address, outcome, isContested: false };
   }
 
-  /** Whenever an attempt is abandoned its connection is closed, which stops a node from applying it after the retry. */
+  /**
+   * Whenever an attempt is abandoned its connection is closed, which stops a node from applying it after the retry. The
+   * coalescer decides when to close a connection that attempts share.
+   */
   async #attempt(
     { address, forwards }: Target,
     call: Call,
     callHeaders: Record<string, string>,
     timeoutMs: number,
-    { newConnection, signal }: Copy,
+    { isFirst, newConnection, signal }: Copy,
   ): Promise<Attempt> {
     const headers = { ...callHeaders };
     if (call.kind !== "read") {
@@ -238,14 +244,19 @@ export class Cluster {
     const stopWatching =
       call.kind === "non-idempotent" || this.#needsHedging
         ? undefined
-        : this.discovery.watch(address, () => scope.abort(new Error("no response, and another node is the leader")));
+        : this.discovery.watch(address, () => scope.abort(new Superseded("no response, and another node is the leader")));
     try {
       const request = { method: call.method, path: call.path, body: call.body, headers, newConnection };
-      const response = await this.transport.send(address, request, scope.signal);
+      // A hedged copy must not queue behind the request that it is meant to overtake. A write that is not idempotent
+      // neither hedges nor fails over, so it would keep a shared request open on a paused node.
+      const response = await (this.#coalescer && isFirst && call.kind === "idempotent"
+        ? this.#coalescer.send(address, request, performance.now() + timeoutMs, scope.signal)
+        : this.transport.send(address, request, scope.signal));
       const attempt = classify(address, response, await response.text());
       if (attempt.kind === "done") this.nodes.responded(address, attempt.leader);
       return attempt;
     } catch (error) {
+      if (error instanceof NeverSent) return { kind: "not-applied", detail: `${address}: ${error.message}` };
       return this.noResponse(address, error, signal);
     } finally {
       stopWatching?.();

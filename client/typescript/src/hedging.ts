@@ -1,7 +1,7 @@
 // Hedged requests. Behind a load balancer, a client cannot tell which node has its request, so it cannot tell a paused
 // node from a slow call. It sends copies while the first request stays open, and takes the first final response.
 import type { Failure } from "./response.js";
-import { Scope } from "./timing.js";
+import { Scope, Superseded } from "./timing.js";
 
 /** At most one copy is sent in this interval. */
 const TICK_MS = 100;
@@ -105,7 +105,7 @@ export class Hedger {
       });
     } finally {
       clearInterval(timer);
-      for (const scope of pending) scope.abort(new Error("another copy of the request got a response"));
+      for (const scope of pending) scope.abort(new Superseded("another copy of the request got a response"));
     }
   }
 }

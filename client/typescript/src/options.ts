@@ -28,6 +28,11 @@ export interface ClientOptions {
   connectTimeoutMs?: number | undefined;
   /** The limit on calls in flight, not counting streams. Further calls wait. The default is 64, or none in the core. */
   maxConcurrentRequests?: number | undefined;
+  /**
+   * Sends concurrent small writes together in one request, which raises throughput. Each keeps its own outcome, timeout
+   * and retries. The default is false. In an edge runtime, do not set it on a client that requests share.
+   */
+  coalesce?: boolean | undefined;
 }
 
 export interface CallOptions {
@@ -60,6 +65,7 @@ export interface Config {
   attemptTimeoutMs: number;
   connectTimeoutMs: number;
   maxConcurrentRequests: number;
+  coalesce: boolean;
 }
 
 /** The nodes of a local cluster, which the CLI also defaults to. */
@@ -94,8 +100,11 @@ export function resolveOptions(options: ClientOptions): Config {
   if (!Number.isInteger(maxConcurrentRequests) || maxConcurrentRequests < 1) {
     throw new InvalidArgumentError(`maxConcurrentRequests must be a positive integer, got ${maxConcurrentRequests}`);
   }
+  const { coalesce = false } = options;
+  if (typeof coalesce !== "boolean") throw new InvalidArgumentError(`coalesce must be a boolean, got ${typeof coalesce}`);
   return {
     maxConcurrentRequests,
+    coalesce,
     seeds: [...new Set(seeds)],
     tls,
     ca: options.ca === undefined ? undefined : platform.loadCa(options.ca),

@@ -7,6 +7,9 @@ const FIRST_BACKOFF_MS = 10;
 /** The cap on the backoff, not counting `Retry-After`. It is short because an election takes less than a second. */
 const MAX_BACKOFF_MS = 400;
 
+/** The reason for aborting a request whose call goes on, or has ended, with another copy of it. */
+export class Superseded extends Error {}
+
 /** Aborts when the client is closed. workerd would tie an `AbortSignal` to one request, and a client may serve many. */
 export class Lifetime {
   readonly #listeners = new Set<() => void>();

@@ -26,7 +26,9 @@ export class Transport {
   /** Resolves when the response's headers have arrived. Aborting `signal` closes the connection. */
   send(node: string, request: HttpRequest, signal: AbortSignal): Promise<HttpResponse> {
     const headers = { ...request.headers };
-    if (request.body !== undefined) headers["content-type"] = "application/json";
+    if (request.body !== undefined) {
+      headers["content-type"] = typeof request.body === "string" ? "application/json" : "application/octet-stream";
+    }
     // The scheme is always the client's own, so neither a redirect nor an advertised address can turn TLS off.
     return this.#connections.send(`${this.#scheme}://${node}${request.path}`, { ...request, headers }, signal);
   }

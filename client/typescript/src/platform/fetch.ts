@@ -26,6 +26,8 @@ export const platform: Platform = {
     close: () => undefined,
   }),
   allowManyListeners: () => undefined,
+  // No web standard that every runtime has yields to the event loop without a timer.
+  yieldTurn: () => Promise.resolve(),
   warn: (message) => console.warn(`HoldfastWarning: ${message}`),
 };
 

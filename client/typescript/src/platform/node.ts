@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
 import { text } from "node:stream/consumers";
+import { setImmediate } from "node:timers/promises";
 import { createSecureContext } from "node:tls";
 import { InvalidArgumentError, messageOf } from "../errors.js";
 import {
@@ -26,6 +27,7 @@ export const platform: Platform = {
   loadCa,
   connect: (settings) => new Pool(settings),
   allowManyListeners: (signal) => setMaxListeners(0, signal),
+  yieldTurn: () => setImmediate(),
   warn: (message) => process.emitWarning(message, "HoldfastWarning"),
 };
 

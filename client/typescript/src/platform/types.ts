@@ -14,6 +14,8 @@ export interface Platform {
   connect(settings: ConnectionSettings): Connections;
   /** Any number of concurrent calls may share a signal, which Node would report as a listener leak. */
   allowManyListeners(signal: AbortSignal): void;
+  /** Lets work that is ready run first, without the delay of a timer. */
+  yieldTurn(): Promise<void>;
   warn(message: string): void;
 }
 
@@ -32,7 +34,8 @@ export interface Connections {
 export interface HttpMessage {
   method: string;
   headers?: Record<string, string>;
-  body?: string | undefined;
+  /** JSON text, or binary data. */
+  body?: string | Uint8Array | undefined;
   /** Bypasses the pool where possible, so that a TCP load balancer chooses a node again. */
   newConnection?: boolean;
 }

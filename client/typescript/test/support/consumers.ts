@@ -76,7 +76,10 @@ export async function checkNodeConsumers(t: TestContext, shop: string): Promise<
   });
 }
 
-/** Serves the guide's worker, and at /shared the scenario with one client for all requests, whose first endpoint fails. */
+/**
+ * Serves the guide's worker, at /shared the scenario with one client for all requests, whose first endpoint fails, and at
+ * /coalesced two concurrent scenarios with a coalescing client.
+ */
 export async function checkWorkerd(t: TestContext, shop: string, guideWorker: string): Promise<void> {
   const directory = join(shop, "worker");
   mkdirSync(directory);
@@ -88,8 +91,12 @@ export async function checkWorkerd(t: TestContext, shop: string, guideWorker: st
   const contents = `import * as sdk from "holdfast-sdk"; import guide from "./guide.js"; ${SCENARIO}
     const shared = new sdk.Client({ endpoints: "${broken.address},${endpoints}", tokenProvider: async () => "${apiKey}" });
     export default {
-      fetch: async (request, env) =>
-        request.url.endsWith("/shared") ? new Response(await scenario(shared)) : guide.fetch(request, env),
+      async fetch(request, env) {
+        if (request.url.endsWith("/shared")) return new Response(await scenario(shared));
+        if (!request.url.endsWith("/coalesced")) return guide.fetch(request, env);
+        const client = new sdk.Client({ endpoints: "${endpoints}", apiKey: "${apiKey}", coalesce: true });
+        return Response.json(await Promise.all([scenario(client), scenario(client)]));
+      },
     };`;
   const [stdin, outfile] = [{ contents, resolveDir: directory }, join(directory, "worker.js")];
   await build({ stdin, outfile, bundle: true, format: "esm", conditions: ["workerd", "worker", "browser"] });
@@ -130,6 +137,7 @@ export async function checkWorkerd(t: TestContext, shop: string, guideWorker: st
     assert.equal(await text("/"), "8");
     assert.equal(await text("/shared"), EXPECTED);
     assert.deepEqual(await Promise.all([text("/shared"), text("/shared")]), [EXPECTED, EXPECTED]);
+    assert.deepEqual(JSON.parse(await text("/coalesced")), [EXPECTED, EXPECTED]);
   } catch (cause) {
     throw new Error(`workerd logged: ${log}`, { cause });
   } finally {

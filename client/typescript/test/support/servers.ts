@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { type IncomingHttpHeaders, type ServerResponse, createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import type { TestContext } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type ClientOptions } from "holdfast-sdk";
@@ -12,6 +12,7 @@ export interface Received {
   url: string;
   headers: IncomingHttpHeaders;
   body: string;
+  bytes: Buffer;
   at: number;
   isClosed: boolean;
 }
@@ -31,7 +32,8 @@ export interface Server {
 export async function serve(t: TestContext, ...replies: Reply[]): Promise<Server> {
   const http = createServer(async (request, response) => {
     const { method = "", url = "", headers } = request;
-    const received = { method, url, headers, body: await text(request), at: performance.now(), isClosed: false };
+    const bytes = await buffer(request);
+    const received = { method, url, headers, body: bytes.toString(), bytes, at: performance.now(), isClosed: false };
     request.socket.once("close", () => (received.isClosed = true)).setMaxListeners(0);
     (url === "/livez" ? server.probes : server.requests).push(received);
     const reply = url === "/livez" ? server.onProbe : (replies[server.requests.length - 1] ?? replies.at(-1));
