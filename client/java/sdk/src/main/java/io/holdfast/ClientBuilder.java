@@ -28,6 +28,7 @@ public final class ClientBuilder {
   /** Above the 5 s after which a healthy node responds by itself. */
   private long attemptTimeoutMs = 6000;
   private long connectTimeoutMs = 1000;
+  private boolean coalesces;
 
   ClientBuilder() {}
 
@@ -101,13 +102,19 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Sends concurrent writes together in one HTTP request. Each keeps its own outcome, timeout and retries. Off by default. */
+  public ClientBuilder coalesce(boolean value) {
+    coalesces = value;
+    return this;
+  }
+
   /** Validates the settings. The client connects at its first request. */
   public HoldfastClient build() {
     if (endpoints.isEmpty()) {
       throw new InvalidRequestException("no endpoint was given");
     }
     List<String> seeds = endpoints.stream().map(ClientBuilder::seed).distinct().toList();
-    var settings = new Settings(seeds, context(), tokens(), provider != null, attemptTimeoutMs, connectTimeoutMs);
+    var settings = new Settings(seeds, context(), tokens(), provider != null, attemptTimeoutMs, connectTimeoutMs, coalesces);
     return new HoldfastClient(new Caller(new Session(settings), timeoutMs, null, null));
   }
 

@@ -8,6 +8,7 @@ import io.holdfast.json.Json;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
@@ -19,7 +20,7 @@ import java.util.concurrent.Future;
  */
 final class Invocation {
   /** Far above a healthy request's latency, and just above an election's duration. */
-  private static final long STALL_MS = 250;
+  static final long STALL_MS = 250;
   private static final long CHECK_INTERVAL_MS = 100;
   /** Without evidence of a stuck node, copies would only add load to a slow cluster. */
   private static final int MAX_COPIES = 2;
@@ -104,13 +105,7 @@ final class Invocation {
 
   private void send(String token) {
     String node = nodes.target();
-    var request = session.request(node, call, token, traceparent);
-    if (call.isWrite()) {
-      long timeoutMs = Math.min(Math.min(retries.leftMs(), session.settings.attemptTimeoutMs()), MAX_HEADER_TIMEOUT_MS);
-      request.header("holdfast-redirect", mustForward || nodes.mustForward() ? "0" : "1");
-      request.header("holdfast-timeout-ms", Long.toString(Math.max(1, timeoutMs)));
-    }
-    var attempt = new Attempt(node, Session.nowMs(), hasRefreshed, session.send(request, HttpResponse.BodyHandlers.ofByteArray()));
+    var attempt = new Attempt(node, Session.nowMs(), hasRefreshed, exchange(node, token));
     inFlight.add(attempt);
     attempt.exchange.whenCompleteAsync((response, error) -> {
       if (!inFlight.remove(attempt)) {
@@ -123,6 +118,25 @@ final class Invocation {
         backOff(Failure.ofNetwork(node, error));
       }
     }, session.loop);
+  }
+
+  private CompletableFuture<HttpResponse<byte[]>> exchange(String node, String token) {
+    long timeoutMs = Math.min(retries.leftMs(), session.settings.attemptTimeoutMs());
+    boolean forwards = mustForward || nodes.mustForward();
+    // A hedged copy needs a request of its own, which a load balancer can give to another node.
+    if (session.coalescer != null && inFlight.isEmpty() && session.coalescer.accepts(node, call)) {
+      return session.coalescer.send(node, token, new Coalescer.Write(call, traceparent, forwards, timeoutMs));
+    }
+    var request = session.request(node, call, token, traceparent);
+    if (call.isWrite()) {
+      writeHeaders(forwards, timeoutMs).forEach(request::header);
+    }
+    return session.send(request, HttpResponse.BodyHandlers.ofByteArray());
+  }
+
+  static Map<String, String> writeHeaders(boolean mustForward, long timeoutMs) {
+    return Map.of("holdfast-redirect", mustForward ? "0" : "1",
+        "holdfast-timeout-ms", Long.toString(Math.max(1, Math.min(timeoutMs, MAX_HEADER_TIMEOUT_MS))));
   }
 
   private void receive(Attempt attempt, HttpResponse<byte[]> response) {
@@ -249,6 +263,7 @@ final class Invocation {
   }
 
   private static Failure silence(Attempt attempt) {
-    return Failure.of(attempt.node + ": no response", true);
+    boolean isUnsent = attempt.exchange instanceof Coalescer.Write write && !write.isSent();
+    return Failure.of(attempt.node + (isUnsent ? ": the write was still queued" : ": no response"), !isUnsent);
   }
 }

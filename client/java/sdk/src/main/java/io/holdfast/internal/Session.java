@@ -34,6 +34,8 @@ public final class Session {
 
   final Settings settings;
   final Nodes nodes;
+  /** Null unless the client coalesces. */
+  final Coalescer coalescer;
   /** Runs every {@link Invocation}, which therefore needs no lock. Application code never runs here. */
   final ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(1, Session::daemon);
   /** Runs token providers, callbacks and anything else that may block. */
@@ -46,7 +48,12 @@ public final class Session {
   private volatile HttpClient http;
 
   public Session(Settings settings) {
+    this(settings, Invocation.STALL_MS);
+  }
+
+  Session(Settings settings, long laneStallMs) {
     this.settings = settings;
+    coalescer = settings.coalesces() ? new Coalescer(this, laneStallMs) : null;
     nodes = new Nodes(settings.seeds());
     // With HTTP/2, a hedged request would share the stalled request's connection.
     var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).executor(workers)
@@ -110,6 +117,10 @@ public final class Session {
   CompletableFuture<String> token(boolean mustBeFresh) {
     if (settings.tokens() == null) {
       return CompletableFuture.completedFuture(null);
+    }
+    if (!settings.canRefresh()) {
+      // A fixed key cannot block, and a detour through the workers would scatter writes that could share a request.
+      return CompletableFuture.completedFuture(settings.tokens().apply(false));
     }
     return CompletableFuture.supplyAsync(() -> Settings.token(settings.tokens().apply(mustBeFresh)), workers).exceptionally(error -> {
       var failure = new TokenProviderException("the token provider failed: " + Caller.unwrap(error));

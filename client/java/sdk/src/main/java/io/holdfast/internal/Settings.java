@@ -21,7 +21,7 @@ import javax.net.ssl.TrustManagerFactory;
 /** Validated settings. {@code tls} and {@code tokens} may be null. The argument of {@code tokens} asks for a fresh token. */
 public record Settings(
     List<String> seeds, SSLContext tls, Function<Boolean, String> tokens, boolean canRefresh,
-    long attemptTimeoutMs, long connectTimeoutMs) {
+    long attemptTimeoutMs, long connectTimeoutMs, boolean coalesces) {
   /** Keeps deadlines from overflowing. */
   private static final Duration FOREVER = Duration.ofDays(36_500);
   private static final Map<String, Integer> DEFAULT_PORTS = Map.of("http", 80, "https", 443, "bare", -1);

@@ -25,18 +25,18 @@ import java.util.concurrent.Semaphore;
 
 /** The Java side of scripts/conformance. It has no retry loop: every fault is the SDK's to handle. */
 public final class ConformanceDriver {
-  private static final HoldfastClient CLIENT = HoldfastClient.fromEnv().withTimeout(Duration.ofSeconds(60));
-
   private ConformanceDriver() {}
 
   public static void main(String[] arguments) throws Exception {
     boolean isAsync = List.of(arguments).contains("--async");
+    boolean coalesces = List.of(arguments).contains("--coalesce");
+    var client = HoldfastClient.builder().fromEnv().timeout(Duration.ofSeconds(60)).coalesce(coalesces).build();
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8)).lines().map(it -> Json.parse(it.getBytes(UTF_8))).iterator();
     JsonNode start = input.next();
     int buyers = start.get("buyers").asInt();
     var slots = new Semaphore(buyers);
     ExecutorService threads = Executors.newFixedThreadPool(buyers);
-    Feed feed = CLIENT.subscribe(start.get("after").asText());
+    Feed feed = client.subscribe(start.get("after").asText());
     print(Map.of("event", "ready"));
     var following = feed.forEachAsync(event -> {
       if (event.record() != null) {
@@ -48,7 +48,7 @@ public final class ConformanceDriver {
       return null;
     });
     while (input.hasNext()) {
-      var operation = new Operation(input.next());
+      var operation = new Operation(client, input.next());
       slots.acquire();
       (isAsync ? operation.runAsync() : CompletableFuture.supplyAsync(operation::run, threads))
           .exceptionally(ConformanceDriver::failure).thenAccept(operation::report).thenRun(slots::release);
@@ -57,23 +57,23 @@ public final class ConformanceDriver {
     threads.shutdown();
     feed.close();
     following.join();
-    CLIENT.close();
+    client.close();
   }
 
-  private record Operation(JsonNode json) {
+  private record Operation(HoldfastClient client, JsonNode json) {
     Map<String, String> run() {
       if (text("op").equals("order")) {
-        return paid(CLIENT.payOrder(CLIENT.placeOrder(order()).orderId(), payment()));
+        return paid(client.payOrder(client.placeOrder(order()).orderId(), payment()));
       }
-      CLIENT.receive(text("storeId"), text("itemId"), receipt());
+      client.receive(text("storeId"), text("itemId"), receipt());
       return Map.of("outcome", "ok");
     }
 
     CompletableFuture<Map<String, String>> runAsync() {
-      var client = CLIENT.async();
+      var async = client.async();
       return text("op").equals("order")
-          ? client.placeOrder(order()).thenCompose(it -> client.payOrder(it.orderId(), payment())).thenApply(ConformanceDriver::paid)
-          : client.receive(text("storeId"), text("itemId"), receipt()).thenApply(it -> Map.of("outcome", "ok"));
+          ? async.placeOrder(order()).thenCompose(it -> async.payOrder(it.orderId(), payment())).thenApply(ConformanceDriver::paid)
+          : async.receive(text("storeId"), text("itemId"), receipt()).thenApply(it -> Map.of("outcome", "ok"));
     }
 
     PlaceOrder order() {

@@ -15,13 +15,23 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A loopback HTTP server that records requests, and responds to the nth as a test says. */
 public final class FakeNode implements AutoCloseable {
-  public record Request(String target, Function<String, String> headers, String body) {}
+  public record Request(String target, Function<String, String> headers, byte[] bytes) {
+    public String body() {
+      return new String(bytes, UTF_8);
+    }
+  }
 
-  public record Reply(int status, String body) {
+  public record Reply(int status, byte[] body) {
+    /** Single quotes become double quotes. */
+    public Reply(int status, String body) {
+      this(status, body.replace('\'', '"').getBytes(UTF_8));
+    }
+
     public static Reply ok(String body) {
       return new Reply(200, body);
     }
@@ -37,19 +47,29 @@ public final class FakeNode implements AutoCloseable {
   private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 512);
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  /** A null reply leaves the request without a response. Single quotes in a reply become double quotes. */
+  /** A null reply leaves the request without a response. */
   public FakeNode(Function<Integer, Reply> script) throws IOException {
+    this((number, request) -> script.apply(number));
+  }
+
+  private FakeNode(BiFunction<Integer, Request, Reply> script) throws IOException {
     var count = new AtomicInteger();
     server.createContext("/livez", exchange -> respond(exchange, Reply.ok("{}")));
     server.createContext("/", exchange -> {
-      String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-      requests.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders()::getFirst, body));
+      byte[] body = exchange.getRequestBody().readAllBytes();
+      var request = new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders()::getFirst, body);
+      requests.add(request);
       int number = count.getAndIncrement();
       arrivals.release();
-      respond(exchange, script.apply(number));
+      respond(exchange, script.apply(number, request));
     });
     server.setExecutor(threads);
     server.start();
+  }
+
+  /** A script that throws drops the connection. */
+  public static FakeNode responding(Function<Request, Reply> script) throws IOException {
+    return new FakeNode((number, request) -> script.apply(request));
   }
 
   public String address() {
@@ -96,7 +116,7 @@ public final class FakeNode implements AutoCloseable {
   private static void respond(HttpExchange exchange, Reply reply) throws IOException {
     if (reply != null) {
       exchange.sendResponseHeaders(reply.status, 0);
-      exchange.getResponseBody().write(reply.body.replace('\'', '"').getBytes(UTF_8));
+      exchange.getResponseBody().write(reply.body);
       exchange.close();
     }
   }

@@ -30,7 +30,7 @@ public class HoldfastAutoConfiguration {
     Optional.ofNullable(properties.timeout()).ifPresent(builder::timeout);
     Optional.ofNullable(properties.attemptTimeout()).ifPresent(builder::attemptTimeout);
     Optional.ofNullable(properties.connectTimeout()).ifPresent(builder::connectTimeout);
-    return builder.build();
+    return builder.coalesce(properties.coalesce()).build();
   }
 
   @Bean(destroyMethod = "")

@@ -5,14 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.sun.net.httpserver.HttpServer;
 import io.holdfast.AsyncHoldfastClient;
 import io.holdfast.TokenProvider;
 import io.holdfast.error.ClientClosedException;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -63,6 +67,27 @@ class AutoConfigurationTest {
     try (var silent = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
       assertEquals("DOWN",
           health(Application.class, "--holdfast.endpoints=127.0.0.1:" + silent.getLocalPort(), "--holdfast.health-timeout=1s"));
+    }
+  }
+
+  @Test
+  void aPropertyTurnsOnCoalescing() throws IOException {
+    var written = new CompletableFuture<String>();
+    var server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/", exchange -> {
+      if (exchange.getRequestMethod().equals("POST")) {
+        written.complete(exchange.getRequestURI().getPath());
+      }
+      exchange.sendResponseHeaders(204, -1);
+      exchange.close();
+    });
+    server.start();
+    try (var context = start(Application.class, "--holdfast.coalesce=true", "--holdfast.ca=", "--holdfast.api-key=key",
+        "--holdfast.endpoints=127.0.0.1:" + server.getAddress().getPort())) {
+      context.getBean(AsyncHoldfastClient.class).request("POST", "/holds", Map.of());
+      assertEquals("/calls", written.join());
+    } finally {
+      server.stop(0);
     }
   }
 
