@@ -1106,7 +1106,10 @@ class BatchCommandPlaceOrder(TypedDict):
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+    """
+    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
+    A cart's deadline is never shortened.
+    """
 
 
 class BatchCommandReplaceOrderLines(TypedDict):
@@ -1426,7 +1429,10 @@ class PlaceOrder(TypedDict):
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+    """
+    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
+    A cart's deadline is never shortened.
+    """
 
 
 class ReplaceOrderLines(TypedDict):

@@ -3219,7 +3219,10 @@ class BatchCommandPlaceOrder(TypedDict):
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+    """
+    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
+    A cart's deadline is never shortened.
+    """
 
 
 @final
@@ -3668,7 +3671,10 @@ class PlaceOrder(TypedDict):
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]
-    """How long the buyer has to pay, in seconds. Without it, a new hold never expires. A cart's deadline is never shortened."""
+    """
+    How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`.
+    A cart's deadline is never shortened.
+    """
 
 
 @final
