@@ -23,7 +23,8 @@ def balancer(admin: Any, *, per_request: bool) -> Iterator[str]:
     It terminates TLS, and replaces the members' addresses in responses with one that refuses connections.
     """
     tls = ssl.create_default_context(cafile=os.environ["HOLDFAST_CA"])
-    turns = itertools.cycle([it["http"] for it in admin.request("GET", "/cluster")["members"]])
+    members = [it["http"] for it in admin.request("GET", "/cluster")["members"]]
+    turns = itertools.cycle(members)
     # The server has one thread per connection.
     connection = threading.local()
 
@@ -38,6 +39,13 @@ def balancer(admin: Any, *, per_request: bool) -> Iterator[str]:
         yield upstream
         idle[node].append(upstream)
 
+    def hide_embedded(body: bytes) -> bytes:
+        """A response to `POST /calls` has headers in its body, each after its length."""
+        for member in members:
+            assert len(member) == len(nowhere)
+            body = body.replace(member.encode(), nowhere.encode())
+        return body
+
     def relay(request: Request) -> Reply:
         if per_request or not hasattr(connection, "node"):
             connection.node = next(turns)
@@ -48,7 +56,8 @@ def balancer(admin: Any, *, per_request: bool) -> Iterator[str]:
                 names = ("holdfast-topology", "holdfast-leader", "location", "retry-after")
                 headers = {name: text for name in names if (text := response.getheader(name))}
                 hidden = {name: re.sub(r"127\.0\.0\.1:\d+", nowhere, text) for name, text in headers.items()}
-                return Reply(response.status, response.read(), hidden)
+                body = hide_embedded(response.read()) if request.target == "/calls" else response.read()
+                return Reply(response.status, body, hidden)
         except (OSError, http.client.HTTPException):
             return Reply(502, b"bad gateway")
 

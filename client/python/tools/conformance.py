@@ -92,7 +92,7 @@ def run_blocking(buyers: int, after: str) -> None:
         following.result()
 
 
-async def run_async(buyers: int, after: str) -> None:
+async def run_async(buyers: int, after: str, coalesce: bool) -> None:
     slots = asyncio.Semaphore(buyers)
 
     async def execute(operation: Operation) -> None:
@@ -113,7 +113,7 @@ async def run_async(buyers: int, after: str) -> None:
             print(f"the feed failed: {error}", file=sys.stderr)
             raise
 
-    async with holdfast.AsyncClient.from_env(timeout=TIMEOUT_SECONDS) as client:
+    async with holdfast.AsyncClient.from_env(timeout=TIMEOUT_SECONDS, coalesce=coalesce) as client:
         async with client.subscribe(after) as feed, asyncio.TaskGroup() as workers:
             emit(event="ready")
             following = asyncio.create_task(follow())
@@ -125,10 +125,13 @@ async def run_async(buyers: int, after: str) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--async", dest="is_async", action="store_true", help="use AsyncClient")
-    is_async = parser.parse_args().is_async
+    parser.add_argument("--coalesce", action="store_true", help="coalesce writes; needs --async")
+    arguments = parser.parse_args()
+    if arguments.coalesce and not arguments.is_async:
+        parser.error("--coalesce needs --async, because the blocking client does not coalesce")
     setup = json.loads(sys.stdin.readline())
-    if is_async:
-        asyncio.run(run_async(setup["buyers"], setup["after"]))
+    if arguments.is_async:
+        asyncio.run(run_async(setup["buyers"], setup["after"], arguments.coalesce))
     else:
         run_blocking(setup["buyers"], setup["after"])
 

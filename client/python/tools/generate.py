@@ -26,6 +26,8 @@ TOOLS = Path(sys.executable).parent
 HEADER = "# Generated from {source}. Do not edit: run scripts/sdk-python generate.\n"
 # The order service's schemas are a subset of the node's.
 TYPE_MODULES = {"node": "types.py", "sync": "sync_service_types.py"}
+# Coalescing needs an event loop, so the blocking client has no such argument.
+ASYNC_ONLY_LINE = re.compile(r"^.*\bcoalesce\b.*\n", re.M)
 GENERATOR_OPTIONS = [
     "--input-file-type=openapi",
     "--output-model-type=typing.TypedDict",
@@ -117,7 +119,8 @@ def generate_blocking_client(output: Path) -> None:
     rule = unasync.Rule(str(PACKAGE / "_async"), str(output), additional_replacements=renames)
     unasync.unasync_files([str(path) for path in sources], [rule])
     for path in output.iterdir():
-        path.write_text(HEADER.format(source=f"holdfast/_async/{path.name}") + path.read_text())
+        source = ASYNC_ONLY_LINE.sub("", path.read_text())
+        path.write_text(HEADER.format(source=f"holdfast/_async/{path.name}") + source)
 
 
 def generate(directory: Path | None) -> dict[Path, str]:

@@ -48,6 +48,7 @@ class AsyncClient(
         timeout: The seconds that a call may take, including all its retries.
         attempt_timeout: The seconds for one attempt. It should exceed a node's own request timeout.
         connect_timeout: The seconds for connecting, and for a probe.
+        coalesce: Sends concurrent writes to a node in one request. Each keeps its own retries and result.
     """
 
     def __init__(
@@ -60,10 +61,12 @@ class AsyncClient(
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
+        coalesce: bool = False,
     ) -> None:
         self._options = CallOptions(settings.positive_seconds("timeout", timeout))
         self._backend = AsyncBackend(
-            settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout)
+            settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout),
+            coalesce=coalesce,
         )
 
     @classmethod
@@ -77,6 +80,7 @@ class AsyncClient(
         timeout: float = settings.TIMEOUT_SECONDS,
         attempt_timeout: float = settings.ATTEMPT_TIMEOUT_SECONDS,
         connect_timeout: float = settings.CONNECT_TIMEOUT_SECONDS,
+        coalesce: bool = False,
     ) -> Self:
         """Reads HOLDFAST_ENDPOINTS, HOLDFAST_CA, and HOLDFAST_API_KEY or else HOLDFAST_API_KEY_FILE.
 
@@ -90,6 +94,8 @@ class AsyncClient(
             timeout=timeout,
             attempt_timeout=attempt_timeout,
             connect_timeout=connect_timeout,
+            # Only if set, because the constructor of an existing subclass may not take coalesce.
+            **({"coalesce": True} if coalesce else {}),
         )
 
     def with_options(

@@ -1,6 +1,7 @@
 """Builds requests. Everything that identifies a write is fixed here, so every retry sends the same bytes."""
 
 import json
+import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import date
@@ -18,6 +19,8 @@ Query: TypeAlias = Mapping[str, Id | int | date | Iterable[Id] | None]
 
 _MAX_KEY_LENGTH = 255
 _UNESCAPED = ":@=,"
+# A node's own limit is far lower. This one keeps an infinite timeout out of the header.
+_MAX_TIMEOUT_MS = 3_600_000
 
 
 @dataclass(frozen=True)
@@ -107,6 +110,10 @@ def header_value(name: str, value: Id) -> str:
             f"{name} must have 1 to {_MAX_KEY_LENGTH} printable ASCII characters, with no space at either end"
         )
     return value
+
+
+def timeout_header(seconds: float) -> str:
+    return str(max(1, math.floor(min(seconds * 1000, _MAX_TIMEOUT_MS))))
 
 
 def write(

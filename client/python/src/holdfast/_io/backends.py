@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import Any, TypeAlias, TypeVar
 
 from holdfast._core.settings import Settings
+from holdfast._io.coalescer import Coalescer
 from holdfast._io.session import Session
 from holdfast._io.tasks import TaskRuntime
 from holdfast._io.threads import ThreadLock, ThreadRuntime, run_inline
@@ -21,8 +22,9 @@ class AsyncBackend:
     new_lock = asyncio.Lock
     _runtime: TaskRuntime
 
-    def __init__(self, settings: Settings) -> None:
+    def __init__(self, settings: Settings, *, coalesce: bool) -> None:
         self.settings = settings
+        self._coalesce = coalesce
         self._is_closed = False
         self._session: Session | None = None
 
@@ -32,6 +34,8 @@ class AsyncBackend:
         if self._session is None or self._runtime.loop.is_closed():
             self._runtime = TaskRuntime()
             self._session = Session(self.settings, self._runtime)
+            if self._coalesce:
+                self._session.coalescer = Coalescer(self._session.transport, self._runtime)
         elif self._runtime.loop is not asyncio.get_running_loop():
             raise RuntimeError("this AsyncClient is in use on another event loop; create one for each loop")
         return self._session

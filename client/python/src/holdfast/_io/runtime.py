@@ -15,6 +15,8 @@ from holdfast._core.settings import Settings
 # A request that has waited this long starts to check whether to move on. An election takes longer.
 STALL_SECONDS = 0.25
 CHECK_SECONDS = 0.05
+# A request extension: a function that completes the request between the handshakes and its first byte.
+BEFORE_SEND = "holdfast.before_send"
 
 
 class Limit:

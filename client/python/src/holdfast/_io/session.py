@@ -1,7 +1,6 @@
 """The retry loop and membership discovery. A session belongs to one event loop or one process."""
 
 import inspect
-import math
 import os
 import threading
 import time
@@ -19,20 +18,19 @@ from holdfast._core.attempts import (
     is_problem,
     parse_object,
 )
-from holdfast._core.calls import Call, CallOptions
+from holdfast._core.calls import Call, CallOptions, timeout_header
 from holdfast._core.nodes import Nodes, Topology
 from holdfast._core.retries import Retries, is_verdict
 from holdfast._core.settings import Settings, credential
+from holdfast._io.coalescer import Coalescer
 from holdfast._io.hedging import Hedges
 from holdfast._io.runtime import STALL_SECONDS, Event, Limit, Runtime
-from holdfast._io.transport import NETWORK_ERRORS, Exchange, Transport
+from holdfast._io.transport import NETWORK_ERRORS, Sender, Transport
 from holdfast.errors import ClientClosedError, HoldfastError, TlsError, TokenProviderError, refusal
 
 _REFRESH_SECONDS = 1.0
 _HEDGE_POLL_SECONDS = 0.02
 _BACKLOG_RETRY_SECONDS = 0.1
-# A node's own limit is far lower. This one keeps an infinite timeout out of the header.
-_MAX_TIMEOUT_MS = 3_600_000
 _PROBE = Call("GET", "/livez")
 
 
@@ -42,6 +40,7 @@ class Session:
         self.runtime = runtime
         self.nodes = Nodes(settings.seeds)
         self.transport = Transport(settings, runtime)
+        self.coalescer: Coalescer | None = None
         self._pid = os.getpid()
         self._closed = runtime.event()
         self._probe_waiters: set[Event] = set()
@@ -65,7 +64,7 @@ class Session:
             timeout = min(retries.seconds_left, self.settings.attempt_timeout)
             if call.is_write:
                 headers["holdfast-redirect"] = "0" if must_forward or self.nodes.must_forward else "1"
-                headers["holdfast-timeout-ms"] = str(max(1, math.floor(min(timeout * 1000, _MAX_TIMEOUT_MS))))
+                headers["holdfast-timeout-ms"] = timeout_header(timeout)
             match await self._attempt(node, call, headers, timeout, is_json, retries):
                 case Done(value):
                     return value
@@ -180,7 +179,7 @@ class Session:
                     return False
             return call.is_idempotent and self.nodes.fail_over(node, term, stalled_at)
 
-        exchange = self.transport.exchange(node, call, headers)
+        exchange = (self.coalescer or self.transport).exchange(node, call, headers)
         try:
             attempt = await self._send(node, exchange, Limit(timeout, is_superseded), is_json)
             if call.is_write and isinstance(attempt, Rejected) and not is_verdict(attempt.error):
@@ -198,7 +197,7 @@ class Session:
             self.nodes.suspect_silence()
         return hedges.result
 
-    async def _send(self, node: str, exchange: Exchange, limit: Limit, is_json: bool) -> Attempt:
+    async def _send(self, node: str, exchange: Sender, limit: Limit, is_json: bool) -> Attempt:
         try:
             response = await exchange.complete(limit)
         except NETWORK_ERRORS as error:
@@ -259,6 +258,8 @@ class Session:
 
     async def close(self) -> None:
         self._closed.set()
+        if self.coalescer:
+            self.coalescer.close()
         await self.runtime.close()
         await self.transport.close()
 

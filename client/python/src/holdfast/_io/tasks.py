@@ -8,13 +8,13 @@ from typing import Any, TypeVar, cast
 import httpcore
 
 from holdfast._core.settings import IDLE_CONNECTION_SECONDS, Settings
-from holdfast._io.runtime import Limit
+from holdfast._io.runtime import BEFORE_SEND, Limit
 
 T = TypeVar("T")
 
 
 @asynccontextmanager
-async def _enforce(limit: Limit) -> AsyncIterator[None]:
+async def enforce(limit: Limit) -> AsyncIterator[None]:
     loop = asyncio.get_running_loop()
     timer: asyncio.TimerHandle
     async with asyncio.timeout(None) as scope:
@@ -31,6 +31,11 @@ async def _enforce(limit: Limit) -> AsyncIterator[None]:
             yield
         finally:
             timer.cancel()
+
+
+def _before_send(request: httpcore.Request) -> None:
+    if complete := request.extensions.get(BEFORE_SEND):
+        complete(request)
 
 
 class _Event:
@@ -68,20 +73,23 @@ class _Connection:
         elif event == "connection.start_tls.failed":
             # httpcore leaves the socket open if the handshake is cancelled.
             await self._tcp_stream.aclose()
-        elif event.startswith("http11."):
+        elif event == "http11.send_request_headers.started":
             self.is_connected = True
+            _before_send(info["request"])
 
     async def send(self, request: httpcore.Request, limit: Limit) -> httpcore.Response:
-        if not self.is_connected:
+        if self.is_connected:
+            _before_send(request)
+        else:
             request.extensions = {**request.extensions, "trace": self._trace}
-        async with _enforce(limit):
+        async with enforce(limit):
             self._response = await self._http.handle_async_request(request)
         self._chunks = cast("AsyncGenerator[bytes, None]", self._response.aiter_stream())
         return self._response
 
     async def read(self, limit: Limit) -> bytes | None:
         assert self._chunks is not None
-        async with _enforce(limit):
+        async with enforce(limit):
             chunk = await anext(self._chunks, None)
         if chunk is None:
             await self._response.aclose()
@@ -111,10 +119,15 @@ class TaskRuntime:
         return _Connection(self, origin, settings)
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> bool:
+        self.start(work, name)
+        return True
+
+    def start(self, work: Coroutine[Any, Any, None], name: str) -> "asyncio.Task[None]":
+        """Starts work that closing the client cancels."""
         task = self.loop.create_task(work, name=name)
         self._background.add(task)
         task.add_done_callback(self._background.discard)
-        return True
+        return task
 
     def start_cleanup(self, work: Coroutine[Any, Any, T]) -> "asyncio.Task[T]":
         """Starts work that outlives a cancelled caller, and that closing the client waits for."""

@@ -3,8 +3,9 @@
 import ssl
 import weakref
 from collections import deque
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
+from typing import Protocol
 
 import httpcore
 import httpx
@@ -12,7 +13,7 @@ import httpx
 from holdfast._core.attempts import Failed
 from holdfast._core.calls import Call
 from holdfast._core.settings import Settings
-from holdfast._io.runtime import Connection, Limit, Runtime
+from holdfast._io.runtime import BEFORE_SEND, Connection, Limit, Runtime
 from holdfast.errors import InvalidRequestError
 
 # Per node. Busy connections have no limit, so no request queues while its deadline goes stale.
@@ -27,6 +28,25 @@ NETWORK_ERRORS = (
     OSError,
 )
 """OSError includes TimeoutError, and the TLS errors that httpcore does not wrap."""
+
+
+class Response(Protocol):
+    @property
+    def status_code(self) -> int: ...
+
+    @property
+    def headers(self) -> Mapping[str, str]: ...
+
+    @property
+    def content(self) -> bytes: ...
+
+
+class Sender(Protocol):
+    """Carries one attempt: an `Exchange`, or a place in a coalesced request."""
+
+    async def complete(self, limit: Limit) -> Response: ...
+
+    def failure(self, error: BaseException) -> Failed: ...
 
 
 class Transport:
@@ -116,6 +136,17 @@ class Exchange:
         self._node = node
         self._request = request
         self._is_fresh = is_fresh
+
+    def defer_body(self, build: Callable[[], bytes]) -> None:
+        """Builds the body only once the connection is established. It needs the asyncio runtime."""
+
+        def fill(request: httpcore.Request) -> None:
+            body = build()
+            others = [it for it in request.headers if it[0].lower() != b"content-length"]
+            request.headers = [*others, (b"Content-Length", b"%d" % len(body))]
+            request.stream = httpx.ByteStream(body)
+
+        self._request.extensions = {**self._request.extensions, BEFORE_SEND: fill}
 
     async def start(self, limit: Limit) -> httpcore.Response:
         """Returns once the headers have arrived. The caller must then call `finish` or `close`."""

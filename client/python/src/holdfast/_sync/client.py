@@ -64,7 +64,7 @@ class Client(
     ) -> None:
         self._options = CallOptions(settings.positive_seconds("timeout", timeout))
         self._backend = SyncBackend(
-            settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout)
+            settings.make_settings(endpoints, ca, api_key, token_provider, attempt_timeout, connect_timeout),
         )
 
     @classmethod
