@@ -124,7 +124,8 @@ export class Coalescer {
         return;
       }
       const whole = buffered(status, response.headers, await response.text());
-      const lacksRoute = status === 404 || status === 405;
+      // The order and sync services answer 403 for a route that they lack, unless the caller is an admin.
+      const lacksRoute = status === 403 || status === 404 || status === 405;
       if (lacksRoute) this.#unsupportedUntil.set(lane.node, performance.now() + UNSUPPORTED_MS);
       // A proxy may limit a body to less than a node does, and would accept each call alone.
       if (lacksRoute || status === 413) this.#sendDirectly(lane, waiters);

@@ -260,7 +260,7 @@ test("calls with different tokens do not share a request", async (t) => {
   await Promise.all(calls);
 });
 
-for (const [status, expected] of [[404, 1], [405, 1], [413, 2]] as const) {
+for (const [status, expected] of [[403, 1], [404, 1], [405, 1], [413, 2]] as const) {
   test(`after a ${status} the calls go directly, and the next ${expected === 1 ? "too" : "is coalesced"}`, async (t) => {
     const node = await coalescingNode(t, json({}), html(status));
     const client = await connected(t, node.address, { apiKey: "secret" });

@@ -19,6 +19,15 @@ use crate::transport::pool::Transport;
 /// others, and a node accepts an average of only 4 KiB per embedded request, including headers.
 pub const MAX_BODY_BYTES: usize = 2 << 10;
 
+/// The statuses of a server that does not take a coalesced request: an older release, a service, or a proxy. A service responds with
+/// 403 to a route that it lacks, unless the caller is an admin.
+const UNSUPPORTED: [StatusCode; 4] = [
+    StatusCode::FORBIDDEN,
+    StatusCode::NOT_FOUND,
+    StatusCode::METHOD_NOT_ALLOWED,
+    StatusCode::PAYLOAD_TOO_LARGE,
+];
+
 /// Queues writes, each with its deadline, while the previous coalesced request is in flight.
 #[derive(Debug, Default)]
 pub struct RequestCoalescer(CoalescingQueue<(WireCall, Instant), Result<RawResponse, TransportError>>);
@@ -67,8 +76,8 @@ impl RequestCoalescer {
                 () = abandoned => continue,
             };
             match response {
-                // An older release lacks this route. Dropping the senders makes each caller send its write directly.
-                Ok(reply) if reply.status == StatusCode::NOT_FOUND => drop(callers),
+                // Dropping the senders makes each caller send its write directly.
+                Ok(reply) if UNSUPPORTED.contains(&reply.status) => drop(callers),
                 Ok(reply) if reply.status == StatusCode::OK => {
                     let (answers, missing) = decoded_responses::<WireAnswer>(codec::decode(&reply.body));
                     distribute(callers, answers.into_iter().map(|answer| Ok(to_response(answer))), || {

@@ -77,6 +77,16 @@ async fn a_refused_batch_falls_back_to_individual_requests() {
 }
 
 #[tokio::test]
+async fn a_write_goes_directly_to_a_server_that_refuses_coalesced_requests() {
+    for status in [403, 404, 405, 413] {
+        let node = Node::start([Act::Answer(status, Vec::new(), Vec::new()), Act::json(&held())]).await;
+        client(&[&node.address]).with_coalescing().with_key("mine").unwrap().hold(hold()).await.unwrap();
+        let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
+        assert_eq!(paths, [CALLS_PATH, "/holds"], "{status}");
+    }
+}
+
+#[tokio::test]
 async fn a_batch_without_a_response_is_retried_with_the_same_ids_or_reported_as_unknown() {
     let node = Node::start([Act::Cut, no_calls(), Act::json(&held())]).await;
     client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
