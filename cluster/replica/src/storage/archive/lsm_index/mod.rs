@@ -27,8 +27,9 @@ use self::tables::Tables;
 use super::Index;
 use crate::storage::block_log::is_corrupt;
 
-/// The most entries in the write buffer. They just fit a hash table of 2^18 slots, which takes 7 MiB.
-const MAX_BUFFERED_ENTRIES: usize = 224 << 10;
+/// The most entries in the write buffer. They just fit a hash table of 2^19 slots, which takes 13 MiB. A smaller one
+/// makes more runs, so that compaction rewrites each entry more often.
+const MAX_BUFFERED_ENTRIES: usize = 448 << 10;
 
 /// The size of the first flush. The buffer then grows with the index, so that a small archive takes little memory.
 const MIN_BUFFERED_ENTRIES: usize = 1 << 10;
