@@ -27,9 +27,10 @@ pub fn find<'a>(table: &[Access], method: &str, path: &'a str) -> (Access, Optio
 /// Matches a path against a route pattern. Returns `None` if they do not match, and otherwise the path's `{storeId}` segment, if
 /// the pattern has one.
 fn matches<'a>(pattern: &str, path: &'a str) -> Option<Option<&'a str>> {
-    // Every authenticated request scans the table, and most routes differ in their first bytes.
-    let mut literal = pattern.bytes().take_while(|&byte| byte != b'{').zip(path.bytes());
-    if literal.any(|(wanted, given)| wanted != given) {
+    // Every authenticated request scans the table, and most routes differ in their first or last bytes.
+    let start = pattern.bytes().take_while(|&byte| byte != b'{').zip(path.bytes());
+    let end = pattern.bytes().rev().take_while(|&byte| byte != b'}').zip(path.bytes().rev());
+    if start.chain(end).any(|(wanted, given)| wanted != given) {
         return None;
     }
     let (mut wanted, mut given, mut store) = (pattern.split('/'), path.split('/'), None);
