@@ -14,6 +14,7 @@ use bincode::enc::Encoder;
 use bincode::error::{DecodeError, EncodeError};
 use serde::de::{Deserialize, Deserializer, Error, Visitor};
 use serde::ser::{Serialize, Serializer};
+use smol_str::SmolStr;
 use uuid::Uuid;
 
 use crate::codec::{BorrowDecode, Encode};
@@ -74,11 +75,16 @@ impl<T> Visitor<'_> for TextVisitor<T> {
     }
 }
 
+/// Defines a text type. The ids that nearly every command has are stored in a [`SmolStr`], so that decoding a short one allocates
+/// nothing. The others use an `Arc<str>`, which makes the records that contain them smaller.
 macro_rules! text_id {
     ($(#[$doc:meta])* $name:ident, $what:literal, $rule:expr) => {
+        text_id!($(#[$doc])* $name, $what, $rule, Arc<str>);
+    };
+    ($(#[$doc:meta])* $name:ident, $what:literal, $rule:expr, $text:ty) => {
         $(#[$doc])*
         #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub struct $name(Arc<str>);
+        pub struct $name($text);
 
         impl $name {
             /// Validates and copies `text`. A store, item, event or payment id is normalized to NFC first.
@@ -143,13 +149,13 @@ macro_rules! text_id {
 
         impl From<$name> for String {
             fn from(id: $name) -> String {
-                id.0.as_ref().to_owned()
+                id.as_str().to_owned()
             }
         }
 
         impl Encode for $name {
             fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
-                self.0.encode(encoder)
+                self.as_str().encode(encoder)
             }
         }
 
@@ -178,11 +184,11 @@ macro_rules! text_id {
 
 text_id!(
     /// The id of a store: 1 to 128 bytes of printable Unicode.
-    StoreId, "storeId", Rule::UnicodeId
+    StoreId, "storeId", Rule::UnicodeId, SmolStr
 );
 text_id!(
     /// The id of an item that stores sell: 1 to 128 bytes of printable Unicode.
-    ItemId, "itemId", Rule::UnicodeId
+    ItemId, "itemId", Rule::UnicodeId, SmolStr
 );
 text_id!(
     /// The id that a store assigned to one of its events, unique within that store: 1 to 128 bytes of printable Unicode.
@@ -190,7 +196,7 @@ text_id!(
 );
 text_id!(
     /// The caller that requested a change: 1 to 64 bytes.
-    Actor, "actor", Rule::AsciiId
+    Actor, "actor", Rule::AsciiId, SmolStr
 );
 text_id!(
     /// The caller's label for the owner of a hold, such as a cart or customer id: 1 to 128 bytes of printable text.
