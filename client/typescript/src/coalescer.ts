@@ -26,7 +26,7 @@ const UNSUPPORTED_MS = 600_000;
 const QUICK_WRITE =
   /^\/(inventory|holds|blocks|orders|transfers|movements|catalog|groups|stores\/[^/]+\/heartbeat|stocktakes\/[^/]+\/tallies)([/?]|$)/;
 
-/** The attempt ended while it was queued, so it was not applied, and it says nothing about the node's health. */
+/** The attempt ended while it was queued or connecting, so it was not applied, and it says nothing about the node's health. */
 export class NeverSent extends Error {}
 
 interface Waiter {
@@ -43,6 +43,8 @@ interface SharedRequest {
   controller: AbortController;
   /** How many of its calls still wait for the response. */
   waiting: number;
+  /** The calls in its body. Undefined while it is connecting. */
+  sent: Waiter[] | undefined;
 }
 
 /** The calls that can share a request: those to one node with one credential. It exists only while it has calls. */
@@ -61,7 +63,7 @@ export class Coalescer {
 
   /**
    * Like `Transport.send`, for a write that is safe to retry and whose attempt ends at `deadline`. Rejects with
-   * `NeverSent` if it ends in the queue.
+   * `NeverSent` if it ends before it is sent.
    */
   send(node: string, request: HttpRequest, deadline: number, signal: AbortSignal): Promise<HttpResponse> {
     const { method, path, body } = request;
@@ -110,16 +112,20 @@ export class Coalescer {
 
   /** Settles every waiter, and never rejects. */
   async #sendTogether(lane: Lane, waiters: Waiter[]): Promise<void> {
-    const shared = { controller: new AbortController(), waiting: waiters.length };
+    const shared: SharedRequest = { controller: new AbortController(), waiting: waiters.length, sent: undefined };
     for (const waiter of waiters) waiter.shared = shared;
     try {
-      const body = encodeCalls(waiters.map(({ call }) => call));
+      const body = (): Uint8Array => {
+        shared.sent = waiters.filter((waiter) => !waiter.signal.aborted && stampTimeLeft(waiter));
+        return encodeCalls(shared.sent.map(({ call }) => call));
+      };
       const request = { method: "POST", path: "/calls", headers: lane.credentials, body };
       const response = await this.transport.send(lane.node, request, shared.controller.signal);
       const { status } = response;
+      const sent = shared.sent ?? [];
       if (status >= 200 && status < 300) {
-        for (const [i, answer] of decodeAnswers(await bytesOf(response), waiters.length).entries()) {
-          waiters[i]?.resolve(buffered(answer.status, { get: (name) => answer.headers.get(name) ?? null }, answer.body));
+        for (const [i, answer] of decodeAnswers(await bytesOf(response), sent.length).entries()) {
+          sent[i]?.resolve(buffered(answer.status, { get: (name) => answer.headers.get(name) ?? null }, answer.body));
         }
         return;
       }
@@ -128,8 +134,8 @@ export class Coalescer {
       const lacksRoute = status === 403 || status === 404 || status === 405;
       if (lacksRoute) this.#unsupportedUntil.set(lane.node, performance.now() + UNSUPPORTED_MS);
       // A proxy may limit a body to less than a node does, and would accept each call alone.
-      if (lacksRoute || status === 413) this.#sendDirectly(lane, waiters);
-      else for (const waiter of waiters) waiter.resolve(whole);
+      if (lacksRoute || status === 413) this.#sendDirectly(lane, sent);
+      else for (const waiter of sent) waiter.resolve(whole);
     } catch (error) {
       for (const waiter of waiters) waiter.reject(error);
     }
@@ -180,8 +186,8 @@ function stampTimeLeft(waiter: Waiter): boolean {
 function abandon(waiter: Waiter, queue: Set<Waiter>): void {
   const reason: unknown = waiter.signal.reason;
   if (queue.delete(waiter)) return waiter.reject(new NeverSent(messageOf(reason)));
-  waiter.reject(reason);
-  if (!waiter.shared) return;
+  if (!waiter.shared) return waiter.reject(reason);
+  waiter.reject(waiter.shared.sent ? reason : new NeverSent(messageOf(reason)));
   // Without a key to store the next copy's refusal, only closing the request keeps this copy from being applied after
   // it. The other calls are stalled on the same node, and retry.
   const mustClose = reason instanceof Superseded && waiter.call.headers["idempotency-key"] === undefined;

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import http from "node:http";
+import { syncBuiltinESMExports } from "node:module";
 import { type TestContext, describe, test } from "node:test";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as sdk from "holdfast-sdk";
@@ -271,6 +273,28 @@ for (const [status, expected] of [[403, 1], [404, 1], [405, 1], [413, 2]] as con
     for (const { headers } of direct) assert.ok(headers.authorization === "Bearer secret" && headers["idempotency-key"]);
   });
 }
+
+test("a call that ends while its request connects is not sent, and is reported as not applied", async (t) => {
+  const node = await coalescingNode(t);
+  const client = await connected(t, node.address);
+  const { request } = http;
+  const controller = new AbortController();
+  const { mock } = t.mock.method(http, "request", (url: string, options: http.RequestOptions) => {
+    if (url.endsWith("/calls")) controller.abort();
+    return request(url, options);
+  });
+  syncBuiltinESMExports();
+  t.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+  const aborted = failure(reserve(client, "A", { signal: controller.signal }), sdk.AbortError);
+  const kept = reserve(client, "B");
+  const shared = await node.next();
+  assert.deepEqual(itemsOf(shared), ["B"]);
+  shared.answer();
+  await Promise.all([aborted, kept]);
+});
 
 test("calls in flight and in the queue leave a paused leader for its successor", async (t) => {
   const [paused, successor] = [await coalescingNode(t), await coalescingNode(t)];

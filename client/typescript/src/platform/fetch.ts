@@ -15,7 +15,8 @@ export const platform: Platform = {
   },
   connect: () => ({
     async send(url, { method, headers = {}, body = null }, signal) {
-      const response = await fetch(url, { method, headers, body, redirect: "manual", signal });
+      const content = typeof body === "function" ? body() : body;
+      const response = await fetch(url, { method, headers, body: content, redirect: "manual", signal });
       return {
         status: response.status,
         headers: response.headers,

@@ -50,8 +50,7 @@ class Pool implements Connections {
       signal.throwIfAborted();
       const request = (tls ? https : http).request(url, {
         method,
-        // Node would not frame the body of a DELETE by itself.
-        headers: { ...headers, ...(body !== undefined && { "content-length": Buffer.byteLength(body) }) },
+        headers,
         agent: newConnection ? this.#unpooled : this.#pooled,
       });
       let response: http.IncomingMessage | undefined;
@@ -61,7 +60,10 @@ class Pool implements Connections {
       const connected = (): void => {
         clearTimeout(timer);
         isSent = true;
-        request.end(body);
+        const content = typeof body === "function" ? body() : body;
+        // Node would not frame the body of a DELETE by itself.
+        if (content !== undefined) request.setHeader("content-length", Buffer.byteLength(content));
+        request.end(content);
       };
       signal.addEventListener("abort", abort);
       request.on("socket", (socket) => {

@@ -34,8 +34,8 @@ export interface Connections {
 export interface HttpMessage {
   method: string;
   headers?: Record<string, string>;
-  /** JSON text, or binary data. */
-  body?: string | Uint8Array | undefined;
+  /** JSON text, or a function that returns binary data. It is called as late as possible before the first byte is written. */
+  body?: string | (() => Uint8Array) | undefined;
   /** Bypasses the pool where possible, so that a TCP load balancer chooses a node again. */
   newConnection?: boolean;
 }
