@@ -208,6 +208,7 @@ class RetriesTest {
       for (Runnable call : List.<Runnable>of(() -> client.row("..", "A"), () -> client.getOrder(null), () ->
           client.placeOrder(ORDER, "a\n"),
           () -> client.request("GET", "/a b", null), () -> client.subscribe("soon"), () -> client.withTimeout(Duration.ZERO),
+          () -> client.createSku(NewSku.builder().storeId("S").itemId("\ud800").available(1).build()),
           () -> client.itemWithCode(null), () -> NewSku.builder().build(), () -> node.asBalancer().apiKey(" ").build(),
           () -> node.asBalancer().ca(Path.of("pom.xml")).build(), () -> node.asBalancer().endpoints("127.0.0.1").build())) {
         assertThrows(InvalidRequestException.class, call::run);

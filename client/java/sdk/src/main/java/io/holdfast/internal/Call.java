@@ -20,6 +20,13 @@ public record Call(String method, String path, ObjectNode query, String body, bo
   private static final Set<String> READ_METHODS = Set.of("GET", "HEAD", "OPTIONS");
   private static final Set<String> WRITE_METHODS = Set.of("POST", "PUT", "PATCH", "DELETE");
 
+  /** Encoding would silently replace half of a surrogate pair with a question mark. */
+  public Call {
+    if (body != null && body.codePoints().anyMatch(it -> Character.getType(it) == Character.SURROGATE)) {
+      throw new InvalidRequestException("the request has text that is not valid Unicode: half of a surrogate pair");
+    }
+  }
+
   public static Call read(String path) {
     return unkeyed("GET", path, null);
   }
