@@ -47,7 +47,7 @@ class Coalescer:
     def close(self) -> None:
         self._is_closed = True
         for embedded in self._waiting:
-            embedded.fail(httpcore.NetworkError("the client was closed"))
+            embedded.fail(httpcore.NetworkError("no response yet"))
 
     async def submit(self, embedded: "_Embedded", limit: Limit) -> Response | None:
         """Returns the call's response, or None if it was not applied and must be sent directly."""
