@@ -115,7 +115,8 @@ async fn reserve_on(client: Client, load: Arc<Load>, rows: u64) -> Vec<Instant> 
     times
 }
 
-fn one_unit() -> Reserve {
+/// The body of the benchmarks' reservation.
+pub fn one_unit() -> Reserve {
     let qty = Quantity::new(1).expect("1 is a quantity");
     Reserve { qty, ttl_seconds: Some(3600), hold_id: None, owner: None, allow_partial: false }
 }

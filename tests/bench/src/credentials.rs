@@ -93,9 +93,14 @@ impl Credentials {
         self.dir.join("server/ca.crt")
     }
 
+    /// The directory with the servers' `tls.crt`, `tls.key` and `ca.crt`.
+    pub fn server_dir(&self) -> PathBuf {
+        self.dir.join("server")
+    }
+
     /// Adds the flags of `holdfast-node`.
     pub fn configure_node(&self, node: &mut Command) {
-        node.arg("--tls").arg(self.dir.join("server")).arg("--peer-tls").arg(self.dir.join("peer"));
+        node.arg("--tls").arg(self.server_dir()).arg("--peer-tls").arg(self.dir.join("peer"));
         node.arg("--admin-key-file").arg(&self.admin_key_file);
         if let Some(file) = &self.jwks_file {
             node.arg("--jwks-file").arg(file).args(["--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE]);
@@ -104,19 +109,19 @@ impl Credentials {
 
     /// Adds the flags of `holdfast-order`.
     pub fn configure_service(&self, service: &mut Command) {
-        service.arg("--tls").arg(self.dir.join("server")).arg("--ca").arg(self.ca());
+        service.arg("--tls").arg(self.server_dir()).arg("--ca").arg(self.ca());
         service.arg("--api-key-file").arg(&self.load_key_file);
     }
 
     /// Adds the flags of `holdfast-sync`.
     pub fn configure_sync(&self, sync: &mut Command) {
-        sync.arg("--tls").arg(self.dir.join("server"));
+        sync.arg("--tls").arg(self.server_dir());
         self.configure_cli(sync);
     }
 
     /// Adds the flags of `holdfast-agent`. Its key is that of [`Self::create_store_key`].
     pub fn configure_agent(&self, agent: &mut Command) {
-        agent.arg("--tls").arg(self.dir.join("server")).arg("--ca").arg(self.ca());
+        agent.arg("--tls").arg(self.server_dir()).arg("--ca").arg(self.ca());
         agent.arg("--api-key-file").arg(self.dir.join(STORE_KEY_NAME));
     }
 

@@ -1,6 +1,7 @@
 //! Starts and controls a Holdfast cluster, and optionally an order service.
 
 mod check;
+mod redeploy;
 mod services;
 
 use std::fs;
@@ -8,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use futures_util::future::try_join_all;
 use holdfast_sdk::{ApiKey, Client, Options};
 use rustix::process::Signal;
 
@@ -34,7 +36,6 @@ const HIGH_LATENCY_TIMEOUTS: [&str; 6] =
     ["--heartbeat-ms", "200", "--election-min-ms", "600", "--election-max-ms", "1200"];
 const HTTP_PORT: u16 = 8082;
 const PEER_PORT: u16 = 8087;
-const ORDER_PORT: u16 = 8081;
 
 /// A cluster that runs until it is dropped.
 pub struct Holdfast {
@@ -48,6 +49,8 @@ pub struct Holdfast {
     order: Option<Daemon>,
     credentials: Option<Credentials>,
     http: Http,
+    /// The duration of one run of wrk.
+    pub seconds: u64,
     /// The zero-based index of the last known leader.
     pub leader: usize,
     /// The number of acknowledged reservations.
@@ -118,6 +121,7 @@ impl Holdfast {
             order: None,
             http: Http::new(credentials.as_ref())?,
             credentials,
+            seconds: config.seconds,
             leader: 0,
             acknowledged: 0,
             unanswered: 0,
@@ -291,7 +295,7 @@ impl Holdfast {
         connections: u64,
         size: u64,
     ) -> Result<LoadResult> {
-        let (script, seconds) = (self.config.script(), self.config.seconds);
+        let (script, seconds) = (self.config.script(), self.seconds);
         let credentials = self.credentials.as_ref();
         let wrk =
             Wrk { script: &script, address, credentials, kind, rows, size, file: None, connections, seconds };
@@ -313,8 +317,7 @@ impl Holdfast {
         let file = self.dir.join("requests.txt");
         let lines: Vec<String> = bodies.iter().map(ToString::to_string).collect();
         fs::write(&file, format!("{path}\n{}\n", lines.join("\n"))).during(file.display())?;
-        let (script, address, seconds) =
-            (&self.config.script(), &self.address(self.leader), self.config.seconds);
+        let (script, address, seconds) = (&self.config.script(), &self.address(self.leader), self.seconds);
         let wrk = Wrk {
             script,
             address,
@@ -334,24 +337,6 @@ impl Holdfast {
     pub fn count(&mut self, result: &LoadResult, unanswered: u64) {
         self.acknowledged += result.ok;
         self.unanswered += result.failed() + unanswered;
-    }
-
-    /// Starts the order service and returns its `host:port`.
-    pub async fn start_order(&mut self) -> Result<String> {
-        let dir = self.dir.join("order");
-        fs::create_dir_all(&dir).during(dir.display())?;
-        let address = format!("{}:{ORDER_PORT}", self.host(self.count));
-        let mut command = Command::new(self.config.bin.join("holdfast-order"));
-        command.args(["--endpoints", &self.endpoints().join(","), "--http", &address]);
-        command.arg("--stop-when-stdin-closes").arg("--log-dir").arg(dir.join("log"));
-        if let Some(credentials) = &self.credentials {
-            credentials.configure_service(&mut command);
-        }
-        self.order =
-            Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)?);
-        let url = format!("{}://{address}/readyz", self.scheme());
-        eventually("the order service", async || self.http.get(&url).await).await?;
-        Ok(address)
     }
 
     /// Kills the leader with SIGKILL, without restarting it, and returns its index.
@@ -440,6 +425,14 @@ impl Holdfast {
     pub async fn snapshot(&self, node: usize) -> Result<()> {
         let url = self.url(node, "/cluster/snapshot");
         self.http.post(&url, &serde_json::Value::Null).await.map(drop)
+    }
+
+    /// Waits until every node of an idle cluster has a snapshot of its whole state, so that none overlaps the next measurement.
+    pub async fn await_snapshots(&self) -> Result<()> {
+        // A snapshot can outlast the request timeout.
+        let all =
+            self.members().map(|node| eventually("a snapshot", async move || self.snapshot(node).await));
+        try_join_all(all).await.map(drop)
     }
 
     /// Sets the latency that is added to each peer round trip and to each fsync.

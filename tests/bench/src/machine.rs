@@ -90,8 +90,12 @@ fn valkey_version() -> String {
     line.split(' ').find_map(|word| word.strip_prefix("v=")).unwrap_or_default().to_owned()
 }
 
-fn file_system(dir: &Path) -> String {
-    first_output_line("stat", &["-f", "-c", "%T", &dir.display().to_string()])
+/// The type of the file system that holds `dir`.
+pub fn file_system(dir: &Path) -> String {
+    first_output_line(
+        "findmnt",
+        &["--noheadings", "--output", "FSTYPE", "--target", &dir.display().to_string()],
+    )
 }
 
 /// The value of the first `name: value` line in a file.

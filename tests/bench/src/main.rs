@@ -36,6 +36,7 @@ use crate::awake::Awake;
 use crate::credentials::Security;
 use crate::failure::{During, Result, fail};
 use crate::machine::Machine;
+use crate::parts::state::growth::MANY_ROWS;
 use crate::parts::trading::FULL_COMMANDS;
 use crate::parts::trading::chain::Chain;
 use crate::parts::{Figures, Part, ROUNDS};
@@ -50,7 +51,7 @@ const QUICK_ROUNDS: u16 = 1;
 #[derive(Debug, Parser)]
 #[command(name = "holdfast-bench", max_term_width = 110)]
 struct Cli {
-    /// The parts to measure [default: all but ledger and planning]
+    /// The parts to measure [default: those of the performance and sizing pages]
     #[arg(value_enum)]
     parts: Vec<Part>,
     /// Fewer and shorter measurements
@@ -59,10 +60,13 @@ struct Cli {
     /// Run Holdfast without TLS and authentication
     #[arg(long)]
     plaintext: bool,
-    /// Rounds of each part [default: 5, 10 for hot, security, fulfillment and baseline, and 1 with --quick]
+    /// Rounds of each part [default: 2 to 10, or 1 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=1000))]
     rounds: Option<u16>,
-    /// Rows of the larger cluster of `growth`, and of `backup` [default: 1000000, or 100000 with --quick]
+    /// Seconds of each measurement [default: 1 to 3, or 1 with --quick]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=60))]
+    seconds: Option<u64>,
+    /// Rows of the larger cluster of `growth`, and of `backup` [default: 10000000 and 1000000, or 100000 with --quick]
     #[arg(long, value_parser = clap::value_parser!(u64).range(10_001..=100_000_000))]
     growth_rows: Option<u64>,
     /// Holds that are due at once in `expiry` [default: 1000000, or 100000 with --quick]
@@ -79,12 +83,18 @@ struct Cli {
     /// An empty directory for the data of all servers
     #[arg(long)]
     dir: PathBuf,
+    /// An empty directory on a real disk, for `real-disk`
+    #[arg(long, required_if_eq("parts", "real-disk"))]
+    disk_dir: Option<PathBuf>,
     /// The directory with Holdfast's programs
     #[arg(long)]
     bin: PathBuf,
     /// Another build of holdfast-node for `baseline` and `fulfillment` to compare with
     #[arg(long, required_if_eq("parts", "baseline"))]
     baseline_node: Option<PathBuf>,
+    /// The build to compare with --baseline-node [default: the holdfast-node in --bin]
+    #[arg(long)]
+    compared_node: Option<PathBuf>,
     /// The directory to write the report to
     #[arg(long)]
     out: PathBuf,
@@ -96,14 +106,38 @@ impl Cli {
         usize::from(self.rounds.unwrap_or(if self.quick { usual.min(QUICK_ROUNDS) } else { usual }))
     }
 
+    /// The parts to measure, in order. A full run leaves out those whose flag is missing.
+    fn parts(&self) -> Vec<Part> {
+        let mut parts = if self.parts.is_empty() { Part::full_run() } else { self.parts.clone() };
+        parts.retain(|&part| part != Part::Baseline || self.baseline_node.is_some());
+        parts.retain(|&part| part != Part::RealDisk || self.disk_dir.is_some());
+        parts.sort_by_key(|part| part.turn());
+        parts
+    }
+
+    /// The settings of one part, with its own defaults.
+    fn config_of(&self, part: Part) -> RunConfig {
+        let mut config = self.config();
+        config.rounds = self.rounds(part.rounds());
+        if !self.quick {
+            config.seconds = self.seconds.unwrap_or(part.seconds());
+            if part == Part::Growth {
+                config.growth_rows = self.growth_rows.unwrap_or(MANY_ROWS);
+            }
+        }
+        config
+    }
+
     fn config(&self) -> RunConfig {
         RunConfig {
             dir: self.dir.clone(),
+            disk_dir: self.disk_dir.clone().unwrap_or_default(),
             bin: self.bin.clone(),
             node: self.bin.join("holdfast-node"),
             baseline_node: self.baseline_node.clone(),
+            compared_node: self.compared_node.clone().unwrap_or_else(|| self.bin.join("holdfast-node")),
             rounds: self.rounds(ROUNDS),
-            seconds: 1,
+            seconds: self.seconds.unwrap_or(1),
             security: if self.plaintext { Security::Plaintext } else { Security::ApiKey },
             growth_rows: self.growth_rows.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
             due_holds: self.due_holds.unwrap_or(if self.quick { 100_000 } else { 1_000_000 }),
@@ -117,7 +151,7 @@ impl Cli {
 }
 
 fn main() -> ExitCode {
-    parts::ledger::run_step_if_child();
+    parts::state::ledger::run_step_if_child();
     let cli = Cli::parse();
     // One worker thread sends all requests. With two, each would sleep more often, and the servers would pay for waking them.
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build();
@@ -150,39 +184,29 @@ async fn run(cli: &Cli) -> Result<()> {
     config.prepare()?;
     let machine = Machine::detect(&config);
     let _awake = Awake::begin(machine.cores);
-    let mut parts = if cli.parts.is_empty() { Part::all() } else { cli.parts.clone() };
-    parts.retain(|&part| !matches!(part, Part::Ledger | Part::Planning) || !cli.parts.is_empty());
-    parts.retain(|&part| part != Part::Baseline || cli.baseline_node.is_some());
-    // The `archive` benchmark reuses the cluster of `trading`. That cluster must not be running during any other benchmark.
-    let is_shared = parts.contains(&Part::Trading) && parts.contains(&Part::Archive);
-    if is_shared {
-        parts.sort_by_key(|&part| (part == Part::Archive, part == Part::Trading));
-    }
-    let mut traded = None;
-    let mut report = Report::new(machine, &config);
+    let mut shared = None;
+    let mut report = Report::new(machine);
     let mut failed = Vec::new();
-    for part in parts {
-        let config = RunConfig { rounds: cli.rounds(part.rounds()), ..config.clone() };
-        match measure_part(part, &config, &mut traded).await {
-            Ok(figures) => report.add(figures),
+    for part in cli.parts() {
+        let config = cli.config_of(part);
+        match measure_part(part, &config, &mut shared).await {
+            Ok(figures) => report.add(figures, &config),
             Err(failure) => {
                 eprintln!("  FAILED: {failure}");
                 failed.push(failure.to_string());
             }
         }
-        if !is_shared {
-            traded = None;
-        }
     }
+    drop(shared);
     report.print();
     report.write(&cli.out)?;
     if failed.is_empty() { Ok(()) } else { fail(format!("not measured: {}", failed.join("; "))) }
 }
 
-async fn measure_part(part: Part, config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
+async fn measure_part(part: Part, config: &RunConfig, shared: &mut Option<Chain>) -> Result<Figures> {
     let began = Instant::now();
     eprintln!("{}", part.name());
-    let figures = part.measure(config, traded).await.during(part.name())?;
+    let figures = part.measure(config, shared).await.during(part.name())?;
     for check in &figures.checks {
         eprintln!("  {check}");
     }
@@ -211,5 +235,17 @@ mod tests {
         let baseline = [&line[..], &["baseline"]].concat();
         assert!(Cli::try_parse_from(&baseline).is_err());
         assert!(Cli::try_parse_from([&baseline[..], &["--baseline-node", "n"]].concat()).is_ok());
+    }
+
+    #[test]
+    fn parts_that_share_the_full_archive_run_last_and_in_order() {
+        let flags = ["--dir", "d", "--disk-dir", "e", "--bin", "b", "--out", "o"];
+        let line = [&["holdfast-bench", "real-disk", "reserve", "hot", "trading"][..], &flags].concat();
+        let cli = Cli::try_parse_from(line).unwrap();
+        assert_eq!(cli.parts(), [Part::Hot, Part::Trading, Part::Reserve, Part::RealDisk]);
+        assert_eq!(
+            [Part::Growth, Part::Backup].map(|part| cli.config_of(part).growth_rows),
+            [10_000_000, 1_000_000]
+        );
     }
 }

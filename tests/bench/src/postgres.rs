@@ -1,14 +1,20 @@
-//! A PostgreSQL primary with two standbys. A commit is acknowledged once the primary and one standby have fsynced it.
+//! A PostgreSQL primary with two standbys. A commit is acknowledged once the primary and one standby have fsynced it. Unless the
+//! run is in plaintext, clients and standbys connect with TLS 1.3 and a SCRAM password.
 
 use std::ffi::OsStr;
 use std::fs;
-use std::os::unix::fs::chown;
+use std::io::Write;
+use std::net::SocketAddr;
+use std::os::unix::fs::{OpenOptionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::Duration;
 
 use rustix::process::Signal;
 
+use crate::credentials::Credentials;
+use crate::delays::Links;
 use crate::failure::{During, Failure, Result, fail};
 use crate::http::eventually;
 use crate::load::{LoadResult, pgbench};
@@ -16,7 +22,9 @@ use crate::process::Daemon;
 use crate::room::RunConfig;
 
 const SCHEMA: &str = include_str!("schema.sql");
-/// The servers listen only on Unix sockets in the run's directory, so the port is just part of the socket's name.
+/// The last byte of the servers' IP address.
+const ADDRESS: u8 = 231;
+/// The primary's port. The standbys have the next ones.
 const PORT: u16 = 6500;
 /// The opening stock of a row, which is more than any run consumes.
 const OPENING: u64 = 1_000_000_000;
@@ -35,10 +43,14 @@ struct User {
 /// A primary and its standbys, which run until this is dropped.
 pub struct Postgres {
     dir: PathBuf,
+    host: String,
+    /// The password, if the servers use TLS.
+    password: Option<String>,
     programs: PathBuf,
     user: Option<User>,
     seconds: u64,
     servers: Vec<Daemon>,
+    links: Option<Links>,
     /// The number of acknowledged reservations.
     pub acknowledged: u64,
 }
@@ -46,48 +58,99 @@ pub struct Postgres {
 impl Postgres {
     /// Starts the servers and creates `rows` rows.
     pub async fn start(config: &RunConfig, rows: u64) -> Result<Self> {
-        let dir = config.dir.join("postgres");
+        Self::start_with_round_trip(config, rows, Duration::ZERO).await
+    }
+
+    /// Like [`Self::start`], with `round_trip` added between the primary and the standbys.
+    pub async fn start_with_round_trip(config: &RunConfig, rows: u64, round_trip: Duration) -> Result<Self> {
+        let (dir, host) = (config.dir.join("postgres"), config.address(ADDRESS));
         fs::create_dir_all(&dir).during(dir.display())?;
-        let (programs, user, seconds) = (programs()?, user()?, config.seconds);
-        if let Some(user) = user {
-            chown(&dir, Some(user.uid), Some(user.gid)).during(dir.display())?;
+        let credentials =
+            Credentials::generate(config, dir.join("credentials"), std::slice::from_ref(&host))?;
+        let (primary, links) = Links::to_primary(&format!("{host}:{PORT}"), round_trip)?;
+        let mut cluster = Self {
+            dir,
+            host,
+            password: credentials.as_ref().map(|credentials| credentials.load_bearer.clone()),
+            programs: programs()?,
+            user: user()?,
+            seconds: config.seconds,
+            servers: Vec::new(),
+            links,
+            acknowledged: 0,
+        };
+        cluster.give_to_user(&cluster.dir)?;
+        if let Some(credentials) = &credentials {
+            cluster.install(credentials)?;
         }
-        let mut cluster = Self { dir, programs, user, seconds, servers: Vec::new(), acknowledged: 0 };
         cluster.start_primary(config).await?;
         for standby in 1..=2 {
-            cluster.start_standby(config, standby).await?;
+            cluster.start_standby(config, standby, primary).await?;
         }
         cluster.create_rows(rows)?;
         Ok(cluster)
     }
 
+    /// Copies the certificate, its key and the password to files that the servers' user owns.
+    fn install(&self, credentials: &Credentials) -> Result<()> {
+        for name in ["tls.crt", "tls.key", "ca.crt"] {
+            let file = self.dir.join(name);
+            fs::copy(credentials.server_dir().join(name), &file).during(file.display())?;
+            self.give_to_user(&file)?;
+        }
+        let file = self.dir.join("password");
+        let created = fs::File::options().write(true).create_new(true).mode(0o600).open(&file);
+        created.and_then(|mut it| it.write_all(credentials.load_bearer.as_bytes())).during(file.display())?;
+        self.give_to_user(&file)
+    }
+
+    fn give_to_user(&self, path: &Path) -> Result<()> {
+        self.user.map_or(Ok(()), |user| chown(path, Some(user.uid), Some(user.gid))).during(path.display())
+    }
+
     async fn start_primary(&mut self, config: &RunConfig) -> Result<()> {
-        let data = self.dir.join("primary");
-        let data_dir = data.display().to_string();
-        self.run("initdb", ["-D", &data_dir, "-A", "trust", "-U", "postgres"])?;
-        let settings = SETTINGS.replace(", ", "\n").replace("(s1\n", "(s1, ");
-        self.configure(&data, &format!("{settings}\nport = {PORT}\n"))?;
+        let (data, dir) = (self.dir.join("primary"), self.dir.display());
+        let mut settings = format!(
+            "{}\nlisten_addresses = '{}'\nunix_socket_directories = ''\nport = {PORT}\n",
+            SETTINGS.replace(", ", "\n").replace("(s1\n", "(s1, "),
+            self.host
+        );
+        let mut arguments = vec!["-D", "primary", "-U", "postgres", "-A", "trust"];
+        let (mut connection, mut method) = ("host", "trust");
+        if self.password.is_some() {
+            (connection, method) = ("hostssl", "scram-sha-256");
+            arguments.extend(["--pwfile", "password"]);
+            settings += &format!(
+                "ssl = on\nssl_min_protocol_version = 'TLSv1.3'\nssl_cert_file = '{dir}/tls.crt'\nssl_key_file = '{dir}/tls.key'\n"
+            );
+        }
+        self.run("initdb", arguments)?;
+        let rules = ["all", "replication"]
+            .map(|database| format!("{connection} {database} all 127.0.0.0/8 {method}\n"));
+        self.overwrite(&data.join("pg_hba.conf"), &rules.concat())?;
+        self.configure(&data, &settings)?;
         self.serve(config, &data, "primary")?;
         self.wait_for(PORT).await
     }
 
-    async fn start_standby(&mut self, config: &RunConfig, number: u16) -> Result<()> {
-        let data = self.dir.join(format!("standby-{number}"));
-        let source =
-            format!("host={} port={PORT} user=postgres application_name=s{number}", self.dir.display());
-        self.run("pg_basebackup", ["-R", "-c", "fast", "-D", &data.display().to_string(), "-d", &source])?;
+    /// The standby takes the password and the TLS settings from its environment, like every client.
+    async fn start_standby(&mut self, config: &RunConfig, number: u16, primary: SocketAddr) -> Result<()> {
+        let name = format!("standby-{number}");
+        let data = self.dir.join(&name);
+        self.run("pg_basebackup", ["-R", "-c", "fast", "-D", &name])?;
+        let (host, address, port) = (&self.host, primary.ip(), primary.port());
+        let source = format!("host={host} hostaddr={address} port={port} application_name=s{number}");
         self.configure(&data, &format!("port = {}\nprimary_conninfo = '{source}'\n", PORT + number))?;
         // pg_basebackup writes its own `primary_conninfo` to this file, which would override the setting above.
         self.overwrite(&data.join("postgresql.auto.conf"), "")?;
-        self.serve(config, &data, &format!("standby-{number}"))?;
+        self.serve(config, &data, &name)?;
         self.wait_for(PORT + number).await
     }
 
     fn configure(&self, data: &Path, settings: &str) -> Result<()> {
         let file = data.join("postgresql.conf");
         let was = fs::read_to_string(&file).during(file.display())?;
-        let place = format!("listen_addresses = ''\nunix_socket_directories = '{}'\n", self.dir.display());
-        self.overwrite(&file, &format!("{was}\n{place}{settings}"))
+        self.overwrite(&file, &format!("{was}\n{settings}"))
     }
 
     /// Overwriting an existing file keeps its owner, so the server can still read it.
@@ -105,11 +168,8 @@ impl Postgres {
     }
 
     async fn wait_for(&mut self, port: u16) -> Result<()> {
-        eventually("PostgreSQL", async || {
-            let (host, port) = (self.dir.display().to_string(), port.to_string());
-            self.run("pg_isready", ["-q", "-h", &host, "-p", &port]).map(drop)
-        })
-        .await
+        eventually("PostgreSQL", async || self.run("pg_isready", ["-q", "-p", &port.to_string()]).map(drop))
+            .await
     }
 
     fn create_rows(&self, rows: u64) -> Result<()> {
@@ -134,15 +194,10 @@ impl Postgres {
     /// Fails if too many transactions fail.
     pub async fn load(&mut self, script: &str, clients: u64) -> Result<LoadResult> {
         let mut command = self.program("pgbench");
-        command.args(["-n", "-M", "prepared", "-j", "2", "-U", "postgres", "-p", &PORT.to_string()]);
+        command.args(["-n", "-M", "prepared", "-j", "2"]);
         // Each backend first prepares and compiles its statements. An extra second reduces the weight of that startup cost.
         command.args(["-c", &clients.to_string(), "-T", &(self.seconds + 1).to_string()]);
-        command
-            .arg("-h")
-            .arg(&self.dir)
-            .arg("-f")
-            .arg(self.dir.join(format!("{script}.sql")))
-            .arg("postgres");
+        command.arg("-f").arg(self.dir.join(format!("{script}.sql")));
         let result = pgbench(command.into()).await?.checked("pgbench")?;
         self.acknowledged += if script == "read" { 0 } else { result.ok };
         Ok(result)
@@ -171,15 +226,21 @@ impl Postgres {
     }
 
     fn sql(&self, text: &str) -> Result<String> {
-        let (host, port) = (self.dir.display().to_string(), PORT.to_string());
-        let place = ["-h", &host, "-p", &port, "-U", "postgres"];
-        let how = ["-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-c", text, "postgres"];
-        self.run("psql", place.into_iter().chain(how))
+        self.run("psql", ["-X", "-q", "-A", "-t", "-v", "ON_ERROR_STOP=1", "-c", text])
     }
 
     fn program(&self, name: &str) -> Command {
         let mut command = Command::new(self.programs.join(name));
         command.current_dir(&self.dir).env("LC_ALL", "C");
+        command.envs([("PGHOST", &*self.host), ("PGPORT", &PORT.to_string()), ("PGUSER", "postgres")]);
+        // libpq looks for a client certificate in the home directory, and fails if that belongs to another user.
+        command.env("HOME", &self.dir).env("PGDATABASE", "postgres").env("PGGSSENCMODE", "disable");
+        match &self.password {
+            Some(password) => command
+                .envs([("PGPASSWORD", password.as_str()), ("PGSSLMODE", "verify-full")])
+                .env("PGSSLROOTCERT", self.dir.join("ca.crt")),
+            None => command.env("PGSSLMODE", "disable"),
+        };
         if let Some(user) = self.user {
             command.uid(user.uid).gid(user.gid);
         }
@@ -201,6 +262,7 @@ impl Drop for Postgres {
         while let Some(server) = self.servers.pop() {
             drop(server);
         }
+        self.links = None;
         let _ = fs::remove_dir_all(&self.dir);
     }
 }

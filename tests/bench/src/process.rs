@@ -1,5 +1,7 @@
 //! Child processes that are stopped when their guard is dropped, and CPU and memory readings from `/proc`.
 
+use std::collections::BTreeMap;
+use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io::Write;
 use std::os::unix::process::CommandExt;
@@ -132,6 +134,24 @@ pub fn cpu_micros(pid: u32) -> u64 {
         ticks += Stat::of(child).map_or(0, |stat| stat.own_ticks + stat.reaped_ticks);
     }
     ticks * TICK_MICROS
+}
+
+/// One thread of a process.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Thread {
+    id: OsString,
+    pub name: String,
+}
+
+/// The CPU time of each running thread of a process, in microseconds.
+pub fn cpu_micros_by_thread(pid: u32) -> BTreeMap<Thread, u64> {
+    let tasks = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    let of_task = |task: fs::DirEntry| {
+        let read = |file| fs::read_to_string(task.path().join(file)).ok();
+        let thread = Thread { id: task.file_name(), name: read("comm")?.trim().to_owned() };
+        Some((thread, Stat::parse(&read("stat")?)?.own_ticks * TICK_MICROS))
+    };
+    tasks.filter_map(of_task).collect()
 }
 
 /// The CPU time of this process's reaped children, in microseconds.

@@ -15,12 +15,16 @@ use crate::process::ProcessRegistry;
 pub struct RunConfig {
     /// The directory for the data, logs and sockets of all servers.
     pub dir: PathBuf,
+    /// The directory on a real disk for the `real-disk` benchmark.
+    pub disk_dir: PathBuf,
     /// The directory with Holdfast's programs.
     pub bin: PathBuf,
     /// The node program that clusters run.
     pub node: PathBuf,
     /// The node program that `baseline` and `fulfillment` compare with.
     pub baseline_node: Option<PathBuf>,
+    /// The node program that is compared with that one.
+    pub compared_node: PathBuf,
     /// The number of rounds of each benchmark.
     pub rounds: usize,
     /// The duration of one measurement.

@@ -77,6 +77,11 @@ impl Series {
     }
 }
 
+/// A series with a single sample.
+pub fn single_value(name: &str, unit: &'static str, value: f64) -> Series {
+    Series { samples: vec![Sample::of(value)], ..Series::new(name, unit) }
+}
+
 /// A named measurement on the servers `S`, which is taken once per round.
 pub struct Case<'a, S> {
     name: &'static str,

@@ -50,15 +50,33 @@ impl Links {
             if from == to {
                 continue;
             }
-            let listener = TcpListener::bind("127.0.0.1:0").during("a proxy")?;
-            let address = listener.local_addr().during("a proxy")?;
+            let address = links.add_proxy(&peers[to])?;
             let comma = if links.via[from].is_empty() { "" } else { "," };
             links.via[from] += &format!("{comma}{}={address}", peers[to]);
-            links.listeners.push(address);
-            let (target, state) = (peers[to].clone(), links.state.clone());
-            spawn(move || serve(&listener, &target, &state));
         }
         Ok(links)
+    }
+
+    /// Returns the address through which replicas reach `primary` with `round_trip` added, and the proxy, if one is needed.
+    ///
+    /// # Errors
+    /// Fails if no port is free.
+    pub fn to_primary(primary: &str, round_trip: Duration) -> Result<(SocketAddr, Option<Self>)> {
+        if round_trip.is_zero() {
+            return Ok((primary.parse().during(primary)?, None));
+        }
+        let mut links = Self::between(&[])?;
+        links.set(round_trip / 2);
+        Ok((links.add_proxy(primary)?, Some(links)))
+    }
+
+    fn add_proxy(&mut self, target: &str) -> Result<SocketAddr> {
+        let listener = TcpListener::bind("127.0.0.1:0").during("a proxy")?;
+        let address = listener.local_addr().during("a proxy")?;
+        self.listeners.push(address);
+        let (target, state) = (target.to_owned(), self.state.clone());
+        spawn(move || serve(&listener, &target, &state));
+        Ok(address)
     }
 
     /// The value of a member's `--via` flag.

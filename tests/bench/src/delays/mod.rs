@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use self::links::Links;
+pub use self::links::Links;
 use crate::failure::{During, Result, fail};
 
 const SOURCE: &str = include_str!("../slow_sync.c");

@@ -14,6 +14,20 @@ impl Holdfast {
     /// Checks that the reserved units match the acknowledged and in-flight reservations, that no row is oversold, that the invariants
     /// hold on every node, and that all digests are equal.
     pub async fn check(&self) -> Result<String> {
+        let (rows, reserved) = self.check_rows().await?;
+        self.audit(if rows > MANY_ROWS { 1 } else { self.count }).await?;
+        Ok(format!("{reserved}, invariants hold on {} nodes, digests equal", self.count))
+    }
+
+    /// Like [`Self::check`], for a cluster whose ledger would take minutes to audit.
+    pub async fn check_without_audit(&self) -> Result<String> {
+        let (_, reserved) = self.check_rows().await?;
+        self.until_digests_agree().await?;
+        Ok(format!("{reserved}, digests equal"))
+    }
+
+    /// Returns the number of rows, and a description of what they have reserved.
+    async fn check_rows(&self) -> Result<(usize, String)> {
         let client = self.client()?;
         let (mut reserved, mut all) = (0, 0);
         for number in 0.. {
@@ -32,12 +46,11 @@ impl Holdfast {
         if !(least..=most).contains(&reserved) {
             return fail(format!("{reserved} units are reserved, expected {least} to {most}"));
         }
-        self.audit(if all > MANY_ROWS { 1 } else { self.count }).await?;
-        Ok(format!(
-            "Holdfast: {least} reservations acknowledged, {reserved} there (up to {} unanswered ones may be); nothing \
-             oversold, invariants hold on {} nodes, digests equal",
-            self.unanswered, self.count
-        ))
+        let description = format!(
+            "Holdfast: {least} reservations acknowledged, {reserved} there (up to {} unanswered ones may be); nothing oversold",
+            self.unanswered
+        );
+        Ok((all, description))
     }
 
     /// Audits every node, `concurrency` at a time, and then waits for equal digests.
@@ -51,6 +64,11 @@ impl Holdfast {
             fail(format!("holdfast audit: {}", String::from_utf8_lossy(&audit.stderr)))
         });
         stream::iter(audits).buffer_unordered(concurrency).try_collect::<Vec<()>>().await?;
+        self.until_digests_agree().await
+    }
+
+    /// Waits until all members have the same digest at the same index.
+    pub async fn until_digests_agree(&self) -> Result<()> {
         eventually("equal digests on all members", async || {
             let mut states = Vec::new();
             for node in self.members() {

@@ -1,4 +1,4 @@
-//! Starts the sync service and store agents beside a cluster, for the `agent` benchmark.
+//! Starts the services and store agents beside a cluster, and connects clients to it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +15,7 @@ use crate::http::{Http, eventually};
 use crate::load::output;
 use crate::process::Daemon;
 
+const ORDER_PORT: u16 = 8081;
 const SYNC_PORT: u16 = 8083;
 const AGENT_PORT: u16 = 8084;
 
@@ -46,6 +47,41 @@ impl Holdfast {
             ..Options::default()
         };
         Client::new(self.endpoints(), options).during("a client of Holdfast")
+    }
+
+    /// Starts the order service and returns its `host:port`.
+    pub async fn start_order(&mut self) -> Result<String> {
+        let dir = self.dir.join("order");
+        fs::create_dir_all(&dir).during(dir.display())?;
+        let address = format!("{}:{ORDER_PORT}", self.host(self.count));
+        let mut command = Command::new(self.config.bin.join("holdfast-order"));
+        command.args(["--endpoints", &self.endpoints().join(","), "--http", &address]);
+        command.arg("--stop-when-stdin-closes").arg("--log-dir").arg(dir.join("log"));
+        if let Some(credentials) = &self.credentials {
+            credentials.configure_service(&mut command);
+        }
+        self.order =
+            Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)?);
+        let url = format!("{}://{address}/readyz", self.scheme());
+        eventually("the order service", async || self.http.get(&url).await).await?;
+        Ok(address)
+    }
+
+    /// Stops the order service.
+    pub fn stop_order(&mut self) {
+        self.order = None;
+    }
+
+    /// Gives a program that uses an SDK the cluster's endpoints and the load generators' key.
+    pub fn configure_sdk(&self, program: &mut Command) {
+        let urls: Vec<String> = self.members().map(|node| self.url(node, "")).collect();
+        program.env("HOLDFAST_ENDPOINTS", urls.join(",")).env_remove("HOLDFAST_API_KEY_FILE");
+        match &self.credentials {
+            Some(credentials) => {
+                program.env("HOLDFAST_CA", credentials.ca()).env("HOLDFAST_API_KEY", &credentials.load_bearer)
+            }
+            None => program.env_remove("HOLDFAST_CA").env_remove("HOLDFAST_API_KEY"),
+        };
     }
 
     /// Starts the sync service, and waits until it has its view.

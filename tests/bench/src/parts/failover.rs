@@ -2,14 +2,13 @@
 
 use std::time::{Duration, Instant};
 
-use super::growth::single_value;
 use super::peers::ROWS;
 use super::{Figures, Goal, Part, Ratio};
 use crate::clients::Clients;
 use crate::failure::Result;
 use crate::holdfast::Holdfast;
 use crate::room::RunConfig;
-use crate::rounds::{Sample, Series, print_sample};
+use crate::rounds::{Sample, Series, print_sample, single_value};
 use crate::stats::Spread;
 
 const CLIENTS: u64 = 16;

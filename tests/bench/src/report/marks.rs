@@ -85,6 +85,10 @@ mod tests {
         for name in marked {
             replace(page, name, "x").unwrap();
         }
+        assert!(page.lines().count() <= 350, "the performance page is too long to read");
+        for name in ["agent", "planning"] {
+            replace(include_str!("../../../../docs/performance/agent-and-planner.md"), name, "x").unwrap();
+        }
         for name in ["sizing", "sizing-year"] {
             replace(include_str!("../../../../docs/operating/sizing.md"), name, "x").unwrap();
         }

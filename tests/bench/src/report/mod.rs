@@ -16,35 +16,31 @@ use serde::Serialize;
 pub use self::table::figure;
 use crate::credentials::Security;
 use crate::failure::{During, Result};
-use crate::machine::Machine;
+use crate::machine::{Machine, file_system};
 use crate::parts::{Figures, Part};
 use crate::room::RunConfig;
 use crate::{postgres, valkey};
 
-/// The page with the result tables.
+/// The page of a full run. It has one table of all comparisons, and then each part's measurements.
 const MAIN_PAGE: &str = "performance.md";
+/// The page of the other parts with published results. Each has its own comparisons, machine and date.
+const OTHER_PAGE: &str = "performance/agent-and-planner.md";
 /// The path of the sizing page, followed by the names of its two generated sections.
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
 const SIZING_YEAR: &str = "sizing-year";
-/// The name of the generated section that lists the targets of all benchmarks.
+/// The name of the generated section that lists the comparisons of all parts on the main page.
 const GOALS: &str = "goals";
-/// The name under which `growth` results with at least `LARGE_ROWS` rows are saved. Such a run takes many minutes, so a smaller run
-/// must not overwrite its results.
-const LARGE_GROWTH: &str = "growth-large";
-const LARGE_ROWS: u64 = 10_000_000;
 /// The directory of the JSON results and plots, relative to the output directory.
 const DIRECTORY: &str = "performance";
 /// The machine counts as quiet if, on average, fewer other processes than this were runnable.
 const QUIET: f64 = 0.3;
 
 /// The results of a run, with the machine and settings that produced them.
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
+#[derive(Debug)]
 pub struct Report {
     machine: Machine,
-    settings: Settings,
-    parts: Vec<Figures>,
+    parts: Vec<(Figures, Settings)>,
 }
 
 #[derive(Debug, Serialize)]
@@ -53,6 +49,8 @@ struct Settings {
     rounds: usize,
     seconds: u64,
     growth_rows: u64,
+    commands: u64,
+    file_system: String,
     due_holds: u64,
     security: Security,
     postgres: &'static str,
@@ -61,136 +59,110 @@ struct Settings {
 
 impl Report {
     /// Creates a report that has no results yet.
-    pub fn new(machine: Machine, config: &RunConfig) -> Self {
+    pub fn new(machine: Machine) -> Self {
+        Self { machine, parts: Vec::new() }
+    }
+
+    /// Adds the results of a part that ran with `config`.
+    pub fn add(&mut self, figures: Figures, config: &RunConfig) {
         let settings = Settings {
             rounds: config.rounds,
             seconds: config.seconds,
             growth_rows: config.growth_rows,
+            commands: config.commands,
+            file_system: file_system(if figures.part == Part::RealDisk {
+                &config.disk_dir
+            } else {
+                &config.dir
+            }),
             due_holds: config.due_holds,
             security: config.security,
             postgres: postgres::SETTINGS,
             valkey: valkey::SETTINGS.into(),
         };
-        Self { machine, settings, parts: Vec::new() }
-    }
-
-    pub fn add(&mut self, figures: Figures) {
-        self.parts.push(figures);
+        self.parts.push((figures, settings));
     }
 
     /// Prints every benchmark's tables, and the machine and versions that they were measured on.
     pub fn print(&self) {
-        for figures in &self.parts {
-            println!(
-                "\n{}: {}\n{}",
-                figures.part.name(),
-                self.security_of(figures.part),
-                table::all(figures)
-            );
+        for (figures, settings) in &self.parts {
+            println!("\n{}: {}\n{}", figures.part.name(), conditions(figures, settings), table::all(figures));
         }
         let versions: Vec<String> =
             self.machine.versions.iter().map(|(name, version)| format!("{name}: {version}")).collect();
-        println!("\n{}\n{}", self.condition(&self.length(self.settings.rounds)), versions.join("; "));
+        println!("\n{}\n{}", self.time_and_machine(), versions.join("; "));
     }
 
-    /// Saves the results of every measured benchmark as JSON under `out`, and updates its tables and plots if the Markdown page has a
-    /// generated section for it. A missing page is created with sections for all benchmarks. Other sections stay unchanged.
+    /// Saves the results of every measured benchmark as JSON under `out`, and updates the generated sections that the pages have for
+    /// it. A missing main page is created with sections for all benchmarks. Other sections stay unchanged.
     ///
     /// # Errors
     /// Fails on an I/O error, or if a section's markers are unpaired or repeated.
     pub fn write(&self, out: &Path) -> Result<()> {
-        let (page_file, results) = (out.join(MAIN_PAGE), out.join(DIRECTORY));
+        let results = out.join(DIRECTORY);
         fs::create_dir_all(&results).during(results.display())?;
-        let mut page = fs::read_to_string(&page_file).unwrap_or_else(|_| marks::empty_page());
-        for figures in &self.parts {
-            let name = self.block_name(figures);
-            let text =
-                serde_json::to_string_pretty(&self.result_file(figures)).expect("all map keys are strings");
-            save(&results.join(format!("{name}.json")), &format!("{text}\n"))?;
-            if !marks::has_block(&page, name) {
-                continue;
-            }
-            for theme in svg::THEMES {
-                let plot = if figures.timeline.is_empty() {
-                    svg::bars(figures, &theme)
-                } else {
-                    time_series::memory_and_rate(&figures.timeline, &theme)
-                };
-                save(&results.join(format!("{name}-{}.svg", theme.name)), &plot)?;
-            }
-            page = marks::replace(&page, name, &self.block(figures))?;
+        for (figures, settings) in &self.parts {
+            let file = ResultFile { machine: &self.machine, settings, figures };
+            let text = serde_json::to_string_pretty(&file).expect("all map keys are strings");
+            save(&results.join(format!("{}.json", figures.part.name())), &format!("{text}\n"))?;
         }
-        if marks::has_block(&page, GOALS) {
-            page = marks::replace(&page, GOALS, &goals::block(&results)?)?;
-        }
-        save(&page_file, &page)?;
+        self.write_main_page(out)?;
+        self.write_other_page(out)?;
         write_sizing(out)?;
-        eprintln!("written: {} and {}", page_file.display(), results.display());
+        eprintln!("written: {} and {}", out.join(MAIN_PAGE).display(), results.display());
         Ok(())
     }
 
-    /// The contents of a benchmark's JSON file: its results, the machine and the settings.
-    fn result_file<'a>(&'a self, figures: &'a Figures) -> impl Serialize + 'a {
-        #[derive(Serialize)]
-        #[serde(rename_all = "camelCase")]
-        struct ResultFile<'a> {
-            machine: &'a Machine,
-            settings: &'a Settings,
-            figures: &'a Figures,
+    fn write_main_page(&self, out: &Path) -> Result<()> {
+        let (file, results) = (out.join(MAIN_PAGE), out.join(DIRECTORY));
+        let mut page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_page());
+        let shown: Vec<Part> =
+            Part::all().into_iter().filter(|part| marks::has_block(&page, part.name())).collect();
+        let mut has_changed = false;
+        for (figures, settings) in self.parts.iter().filter(|(figures, _)| shown.contains(&figures.part)) {
+            let body = if figures.timeline.is_empty() {
+                table::series(figures)
+            } else {
+                plot(figures, &results, &format!("{DIRECTORY}/"))?
+            };
+            page = marks::replace(
+                &page,
+                figures.part.name(),
+                &format!("{}\n\n{body}", conditions(figures, settings)),
+            )?;
+            has_changed = true;
         }
-        ResultFile { machine: &self.machine, settings: &self.settings, figures }
+        if has_changed {
+            let goals = format!("{}\n\n{}", self.time_and_machine(), goals::block(&results, &shown)?);
+            page = marks::replace(&page, GOALS, &goals)?;
+        }
+        save(&file, &page)
     }
 
-    fn block_name(&self, figures: &Figures) -> &'static str {
-        let is_large = figures.part == Part::Growth && self.settings.growth_rows >= LARGE_ROWS;
-        if is_large { LARGE_GROWTH } else { figures.part.name() }
-    }
-
-    fn block(&self, figures: &Figures) -> String {
-        let name = self.block_name(figures);
-        let plot = format!("{DIRECTORY}/{name}");
-        let (shown, length) = match figures.timeline.last() {
-            Some(end) => ("memory and rate over the run", format!("one run of {:.0} s", end.seconds)),
-            // Its measurements last as long as their events take.
-            None if figures.part == Part::Agent => {
-                ("median and range of each series", rounds_in_words(self.settings.rounds))
+    fn write_other_page(&self, out: &Path) -> Result<()> {
+        let file = out.join(OTHER_PAGE);
+        let Ok(mut page) = fs::read_to_string(&file) else { return Ok(()) };
+        for (figures, settings) in &self.parts {
+            if !marks::has_block(&page, figures.part.name()) {
+                continue;
             }
-            // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
-            None => {
-                ("median and range of each series", self.length(figures.rounds().min(self.settings.rounds)))
-            }
-        };
-        let picture = format!(
-            "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{plot}-dark.svg\">\n\
-             <img alt=\"{name}: {shown}\" src=\"{plot}-light.svg\">\n</picture>"
-        );
-        let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
-        format!(
-            "**{}.** {}\n\n{picture}\n\n{}\nChecks:\n\n{}",
-            self.security_of(figures.part),
-            self.condition(&length),
-            table::all(figures),
-            checks.concat()
-        )
+            let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
+            let block = format!(
+                "{} {}\n\n{}\n\n{}\nChecks:\n\n{}",
+                conditions(figures, settings),
+                self.time_and_machine(),
+                plot(figures, &out.join(DIRECTORY), "")?,
+                table::all(figures),
+                checks.concat()
+            );
+            page = marks::replace(&page, figures.part.name(), &block)?;
+        }
+        save(&file, &page)
     }
 
-    /// States how Holdfast was secured while `part` was measured.
-    fn security_of(&self, part: Part) -> String {
-        let security = match part {
-            Part::Security => "secured as each row states",
-            Part::LargeState => Security::Plaintext.describe(),
-            _ => self.settings.security.describe(),
-        };
-        format!("Holdfast {security}")
-    }
-
-    fn length(&self, rounds: usize) -> String {
-        format!("{} of {} s", rounds_in_words(rounds), self.settings.seconds)
-    }
-
-    /// States when the run took place, how long it was and on which machine, with a warning if the machine was busy.
-    fn condition(&self, length: &str) -> String {
-        let Machine { at, processor, cores, memory_gib, kernel, file_system, busy, .. } = &self.machine;
+    /// States when and where the run took place, with a warning if the machine was busy.
+    fn time_and_machine(&self) -> String {
+        let Machine { at, processor, cores, memory_gib, kernel, busy, .. } = &self.machine;
         let quiet = if *busy < QUIET {
             String::new()
         } else {
@@ -198,10 +170,52 @@ impl Report {
                 " **The machine was not quiet**: {busy:.1} other processes were runnable when the run began."
             )
         };
-        format!(
-            "{at} UTC, {length}. {cores} × {processor}, {memory_gib} GiB, {kernel}, data on {file_system}.{quiet}"
-        )
+        format!("{at} UTC, on {cores} × {processor}, {memory_gib} GiB, {kernel}.{quiet}")
     }
+}
+
+/// The contents of a benchmark's JSON file.
+#[derive(Serialize)]
+struct ResultFile<'a> {
+    machine: &'a Machine,
+    settings: &'a Settings,
+    figures: &'a Figures,
+}
+
+/// States how a part was secured, how long it ran, and where its data was.
+fn conditions(figures: &Figures, settings: &Settings) -> String {
+    let security = match figures.part {
+        Part::Security => "secured as each row states",
+        Part::LargeState | Part::Restart => Security::Plaintext.describe(),
+        _ => settings.security.describe(),
+    };
+    // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
+    let rounds = rounds_in_words(figures.rounds().min(settings.rounds));
+    let length = match (figures.timeline.last(), figures.part) {
+        (Some(end), _) => format!("one run of {:.0} s", end.seconds),
+        // Their measurements last as long as their work takes.
+        (None, Part::Agent | Part::LargeState | Part::Planning | Part::Restart) => rounds,
+        (None, _) => format!("{rounds} of {} s", settings.seconds),
+    };
+    format!("Holdfast {security}, {length}, data on {}.", settings.file_system)
+}
+
+/// Saves a part's plots in `results`, and returns the HTML that shows them. `prefix` is the path from the page to `results`.
+fn plot(figures: &Figures, results: &Path, prefix: &str) -> Result<String> {
+    let (name, is_timeline) = (figures.part.name(), !figures.timeline.is_empty());
+    for theme in svg::THEMES {
+        let plot = if is_timeline {
+            time_series::memory_and_rate(&figures.timeline, &theme)
+        } else {
+            svg::bars(figures, &theme)
+        };
+        save(&results.join(format!("{name}-{}.svg", theme.name)), &plot)?;
+    }
+    let shown = if is_timeline { "memory and rate over the run" } else { "median and range of each series" };
+    Ok(format!(
+        "<picture>\n<source media=\"(prefers-color-scheme: dark)\" srcset=\"{prefix}{name}-dark.svg\">\n\
+         <img alt=\"{name}: {shown}\" src=\"{prefix}{name}-light.svg\">\n</picture>"
+    ))
 }
 
 fn rounds_in_words(rounds: usize) -> String {
@@ -210,7 +224,7 @@ fn rounds_in_words(rounds: usize) -> String {
 
 /// The names of all generated sections that the main page can have.
 fn blocks() -> impl Iterator<Item = &'static str> {
-    Part::all().into_iter().map(Part::name).chain([LARGE_GROWTH, GOALS])
+    std::iter::once(GOALS).chain(Part::all().into_iter().map(Part::name))
 }
 
 /// Regenerates the sizing page's tables from all results under `out`, including those of earlier runs.
@@ -236,6 +250,12 @@ impl Part {
     pub fn name(self) -> &'static str {
         match self {
             Self::Reserve => "reserve",
+            Self::Network => "network",
+            Self::RealDisk => "real-disk",
+            Self::Sdks => "sdks",
+            Self::Threads => "threads",
+            Self::Connections => "connections",
+            Self::Restart => "restart",
             Self::Hot => "hot",
             Self::Security => "security",
             Self::Replay => "replay",

@@ -6,11 +6,13 @@ use std::path::Path;
 
 use serde_json::Value;
 
-use super::LARGE_GROWTH;
 use super::table::{figure, table};
 use crate::parts::Part;
+use crate::parts::requests::threads;
 use crate::stats::Spread;
 
+/// The cores of the assumed machine.
+const CORES: f64 = 16.0;
 /// The memory of the assumed machine, in bytes. Half of it is available for the state.
 const MEMORY: f64 = (64_u64 << 30) as f64;
 /// The disk size of the assumed machine, in bytes.
@@ -67,15 +69,9 @@ impl Measured<'_> {
         Constant { value: Spread::of(values).map(|spread| spread.median), from }
     }
 
-    /// The name of the `growth` result with the most rows.
-    fn growth(&self) -> &'static str {
-        let exists = self.0.join(format!("{LARGE_GROWTH}.json")).exists();
-        if exists { LARGE_GROWTH } else { Part::Growth.name() }
-    }
-
-    /// The number of rows of the larger cluster in the `growth` result that [`Self::growth`] selects.
+    /// The number of rows of the larger cluster in the `growth` result.
     fn growth_rows(&self) -> Option<f64> {
-        let text = fs::read_to_string(self.0.join(format!("{}.json", self.growth()))).ok()?;
+        let text = fs::read_to_string(self.0.join("growth.json")).ok()?;
         serde_json::from_str::<Value>(&text).ok()?["settings"]["growthRows"].as_f64()
     }
 
@@ -84,6 +80,8 @@ impl Measured<'_> {
         let single = self.median("reserve", "Holdfast, 64", Some("leaderMicros"));
         let follower = self.median("reserve", "Holdfast, 64", Some("followerMicros"));
         let http = self.median("reserve", "Holdfast local read, 64", Some("leaderMicros"));
+        let serial = self.median("threads", threads::RAFT, None);
+        let threaded = self.median("threads", threads::ALL, None);
         let batch = self.median("batch", "8,000 by 4 clients, bincode", Some("leaderMicros"));
         let read = self.median("read", "Holdfast leader", Some("leaderMicros"));
         let entry = self.median("budget", "reservations in an entry", None);
@@ -92,13 +90,15 @@ impl Measured<'_> {
         let peers = self.median("budget", "leader to both followers", None);
         let response = self.median("budget", "answer to the client", None);
         let disk = self.median("disk", "all files, for a reservation", None);
-        let row = self.median(self.growth(), "memory for a row", None);
+        let row = self.median("growth", "memory for a row", None);
         let hold = self.median("expiry", "memory for an open hold", None);
-        let restart = self.median(self.growth(), "restart of a member with many rows", None);
+        let restart = self.median("growth", "restart of a member with many rows", None);
         let constants = [
             ("leader, a single reservation", "µs", &single),
             ("follower, a single reservation", "µs", &follower),
             ("HTTP alone: a local read", "µs", &http),
+            ("leader with 2 workers, all threads", "µs", &threaded),
+            ("leader with 2 workers, Raft thread", "µs", &serial),
             ("leader, a command of a batch", "µs", &batch),
             ("leader, a linearizable read", "µs", &read),
             ("reservations in an entry", "", &entry),
@@ -120,14 +120,13 @@ impl Measured<'_> {
         let estimates = [
             ("single reservations", "/s", rate, "a core / leader, a single reservation"),
             (
-                "the same with HTTP on other cores, at most",
+                "the same with workers on 16 cores, at most",
                 "/s",
-                single
+                serial
                     .value
-                    .zip(http.value)
-                    .filter(|(single, http)| single > http)
-                    .map(|(s, h)| MICROS / (s - h)),
-                "a core / (leader, a single reservation − HTTP alone)",
+                    .zip(threaded.value)
+                    .map(|(serial, all)| (MICROS / serial).min(CORES * MICROS / all)),
+                "the lower of a core / Raft thread, and 16 cores / all threads",
             ),
             (
                 "commands in batches",
@@ -187,7 +186,7 @@ impl Measured<'_> {
     pub fn year_block(&self) -> String {
         let of_trading = |series: &str| self.median(Part::Trading.name(), series, None);
         let base = of_trading("peak memory of any node");
-        let row = self.median(self.growth(), "memory for a row", None);
+        let row = self.median("growth", "memory for a row", None);
         let mut constants = vec![
             line("base memory", "MiB", base.value, &base.from),
             line("memory, a row", "bytes", row.value, &row.from),
@@ -255,11 +254,15 @@ mod tests {
         let all = [series("Holdfast, 64", [19.0, 20.0, 90.0]), series("Holdfast local read, 64", [10.0; 3])];
         let figures = serde_json::json!({"figures": {"series": all}});
         fs::write(dir.join("reserve.json"), figures.to_string()).unwrap();
+        let all = [(threads::RAFT, 10.0), (threads::ALL, 40.0)]
+            .map(|(name, micros)| serde_json::json!({"name": name, "samples": [{"value": micros}]}));
+        fs::write(dir.join("threads.json"), serde_json::json!({"figures": {"series": all}}).to_string())
+            .unwrap();
         let block = Measured::under(&dir).block();
         let line = |start: &str| block.lines().find(|line| line.starts_with(start)).unwrap().to_owned();
         assert!(line("| leader, a single reservation ").contains(" 20.0 |"), "{block}");
         assert!(line("| single reservations ").contains(" 50,000 |"), "{block}");
-        assert!(line("| the same with HTTP on other cores").contains(" 100,000 |"), "{block}");
+        assert!(line("| the same with workers on 16 cores").contains(" 100,000 |"), "{block}");
         assert!(line("| rows in half of 64 GiB").contains("not measured yet"), "{block}");
         fs::remove_dir_all(&dir).unwrap();
     }

@@ -28,9 +28,7 @@ pub fn ratios(ratios: &[Ratio]) -> String {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
         let (goal, verdict) = match ratio.goal {
             None => (String::new(), ""),
-            Some(goal) => {
-                (format_goal(goal), if goal.is_met(ratio.spread.median) { "met" } else { "**missed**" })
-            }
+            Some(goal) => (format_goal(goal), if goal.is_met(ratio.spread) { "met" } else { "**missed**" }),
         };
         [vec![ratio.name.clone()], spread.to_vec(), vec![goal, verdict.to_owned()]].concat()
     });
@@ -38,7 +36,7 @@ pub fn ratios(ratios: &[Ratio]) -> String {
 }
 
 /// The measurement table, with the medians of the secondary measurements.
-fn series(figures: &Figures) -> String {
+pub fn series(figures: &Figures) -> String {
     if figures.part == Part::Profile {
         return stages(&figures.series);
     }
@@ -75,6 +73,7 @@ fn format_goal(goal: Goal) -> String {
     match goal {
         Goal::AtLeast(least) => format!("≥ {}", figure(least)),
         Goal::AtMost(most) => format!("≤ {}", figure(most)),
+        Goal::AlwaysAtMost(most) => format!("max ≤ {}", figure(most)),
     }
 }
 

@@ -1,4 +1,5 @@
-//! Valkey: a primary and two replicas. A reservation counts once the primary and one replica have fsynced it.
+//! Valkey: a primary and two replicas. A reservation counts once the primary and one replica have fsynced it. Unless the run is in
+//! plaintext, clients and replicas connect with TLS 1.3 and a password.
 //!
 //! The load comes from this process, because `valkey-benchmark` does not check how many replicas `WAITAOF` reports.
 
@@ -6,22 +7,25 @@ mod resp;
 
 use std::cell::Cell;
 use std::fs;
+use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
 use rustix::process::Signal;
-use tokio::net::TcpStream;
 use uuid::Uuid;
 
+use crate::credentials::Credentials;
+use crate::delays::Links;
+use crate::endpoint::{self, Endpoint};
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::LoadResult;
 use crate::process::Daemon;
 use crate::room::RunConfig;
 
-type Connection = resp::Connection<TcpStream>;
+type Connection = resp::Connection<endpoint::Connection>;
 
 /// The settings that differ from the defaults. The append-only file makes RDB snapshots redundant.
 pub const SETTINGS: [(&str, &str); 4] =
@@ -51,6 +55,8 @@ const WAIT_TIMEOUT_MS: &str = "10000";
 pub struct Valkey {
     dir: PathBuf,
     hosts: Vec<String>,
+    credentials: Option<Credentials>,
+    _links: Option<Links>,
     rows: u64,
     seconds: u64,
     servers: Vec<Daemon>,
@@ -58,16 +64,28 @@ pub struct Valkey {
 }
 
 impl Valkey {
-    /// Starts the servers and creates `rows` rows.
+    /// Starts the servers and creates `rows` rows. `round_trip` is added between the primary and the replicas.
     ///
     /// # Errors
     /// Fails if a server does not start, or the replicas do not catch up.
-    pub async fn start(config: &RunConfig, rows: u64) -> Result<Self> {
-        let hosts = (0..SERVERS).map(|server| config.address(FIRST_ADDRESS + server)).collect();
+    pub async fn start(config: &RunConfig, rows: u64, round_trip: Duration) -> Result<Self> {
+        let hosts: Vec<String> = (0..SERVERS).map(|server| config.address(FIRST_ADDRESS + server)).collect();
         let (dir, seconds) = (config.dir.join("valkey"), config.seconds);
-        let mut valkey = Self { dir, hosts, rows, seconds, servers: Vec::new(), acknowledged: Cell::new(0) };
+        fs::create_dir_all(&dir).during(dir.display())?;
+        let credentials = Credentials::generate(config, dir.join("credentials"), &hosts)?;
+        let (primary, links) = Links::to_primary(&format!("{}:{PORT}", hosts[0]), round_trip)?;
+        let mut valkey = Self {
+            dir,
+            hosts,
+            credentials,
+            _links: links,
+            rows,
+            seconds,
+            servers: Vec::new(),
+            acknowledged: Cell::new(0),
+        };
         for server in 0..valkey.hosts.len() {
-            valkey.servers.push(valkey.start_server(config, server)?);
+            valkey.servers.push(valkey.start_server(config, server, primary)?);
         }
         eventually("Valkey's replicas", async || {
             let mut primary = valkey.connect(0).await?;
@@ -80,27 +98,46 @@ impl Valkey {
         Ok(valkey)
     }
 
-    fn start_server(&self, config: &RunConfig, server: usize) -> Result<Daemon> {
+    fn start_server(&self, config: &RunConfig, server: usize, primary: SocketAddr) -> Result<Daemon> {
         let dir = self.dir.join(format!("server-{server}"));
         fs::create_dir_all(&dir).during(dir.display())?;
         let mut command = Command::new("valkey-server");
-        command.args(["--bind", &self.hosts[server], "--port", PORT]).arg("--dir").arg(&dir);
+        command.args(["--bind", &self.hosts[server]]).arg("--dir").arg(&dir);
+        if let Some(credentials) = &self.credentials {
+            command.args(["--port", "0", "--tls-port", PORT, "--tls-protocols", "TLSv1.3"]);
+            command.args(["--tls-replication", "yes", "--tls-auth-clients", "no"]);
+            for (flag, file) in [
+                ("--tls-cert-file", "tls.crt"),
+                ("--tls-key-file", "tls.key"),
+                ("--tls-ca-cert-file", "ca.crt"),
+            ] {
+                command.arg(flag).arg(credentials.server_dir().join(file));
+            }
+            let password = password_of(credentials);
+            command.args(["--requirepass", &password, "--masterauth", &password]);
+        } else {
+            command.args(["--port", PORT]);
+        }
         // Protected mode admits 127.0.0.1 only, and a replica may connect from another loopback address.
         command.args(["--bind-source-addr", "127.0.0.1"]);
         for (name, value) in SETTINGS {
             command.arg(format!("--{name}")).arg(value);
         }
         if server > 0 {
-            command.args(["--replicaof", &self.hosts[0], PORT]);
+            command.args(["--replicaof", &primary.ip().to_string(), &primary.port().to_string()]);
         }
         Daemon::start(command, &dir.join("output.log"), Signal::TERM, &config.registry)
     }
 
     async fn connect(&self, server: usize) -> Result<Connection> {
         let address = format!("{}:{PORT}", self.hosts[server]);
-        let stream = TcpStream::connect(&address).await.during(&address)?;
-        stream.set_nodelay(true).during(&address)?;
-        Ok(Connection::new(stream))
+        let mut connection =
+            Connection::new(Endpoint::new(address, self.credentials.as_ref())?.connect().await?);
+        if let Some(credentials) = &self.credentials {
+            connection.send(&[&["AUTH", &password_of(credentials)]]).await?;
+            connection.ok().await?;
+        }
+        Ok(connection)
     }
 
     /// Reserves single units of random rows on `connections` connections, each with one reservation in flight.
@@ -160,6 +197,11 @@ impl Valkey {
         }
         Ok(format!("Valkey: {acknowledged} reservations acknowledged, all there on {SERVERS} servers"))
     }
+}
+
+/// The prefix keeps a secret that starts with dashes from being read as a flag.
+fn password_of(credentials: &Credentials) -> String {
+    format!("bench{}", credentials.load_bearer)
 }
 
 /// Reserves until `end`, and returns the latency of each reservation.

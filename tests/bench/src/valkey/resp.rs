@@ -24,7 +24,14 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Connection<S> {
                 write!(bytes, "${}\r\n{word}\r\n", word.len()).during("a command")?;
             }
         }
-        self.0.write_all(&bytes).await.during("Valkey")
+        self.0.write_all(&bytes).await.during("Valkey")?;
+        self.0.flush().await.during("Valkey")
+    }
+
+    /// Reads the reply `OK`.
+    pub async fn ok(&mut self) -> Result<()> {
+        let line = self.line().await?;
+        if line == "+OK" { Ok(()) } else { fail(format!("Valkey replied {line:?}")) }
     }
 
     /// Reads a reply that is a bulk string of one line.

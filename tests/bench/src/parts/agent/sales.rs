@@ -11,7 +11,7 @@ use holdfast_sdk::model::{Command, ItemId, StoreId, UtcMillis};
 use holdfast_sdk::{Client, FeedError, FeedEvent, FeedFilter};
 
 use crate::failure::{During, Result, fail};
-use crate::parts::catalog::item_id;
+use crate::parts::state::catalog::item_id;
 use crate::parts::trading::chain::check_replies;
 
 /// More units than any run sells of one row.

@@ -13,7 +13,7 @@ use super::until_idle;
 use crate::failure::{During, Result, fail};
 use crate::holdfast::{Holdfast, Service};
 use crate::http::{Http, eventually};
-use crate::parts::catalog;
+use crate::parts::state::catalog;
 use crate::process::{cpu_micros, peak_resident_bytes};
 use crate::report::figure;
 use crate::room::RunConfig;

@@ -19,8 +19,8 @@ use crate::room::RunConfig;
 use crate::rounds::{Case, Sample, Series, alternate, with_cpu};
 
 const CONNECTIONS: usize = 64;
-/// Enough commands for about one second of batches.
-const BATCHED_COMMANDS: u64 = 200_000;
+/// Enough commands for a flush of the index's write buffer to fall into every measurement.
+const BATCHED_COMMANDS: u64 = 500_000;
 
 /// The kind of request that a benchmark case sends.
 #[derive(Clone, Copy)]
@@ -48,12 +48,12 @@ pub const CASES: [([&str; 2], Load); 4] = [
 ];
 
 /// Measures each load alternately on two clusters: `chains[0]` has a full archive, and `chains[1]` an empty one.
-pub async fn measure(config: &RunConfig, chains: &mut [Chain; 2]) -> Result<Vec<Series>> {
+pub async fn measure(config: &RunConfig, chains: &mut [&mut Chain; 2]) -> Result<Vec<Series>> {
     let duration = Duration::from_secs(config.seconds);
     let mut cases = Vec::new();
     for (names, load) in CASES {
         for (which, name) in names.into_iter().enumerate() {
-            cases.push(Case::rate(name, move |chains: &mut [Chain; 2]| {
+            cases.push(Case::rate(name, move |chains: &mut [&mut Chain; 2]| {
                 measure_once(chains, which, load, duration).boxed_local()
             }));
         }
@@ -66,16 +66,17 @@ pub async fn measure(config: &RunConfig, chains: &mut [Chain; 2]) -> Result<Vec<
 }
 
 async fn measure_once(
-    chains: &mut [Chain; 2],
+    chains: &mut [&mut Chain; 2],
     which: usize,
     load: Load,
     duration: Duration,
 ) -> Result<Sample> {
-    // The clusters share the CPU cores, so both must finish indexing their archives before the next measurement.
+    // The clusters share the CPU cores, so both must finish indexing and compacting before the next measurement.
     for chain in chains.iter_mut() {
         chain.settle().await?;
+        chain.until_idle().await?;
     }
-    let chain = &mut chains[which];
+    let chain = &mut *chains[which];
     let (processes, misses) = (chain.cluster.processes(), chain.lookups("miss").await?);
     let (result, sample) = match load {
         Load::Batches(mix) => with_cpu(processes, send_batches(chain, mix)).await?,

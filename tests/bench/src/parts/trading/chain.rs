@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use futures_util::TryStreamExt;
 use futures_util::future::{try_join, try_join_all};
@@ -18,8 +19,11 @@ use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::http::eventually;
 use crate::load::output;
+use crate::process::cpu_micros;
 use crate::room::RunConfig;
 
+/// The number of the cluster that several benchmarks share.
+pub const SHARED_CLUSTER: u8 = 0;
 /// The number of batches in flight: enough to keep the leader busy while responses are checked.
 pub const CLIENTS: u64 = 4;
 /// A row's opening stock, as a multiple of its weekly sales. Even the longest run does not sell out.
@@ -38,6 +42,8 @@ pub struct Chain {
     pub sent: Sent,
     /// The number of acknowledged commands. It advances while [`Self::send`] runs.
     pub acknowledged: Arc<AtomicU64>,
+    /// Whether the archive has been filled to `--commands` records.
+    pub is_filled: bool,
     tills: u64,
 }
 
@@ -73,6 +79,7 @@ impl Chain {
             orders: Vec::new(),
             sent,
             acknowledged: Arc::default(),
+            is_filled: false,
             tills: 0,
         })
     }
@@ -130,6 +137,18 @@ impl Chain {
         .await
     }
 
+    /// Waits until the nodes together use less than a quarter of a core, so that no compaction or snapshot is running.
+    pub async fn until_idle(&self) -> Result<()> {
+        const WINDOW_MICROS: u64 = 200_000;
+        let used = || self.cluster.processes().iter().map(|&(_, pid)| cpu_micros(pid)).sum::<u64>();
+        eventually("idle nodes", async || {
+            let before = used();
+            tokio::time::sleep(Duration::from_micros(WINDOW_MICROS)).await;
+            if used() - before < WINDOW_MICROS / 4 { Ok(()) } else { fail("they are still busy") }
+        })
+        .await
+    }
+
     /// Returns the numeric field `name` of the leader's response to `GET /cluster`.
     pub async fn status(&self, name: &str) -> Result<u64> {
         self.cluster.status(self.cluster.leader).await?[name].as_u64().during(name)
@@ -163,16 +182,7 @@ impl Chain {
                 return fail(format!("row {}/{} has {found:?}, expected {expected:?}", row.store, row.item));
             }
         }
-        eventually("equal digests", async || {
-            let statuses = try_join_all(self.cluster.members().map(|node| self.cluster.status(node))).await?;
-            let digests: Vec<_> = statuses.iter().map(|status| status["digest"]["total"].as_str()).collect();
-            if digests.iter().all(|digest| digest.is_some() && *digest == digests[0]) {
-                Ok(())
-            } else {
-                fail(format!("{digests:?}"))
-            }
-        })
-        .await?;
+        self.cluster.until_digests_agree().await?;
         Ok(format!(
             "sold, received and reserved match what was sent on all {} rows; digests equal",
             found.len()

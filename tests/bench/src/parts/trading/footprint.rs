@@ -11,9 +11,8 @@ use super::generator::Mix;
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::output;
-use crate::parts::growth::single_value;
 use crate::room::RunConfig;
-use crate::rounds::Series;
+use crate::rounds::{Series, single_value};
 
 const EVENTS: u64 = 200_000;
 const ORDERS: u64 = 10_000;

@@ -11,14 +11,13 @@ use std::ops::RangeInclusive;
 
 use holdfast_sdk::OrderQuery;
 
-use self::chain::{CLIENTS, Chain, check_replies};
+use self::chain::{CLIENTS, Chain, SHARED_CLUSTER, check_replies};
 use self::generator::{Mix, Sent};
 use self::timeline::{MIB, Sampler, Timeline};
-use super::growth::single_value;
 use super::{Figures, Goal, Part};
 use crate::failure::{During, Result, fail};
 use crate::room::RunConfig;
-use crate::rounds::Series;
+use crate::rounds::{Series, single_value};
 
 /// The number of commands in a full run. The performance targets do not apply to a much shorter run, whose in-memory history and
 /// caches are still filling a quarter of the way through.
@@ -31,10 +30,10 @@ const AT_THE_END: RangeInclusive<f64> = 0.9..=1.0;
 const EARLY_ORDERS: usize = 200;
 const CAPACITY_REFUSALS: &str = "requests refused for capacity";
 
-/// Runs the `trading` benchmark, and leaves its cluster in `traded` for the `archive` benchmark to reuse.
+/// Runs the `trading` benchmark, and leaves its cluster in `traded` for those that need a full archive.
 pub async fn measure(config: &RunConfig, traded: &mut Option<Chain>) -> Result<Figures> {
     let by_kind = footprint::by_kind(config, 1).await?;
-    let mut chain = Chain::start(config, 0).await?;
+    let mut chain = Chain::start(config, SHARED_CLUSTER).await?;
     let timeline = Sampler::of(&chain)?.record(chain.send(Mix::TRADING, config.commands)).await?;
     let archive = chain.settle().await?;
 

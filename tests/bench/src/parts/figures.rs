@@ -1,0 +1,141 @@
+//! The results of one benchmark, and their comparison with its goals.
+
+use serde::{Deserialize, Serialize};
+
+use super::Part;
+use super::trading::timeline::Point;
+use crate::rounds::Series;
+use crate::stats::Spread;
+
+/// A row of the comparison table: either the per-round ratio of two measurements, or one measurement that has a target.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub struct Ratio {
+    /// The row's label, such as `a / b`.
+    pub name: String,
+    /// The minimum, median and maximum over the rounds.
+    pub spread: Spread,
+    /// The target, if there is one.
+    pub goal: Option<Goal>,
+}
+
+/// The target of a measurement, usually for its median.
+#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Goal {
+    AtLeast(f64),
+    AtMost(f64),
+    /// A limit on the worst round instead of the median.
+    AlwaysAtMost(f64),
+}
+
+/// The results of one benchmark.
+#[derive(Debug, Clone, Serialize)]
+pub struct Figures {
+    pub part: Part,
+    /// The measurements.
+    pub series: Vec<Series>,
+    /// The comparisons between series, and their goals.
+    pub ratios: Vec<Ratio>,
+    /// A description of each verification that passed.
+    pub checks: Vec<String>,
+    /// The periodic samples of a long run. If there are any, they are plotted over time in place of the bar chart.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub timeline: Vec<Point>,
+}
+
+impl Figures {
+    /// Creates results that have no comparisons yet.
+    pub fn new(part: Part, series: Vec<Series>, checks: Vec<String>) -> Self {
+        Self { part, series, ratios: Vec::new(), checks, timeline: Vec::new() }
+    }
+
+    /// The number of samples in the longest series.
+    pub fn rounds(&self) -> usize {
+        self.series.iter().map(|series| series.samples.len()).max().unwrap_or_default()
+    }
+
+    /// Adds the per-round ratio of the series `left` to the series `right`.
+    ///
+    /// # Panics
+    /// If no series has one of the names.
+    pub fn compare(&mut self, left: &str, right: &str, goal: Option<Goal>) {
+        if let Some(spread) = Spread::of_ratios(&self.named(left).values(), &self.named(right).values()) {
+            self.ratios.push(Ratio { name: format!("{left} / {right}"), spread, goal });
+        }
+    }
+
+    /// Compares the leader's CPU time per request in two series.
+    ///
+    /// # Panics
+    /// If no series has one of the names.
+    pub fn compare_leader_cpu(&mut self, left: &str, right: &str, goal: Option<Goal>) {
+        let micros = |name| -> Vec<f64> {
+            let samples = self.named(name).samples.iter();
+            samples.map(|sample| sample.beside.get("leaderMicros").copied().unwrap_or_default()).collect()
+        };
+        if let Some(spread) = Spread::of_ratios(&micros(left), &micros(right)) {
+            self.ratios.push(Ratio { name: format!("leader CPU, {left} / {right}"), spread, goal });
+        }
+    }
+
+    fn named(&self, name: &str) -> &Series {
+        let found = self.series.iter().find(|series| series.name == name);
+        found.unwrap_or_else(|| panic!("no series is named {name}"))
+    }
+
+    /// Sets a goal for the values of one series, rather than for a ratio.
+    pub fn set_goal(&mut self, name: &str, goal: Goal) {
+        let series = self.series.iter().find(|series| series.name == name);
+        if let Some((series, spread)) = series.and_then(|series| Some((series, series.spread()?))) {
+            let name =
+                if series.unit.is_empty() { name.to_owned() } else { format!("{name}, {}", series.unit) };
+            self.ratios.push(Ratio { name, spread, goal: Some(goal) });
+        }
+    }
+}
+
+impl Goal {
+    pub fn is_met(self, spread: Spread) -> bool {
+        match self {
+            Self::AtLeast(least) => spread.median >= least,
+            Self::AtMost(most) => spread.median <= most,
+            Self::AlwaysAtMost(most) => spread.max <= most,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::rounds::Sample;
+
+    #[test]
+    fn series_are_compared_by_name() {
+        let series = |name: &str, values: [f64; 2]| Series {
+            samples: values.map(Sample::of).to_vec(),
+            ..Series::new(name, "/s")
+        };
+        let all = vec![series("a", [10.0, 30.0]), series("b", [1.0, 2.0])];
+        let mut figures = Figures::new(Part::Reserve, all, Vec::new());
+        figures.compare("a", "b", Some(Goal::AtLeast(12.0)));
+        figures.set_goal("b", Goal::AtMost(2.0));
+        assert_eq!(figures.ratios[0].spread.median, 12.5);
+        let spread = figures.ratios[0].spread;
+        assert!(figures.ratios[0].goal.unwrap().is_met(spread) && !Goal::AtLeast(12.6).is_met(spread));
+        assert_eq!(figures.ratios[1].name, "b, /s");
+        assert!(Goal::AtMost(13.0).is_met(spread) && !Goal::AlwaysAtMost(13.0).is_met(spread));
+    }
+
+    #[test]
+    fn cpu_ratios_ignore_the_rates() {
+        let series = |name: &str, micros: [f64; 3]| {
+            let sample = |micros| Sample { value: 1.0, beside: [("leaderMicros".to_owned(), micros)].into() };
+            Series { samples: micros.map(sample).to_vec(), ..Series::new(name, "/s") }
+        };
+        let all = vec![series("bulk", [60.0, 140.0, 90.0]), series("single", [10.0, 20.0, 10.0])];
+        let mut figures = Figures::new(Part::Fulfillment, all, Vec::new());
+        figures.compare_leader_cpu("bulk", "single", None);
+        assert_eq!(figures.ratios[0].name, "leader CPU, bulk / single");
+        assert_eq!(figures.ratios[0].spread, Spread { min: 6.0, median: 7.0, max: 9.0 });
+    }
+}

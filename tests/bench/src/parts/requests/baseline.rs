@@ -1,0 +1,74 @@
+//! Compares this build of the node with a baseline build, such as the previous release, under the same load generators.
+
+use futures_util::FutureExt;
+
+use super::batch;
+use crate::failure::{During, Result};
+use crate::holdfast::Holdfast;
+use crate::parts::peers::{ROWS, reserve};
+use crate::parts::{Figures, Goal, Part};
+use crate::room::RunConfig;
+use crate::rounds::{Case, Series, merge, one_round};
+
+/// This build must reach at least this fraction of the baseline build's throughput.
+const GOAL: Goal = Goal::AtLeast(1.0);
+const BATCH_SIZE: u64 = 1000;
+const BATCH_CLIENTS: u64 = 4;
+
+/// The case names of each workload, for this build and for the baseline.
+pub const SINGLE: [&str; 2] = ["single", "baseline single"];
+const BINCODE: [&str; 2] = ["bincode batches", "baseline bincode batches"];
+const JSON: [&str; 2] = ["JSON batches", "baseline JSON batches"];
+
+/// This build's cluster and the baseline's.
+type Clusters = [Holdfast; 2];
+
+/// Measures single reservations and batches on both builds.
+pub async fn measure(config: &RunConfig) -> Result<Figures> {
+    let mut cases = Vec::from(single_cases());
+    cases.extend([0, 1].map(|build| {
+        Case::rate(BINCODE[build], move |both: &mut Clusters| {
+            batch::compact(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
+        })
+    }));
+    cases.extend([0, 1].map(|build| {
+        Case::rate(JSON[build], move |both: &mut Clusters| {
+            batch::json(&mut both[build], BATCH_SIZE, BATCH_CLIENTS).boxed_local()
+        })
+    }));
+    let (mut all, mut checks) = (Vec::new(), Vec::new());
+    for round in 0..config.rounds {
+        let series;
+        (series, checks) = measure_round(config, round, &cases).await?;
+        merge(&mut all, series);
+    }
+    let mut figures = Figures::new(Part::Baseline, all, checks);
+    for [current, baseline] in [SINGLE, BINCODE, JSON] {
+        figures.compare(current, baseline, Some(GOAL));
+    }
+    Ok(figures)
+}
+
+/// Single reservations on each build, named as in [`SINGLE`].
+pub fn single_cases<'a>() -> [Case<'a, Clusters>; 2] {
+    [0, 1].map(|build| {
+        Case::rate(SINGLE[build], move |both: &mut Clusters| {
+            reserve(&mut both[build], ROWS, 64).boxed_local()
+        })
+    })
+}
+
+/// Measures one round on fresh clusters, so that reservations do not accumulate. Returns the measurements and descriptions of the
+/// checks that passed.
+pub async fn measure_round(
+    config: &RunConfig,
+    round: usize,
+    cases: &[Case<'_, Clusters>],
+) -> Result<(Vec<Series>, Vec<String>)> {
+    let node = config.baseline_node.clone().during("--baseline-node")?;
+    let baseline = RunConfig { node, ..config.clone() };
+    let current = RunConfig { node: config.compared_node.clone(), ..config.clone() };
+    let mut both = [Holdfast::start(&current, 0, ROWS).await?, Holdfast::start(&baseline, 1, ROWS).await?];
+    let series = one_round(round, &mut both, cases).await?;
+    Ok((series, vec![both[0].check().await?, format!("Baseline {}", both[1].check().await?)]))
+}
