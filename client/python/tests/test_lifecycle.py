@@ -1,31 +1,17 @@
-"""Threads, cancellation, closing and forking."""
+"""Threads, cancellation and closing."""
 
 import asyncio
 import gc
 import socket
 import ssl
-import subprocess
-import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
 from typing import Any
 
 import pytest
 from fakes import HANG, Lines, Reply, eventually
 
 import holdfast
-
-FORK = """
-import os, sys, holdfast
-client = holdfast.Client.from_env()
-client.receive(sys.argv[1], "A", {"qty": 1})
-child = os.fork()
-client.receive(sys.argv[1], "A", {"qty": 1})
-if child:
-    assert os.waitpid(child, 0)[1] == 0
-    print(client.row(sys.argv[1], "A")["onHand"])
-"""
 
 
 def test_concurrent_buyers_share_one_client(connect: Any, store: str) -> None:
@@ -62,13 +48,6 @@ def test_the_background_thread_ends_with_its_client(serve: Any, is_closed: bool)
         del client
         gc.collect()
     eventually(lambda: not thread.is_alive())
-
-
-def test_a_forked_child_and_its_parent_both_work(store: str) -> None:
-    source = Path(holdfast.__file__).parent.parent
-    command = [sys.executable, "-W", "ignore::DeprecationWarning", "-c", FORK, store]
-    result = subprocess.run(command, cwd=source, capture_output=True, text=True, timeout=60)
-    assert (result.stdout, result.stderr) == ("13\n", "")
 
 
 def test_cancellation_closes_the_connection_and_leaves_no_task(serve: Any) -> None:

@@ -4,19 +4,38 @@ import socket
 import ssl
 import time
 from collections.abc import Callable, Iterator
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from functools import partial
 from typing import Any, TypeVar
 
 import httpcore
 
 from holdfast._core.settings import IDLE_CONNECTION_SECONDS, Settings
+from holdfast._io.forks import defer_fork
 from holdfast._io.runtime import Limit
 
 T = TypeVar("T")
 
 # A socket refuses an infinite timeout. The kernel gives up long before this one.
 _MAX_CONNECT_SECONDS = 3600
+
+
+def _connect(host: str, port: int, timeout: float) -> socket.socket:
+    """Like `socket.create_connection`, but a fork waits for the name's look-up, and not for a silent host."""
+    with defer_fork():
+        addresses = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+    failure = OSError(f"{host} has no address")
+    for family, kind, protocol, _, address in addresses:
+        try:
+            with ExitStack() as on_failure:
+                connection = on_failure.enter_context(socket.socket(family, kind, protocol))
+                connection.settimeout(timeout)
+                connection.connect(address)
+                on_failure.pop_all()
+                return connection
+        except OSError as error:
+            failure = error
+    raise failure
 
 
 class _Stream(httpcore.NetworkStream):
@@ -32,11 +51,14 @@ class _Stream(httpcore.NetworkStream):
         timeout = min(settings.connect_timeout, self.limit.deadline - time.monotonic())
         if timeout <= 0:
             raise TimeoutError
-        self._socket = socket.create_connection((host, origin.port), min(timeout, _MAX_CONNECT_SECONDS))
+        self._socket = _connect(host, origin.port, min(timeout, _MAX_CONNECT_SECONDS))
         self._socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         if settings.tls:
             settings.tls.set_alpn_protocols(["http/1.1"])
-            tls = settings.tls.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
+            with defer_fork():
+                tls = settings.tls.wrap_socket(
+                    self._socket, server_hostname=host, do_handshake_on_connect=False
+                )
             self._socket = tls
             self._wait(tls.do_handshake, time.monotonic() + settings.connect_timeout)
 
@@ -48,7 +70,7 @@ class _Stream(httpcore.NetworkStream):
                 if self._is_closed:
                     raise ConnectionAbortedError("the connection was closed")
                 self._socket.settimeout(self.limit.next_wait())
-                with suppress(TimeoutError, ssl.SSLWantReadError, ssl.SSLWantWriteError):
+                with suppress(TimeoutError, ssl.SSLWantReadError, ssl.SSLWantWriteError), defer_fork():
                     return operation()
             raise TimeoutError
         finally:
@@ -82,7 +104,8 @@ class _Stream(httpcore.NetworkStream):
         # httpcore asks only about an idle connection, and discards it if anything has arrived.
         try:
             self._socket.settimeout(0)
-            self._socket.recv(1)
+            with defer_fork():
+                self._socket.recv(1)
         except OSError as error:
             return not isinstance(error, BlockingIOError | ssl.SSLWantReadError)
         return True

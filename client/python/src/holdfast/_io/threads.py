@@ -11,6 +11,7 @@ from typing import Any, TypeVar, cast
 import httpcore
 
 from holdfast._core.settings import Settings
+from holdfast._io.forks import is_background
 from holdfast._io.sockets import BlockingConnection
 
 T = TypeVar("T")
@@ -23,6 +24,11 @@ def run_inline(work: Coroutine[Any, Any, T]) -> T:
     except StopIteration as end:
         return cast("T", end.value)
     raise AssertionError("the blocking client awaited something outside its runtime")
+
+
+def _run_in_background(work: Coroutine[Any, Any, None]) -> None:
+    is_background.set(True)
+    run_inline(work)
 
 
 class _Event:
@@ -60,7 +66,7 @@ class ThreadRuntime:
 
     def spawn(self, work: Coroutine[Any, Any, None], name: str) -> bool:
         try:
-            threading.Thread(target=run_inline, args=(work,), name=name, daemon=True).start()
+            threading.Thread(target=_run_in_background, args=(work,), name=name, daemon=True).start()
         except RuntimeError:
             # The process is at its thread limit, or is running its exit handlers.
             work.close()
