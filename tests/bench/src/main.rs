@@ -15,6 +15,7 @@ mod load;
 mod machine;
 mod open_loop;
 mod parts;
+mod pauses;
 mod postgres;
 mod process;
 mod profiler;

@@ -10,7 +10,8 @@ use crate::holdfast::Holdfast;
 use crate::open_loop::OpenLoop;
 use crate::parts::peers::{ROWS, reserve};
 use crate::parts::{Figures, Goal, Part};
-use crate::process::{CoreTime, memory_stall_ms, resident_bytes};
+use crate::pauses::PauseMeter;
+use crate::process::{memory_stall_ms, resident_bytes};
 use crate::room::{RunConfig, bytes_under};
 use crate::rounds::{Case, Series, alternate, merge, print_sample, single_value};
 
@@ -86,10 +87,9 @@ async fn restart_one(cluster: &mut Holdfast) -> Result<f64> {
 async fn snapshot(cluster: &mut Holdfast, rows: u64, rate: f64) -> Result<Vec<Series>> {
     cluster.find_leader().await?;
     let load = OpenLoop::start(cluster, rows, rate).await?;
-    let (waited, cores) = (memory_stall_ms(), CoreTime::now());
+    let (waited, pauses) = (memory_stall_ms(), PauseMeter::start());
     let done = snapshot_under_load(cluster).await;
-    let (waited, stolen) =
-        (memory_stall_ms() - waited, CoreTime::now().share_since(&cores, |time| time.host));
+    let (waited, paused) = (memory_stall_ms() - waited, pauses.finish());
     let measured = load.end(cluster).await?;
     let [before, began, ended] = done?;
     Ok(vec![
@@ -98,7 +98,7 @@ async fn snapshot(cluster: &mut Holdfast, rows: u64, rate: f64) -> Result<Vec<Se
         single_value("a snapshot takes", "ms", (ended - began).as_secs_f64() * 1000.0),
         // Three large nodes can exhaust the machine's memory, which stalls them and distorts the latencies.
         single_value("the machine was short of memory", "ms", waited),
-        single_value("CPU time taken by the hypervisor", "%", 100.0 * stolen),
+        single_value("the machine was paused", "ms", paused.as_secs_f64() * 1000.0),
     ])
 }
 
