@@ -444,3 +444,9 @@ async def test_closing_settles_every_write_and_leaves_no_task(serve: Any) -> Non
     assert [type(it) for it in errors] == [holdfast.OutcomeUnknownError, holdfast.ClientClosedError]
     assert items_of(node) == ["A"]
     assert asyncio.all_tasks() == before
+
+
+@pytest.mark.parametrize("value", ["false", "", 1, None])
+def test_coalesce_must_be_a_boolean(value: Any) -> None:
+    with pytest.raises(holdfast.InvalidRequestError, match="coalesce must be True or False"):
+        holdfast.AsyncClient.from_env(coalesce=value)

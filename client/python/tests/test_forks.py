@@ -2,9 +2,12 @@
 
 import subprocess
 import sys
+import threading
 from pathlib import Path
+from typing import Any
 
 import pytest
+from fakes import Reply, Request
 
 import holdfast
 
@@ -63,6 +66,42 @@ for _ in range(40):
 print(children)
 """
 
+# Greenlets survive a fork, in the middle of their calls. The parent reads only after the child has exited.
+GEVENT_FORKS_DURING_A_CALL = """
+from gevent import monkey
+monkey.patch_all()
+import gevent, os, posix, sys, holdfast
+client = holdfast.Client(sys.argv[1], attempt_timeout=60, timeout=60)
+def read(item):
+    try:
+        return client.row("S1", item)
+    except holdfast.HoldfastError as error:
+        return type(error).__name__
+call = gevent.spawn(read, "SLOW")
+read("AFTER-SLOW")
+if child := os.fork():
+    # gevent does not patch this one, so no greenlet runs meanwhile.
+    assert posix.waitpid(child, 0)[1] == 0
+    print("parent", call.get())
+else:
+    print("child", read("RELEASE"), call.get(), flush=True)
+    # The parent's membership tracker wakes once a second, and then ends here.
+    gevent.sleep(1.5)
+    os._exit(0)
+"""
+
+INHERITED_FEED = """
+import os, sys, holdfast
+client = holdfast.Client.from_env()
+with client.subscribe(stores=sys.argv[1]) as feed:
+    child = os.fork()
+    if child:
+        assert os.waitpid(child, 0)[1] == 0
+    else:
+        client.receive(sys.argv[1], "A", {"qty": 1})
+    print(next(it.record["onHand"] for it in feed if it.record))
+"""
+
 
 def output_of(script: str, *arguments: str) -> str:
     source = Path(holdfast.__file__).parent.parent
@@ -94,3 +133,27 @@ def test_a_child_inherits_no_lock_that_a_probe_holds(owner: str, name: str) -> N
 @pytest.mark.usefixtures("admin")
 def test_children_that_are_forked_during_handshakes_can_connect() -> None:
     assert output_of(FORKS_DURING_HANDSHAKES) == "120\n"
+
+
+def test_a_call_that_a_gevent_child_inherits_leaves_the_response_to_the_parent(serve: Any) -> None:
+    has_arrived, is_released = threading.Event(), threading.Event()
+
+    def respond(request: Request) -> Reply:
+        item = request.target.split("?")[0].rsplit("/", 1)[1]
+        if item == "SLOW":
+            has_arrived.set()
+        elif item == "RELEASE":
+            is_released.set()
+        assert (is_released if item == "SLOW" else has_arrived).wait(60)
+        return Reply(body={"itemId": item})
+
+    node = serve(respond)
+    assert output_of(GEVENT_FORKS_DURING_A_CALL, node.address).splitlines() == [
+        "child {'itemId': 'RELEASE'} ClientClosedError",
+        "parent {'itemId': 'SLOW'}",
+    ]
+    assert len(node.requests) == 3
+
+
+def test_a_child_and_its_parent_each_read_all_of_an_open_feed(store: str) -> None:
+    assert output_of(INHERITED_FEED, store) == "11\n11\n"

@@ -95,7 +95,7 @@ class AsyncClient(
             attempt_timeout=attempt_timeout,
             connect_timeout=connect_timeout,
             # Only if set, because the constructor of an existing subclass may not take coalesce.
-            **({"coalesce": True} if coalesce else {}),
+            **({} if coalesce is False else {"coalesce": coalesce}),
         )
 
     def with_options(

@@ -1,8 +1,10 @@
 """A blocking connection that waits in short slices, so that its caller can leave a silent node."""
 
+import os
 import socket
 import ssl
 import time
+import weakref
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
 from functools import partial
@@ -45,6 +47,17 @@ class _Stream(httpcore.NetworkStream):
         self._socket: socket.socket | None = None
         self._is_closed = False
         self._is_waiting = False
+        _streams[id(self)] = self
+
+    def disown(self) -> None:
+        """Cuts a forked child off from its parent's connection, even if a greenlet is waiting on it."""
+        self._is_closed = True
+        if self._socket and (descriptor := self._socket.fileno()) >= 0:
+            # An empty pipe takes the socket's place, so that nothing else can get its file descriptor.
+            reader, writer = os.pipe()
+            os.dup2(reader, descriptor, inheritable=False)
+            os.close(reader)
+            os.close(writer)
 
     def connect(self, origin: httpcore.Origin, settings: Settings) -> None:
         host = origin.host.decode()
@@ -109,6 +122,20 @@ class _Stream(httpcore.NetworkStream):
         except OSError as error:
             return not isinstance(error, BlockingIOError | ssl.SSLWantReadError)
         return True
+
+
+_streams: weakref.WeakValueDictionary[int, _Stream] = weakref.WeakValueDictionary()
+
+
+def _disown_streams() -> None:
+    for reference in _streams.valuerefs():
+        if stream := reference():
+            stream.disown()
+    _streams.clear()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_disown_streams)
 
 
 class BlockingConnection:

@@ -28,7 +28,11 @@ def run_inline(work: Coroutine[Any, Any, T]) -> T:
 
 def _run_in_background(work: Coroutine[Any, Any, None]) -> None:
     is_background.set(True)
-    run_inline(work)
+    try:
+        run_inline(work)
+    finally:
+        # A greenlet survives a fork, but `threading` forgets it and fails at its end. Register it again.
+        threading.current_thread()
 
 
 class _Event:
