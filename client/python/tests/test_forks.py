@@ -49,6 +49,34 @@ else:
 client.who_am_i()
 """
 
+# A thread-local value is freed as its thread exits, like OpenSSL's state.
+EXITING_PROBE_HOLDS_A_LOCK = """
+import os, socket, threading, holdfast
+native, local, lock = socket.getaddrinfo, threading.local(), threading.Lock()
+chosen, is_held, is_forking = threading.Lock(), threading.Event(), threading.Event()
+
+class State:
+    def __del__(self):
+        with lock:
+            is_held.set()
+            is_forking.wait()
+
+def with_state(*arguments, **options):
+    if threading.current_thread().name == "holdfast-probe" and chosen.acquire(blocking=False):
+        local.state = State()
+    return native(*arguments, **options)
+
+socket.getaddrinfo = with_state
+os.register_at_fork(before=is_forking.set)
+client = holdfast.Client.from_env()
+client.who_am_i()
+is_held.wait()
+if child := os.fork():
+    assert os.waitpid(child, 0)[1] == 0
+else:
+    print("held" if lock.locked() else "free")
+"""
+
 FORKS_DURING_HANDSHAKES = """
 import os, signal, holdfast
 children = 0
@@ -128,6 +156,11 @@ def test_a_forked_child_and_its_parent_both_work(store: str) -> None:
 )
 def test_a_child_inherits_no_lock_that_a_probe_holds(owner: str, name: str) -> None:
     assert output_of(PROBE_HOLDS_A_LOCK, owner, name) == "free\n"
+
+
+@pytest.mark.usefixtures("admin")
+def test_a_child_inherits_no_lock_that_an_exiting_probe_holds() -> None:
+    assert output_of(EXITING_PROBE_HOLDS_A_LOCK) == "free\n"
 
 
 @pytest.mark.usefixtures("admin")

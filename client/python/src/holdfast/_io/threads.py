@@ -11,7 +11,7 @@ from typing import Any, TypeVar, cast
 import httpcore
 
 from holdfast._core.settings import Settings
-from holdfast._io.forks import is_background
+from holdfast._io.forks import defer_fork_until_exit, is_background
 from holdfast._io.sockets import BlockingConnection
 
 T = TypeVar("T")
@@ -33,6 +33,7 @@ def _run_in_background(work: Coroutine[Any, Any, None]) -> None:
     finally:
         # A greenlet survives a fork, but `threading` forgets it and fails at its end. Register it again.
         threading.current_thread()
+        defer_fork_until_exit()
 
 
 class _Event:
