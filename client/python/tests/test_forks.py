@@ -22,9 +22,9 @@ if child:
     print(client.row(sys.argv[1], "A")["onHand"])
 """
 
-# A lock stands in for those of OpenSSL and the resolver. One probe holds it until the fork has begun.
+# A lock stands in for those of OpenSSL and the resolver. One probe holds it until well into the fork.
 PROBE_HOLDS_A_LOCK = """
-import os, socket, ssl, sys, threading, holdfast
+import os, socket, ssl, sys, threading, time, holdfast
 owner, name = eval(sys.argv[1]), sys.argv[2]
 native, lock = getattr(owner, name), threading.Lock()
 chosen, is_held, is_forking = threading.Lock(), threading.Event(), threading.Event()
@@ -34,24 +34,16 @@ def locked(*arguments, **options):
         with lock:
             is_held.set()
             is_forking.wait()
+            time.sleep(0.2)
             return native(*arguments, **options)
     return native(*arguments, **options)
 
 setattr(owner, name, locked)
-os.register_at_fork(before=is_forking.set)
-client = holdfast.Client.from_env()
-client.who_am_i()
-is_held.wait()
-if child := os.fork():
-    assert os.waitpid(child, 0)[1] == 0
-else:
-    print("held" if lock.locked() else "free")
-client.who_am_i()
 """
 
 # A thread-local value is freed as its thread exits, like OpenSSL's state.
 EXITING_PROBE_HOLDS_A_LOCK = """
-import os, socket, threading, holdfast
+import os, socket, threading, time, holdfast
 native, local, lock = socket.getaddrinfo, threading.local(), threading.Lock()
 chosen, is_held, is_forking = threading.Lock(), threading.Event(), threading.Event()
 
@@ -60,6 +52,7 @@ class State:
         with lock:
             is_held.set()
             is_forking.wait()
+            time.sleep(0.2)
 
 def with_state(*arguments, **options):
     if threading.current_thread().name == "holdfast-probe" and chosen.acquire(blocking=False):
@@ -67,6 +60,9 @@ def with_state(*arguments, **options):
     return native(*arguments, **options)
 
 socket.getaddrinfo = with_state
+"""
+
+FORK_WHILE_IT_IS_HELD = """
 os.register_at_fork(before=is_forking.set)
 client = holdfast.Client.from_env()
 client.who_am_i()
@@ -75,6 +71,7 @@ if child := os.fork():
     assert os.waitpid(child, 0)[1] == 0
 else:
     print("held" if lock.locked() else "free")
+client.who_am_i()
 """
 
 FORKS_DURING_HANDSHAKES = """
@@ -155,12 +152,12 @@ def test_a_forked_child_and_its_parent_both_work(store: str) -> None:
     ],
 )
 def test_a_child_inherits_no_lock_that_a_probe_holds(owner: str, name: str) -> None:
-    assert output_of(PROBE_HOLDS_A_LOCK, owner, name) == "free\n"
+    assert output_of(PROBE_HOLDS_A_LOCK + FORK_WHILE_IT_IS_HELD, owner, name) == "free\n"
 
 
 @pytest.mark.usefixtures("admin")
 def test_a_child_inherits_no_lock_that_an_exiting_probe_holds() -> None:
-    assert output_of(EXITING_PROBE_HOLDS_A_LOCK) == "free\n"
+    assert output_of(EXITING_PROBE_HOLDS_A_LOCK + FORK_WHILE_IT_IS_HELD) == "free\n"
 
 
 @pytest.mark.usefixtures("admin")
