@@ -13,6 +13,8 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from typing import Any
 
+import planted_bug
+
 import holdfast
 from holdfast import types
 
@@ -126,7 +128,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--async", dest="is_async", action="store_true", help="use AsyncClient")
     parser.add_argument("--coalesce", action="store_true", help="coalesce writes; needs --async")
+    parser.add_argument("--planted-bug", action="store_true", help="retry with new ids, to test the harness")
     arguments = parser.parse_args()
+    if arguments.planted_bug:
+        planted_bug.retry_with_new_ids()
     if arguments.coalesce and not arguments.is_async:
         parser.error("--coalesce needs --async, because the blocking client does not coalesce")
     setup = json.loads(sys.stdin.readline())

@@ -13,6 +13,8 @@ from . import Failure, MissingTools, scenario
 from .cluster import ROOT
 from .driver import MISSING_TOOLS
 
+# With this flag the Python SDK retries with new ids, and the scenario must notice.
+PLANTED_BUG = "--planted-bug"
 # The script that installs and runs each driver, and the driver's flags. The Rust driver is a program of its own.
 SCRIPTS = {
     "typescript": ("sdk-typescript", []),
@@ -23,6 +25,8 @@ SCRIPTS = {
     "java": ("sdk-java", []),
     "java-async": ("sdk-java", ["--async"]),
     "java-coalesced": ("sdk-java", ["--async", "--coalesce"]),
+    "planted": ("sdk-python", [PLANTED_BUG]),
+    "planted-coalesced": ("sdk-python", [PLANTED_BUG, "--async", "--coalesce"]),
 }
 COLUMNS = [
     "paid",
@@ -60,9 +64,19 @@ def figures(report: scenario.Report, seconds: float) -> list[str]:
         *(str(outcomes[name]) for name in ("paid", "refused", "ok")),
         str(len(history.feed)),
         ", ".join(str(fault.in_flight) for fault in faults),
-        ", ".join(str(fault.lost_responses(history.ledger).total()) for fault in faults),
+        ", ".join(str(len(fault.lost_responses)) for fault in faults),
         f"{report.longest_stall_seconds:.1f} s",
         f"{seconds:.1f} s",
+    ]
+
+
+def missed_duplicates(report: scenario.Report) -> list[str]:
+    """With the planted bug, each write that lost its response must be reported as a violation."""
+    lost = report.kill.lost_responses + report.pause.lost_responses
+    return [
+        f"the planted bug was not caught for {write.reference}"
+        for write in lost
+        if not any(write.reference in violation for violation in report.violations)
     ]
 
 
@@ -78,7 +92,9 @@ def run_language(language: str, binaries: Path, rust_driver: Path | None) -> str
         started = time.monotonic()
         report = scenario.run(command, binaries, coalesces="--coalesce" in command)
         cells, problems = figures(report, time.monotonic() - started), report.violations
-        result = "FAILED" if problems else "ok"
+        if PLANTED_BUG in command:
+            problems = missed_duplicates(report)
+        result = "FAILED" if problems else "caught" if PLANTED_BUG in command else "ok"
     except MissingTools:
         result, problems = "skipped", ["its tools are missing"]
         # scripts/test counts the skips in this log.
@@ -109,10 +125,11 @@ def main() -> int:
     results = Counter(
         run_language(language, arguments.bin.resolve(), arguments.rust_driver) for language in arguments.languages
     )
-    if not results["ok"] and not results["FAILED"]:
+    passed = results["ok"] + results["caught"]
+    if not passed and not results["FAILED"]:
         print("scripts/conformance: every language was skipped", file=sys.stderr)
         return MISSING_TOOLS
-    print(f"test result: {'FAILED' if results['FAILED'] else 'ok'}. {results['ok']} passed; {results['FAILED']} failed")
+    print(f"test result: {'FAILED' if results['FAILED'] else 'ok'}. {passed} passed; {results['FAILED']} failed")
     return 1 if results["FAILED"] else 0
 
 

@@ -5,15 +5,16 @@ import http.client
 import json
 import os
 import random
+import secrets
 import signal
 import socket
-import ssl
 import subprocess
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 from . import Failure
+from .proxy import HOST, Proxy, client_context
 from .workload import Json
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -21,8 +22,10 @@ NODES = (1, 2, 3)
 # These bound liveness on a busy machine. They do not measure speed.
 REQUEST_TIMEOUT_SECONDS = 20
 COMMAND_TIMEOUT_SECONDS = 90
-# The leader must keep its lease while its followers are stopped, which the default of 200 ms is too short for.
+# Twice the default, so that a busy machine seldom causes an election.
 ELECTION_TIMING = {"HOLDFAST_ELECTION_MIN_MS": "400", "HOLDFAST_ELECTION_MAX_MS": "800"}
+# Each node has three consecutive ports. It advertises the proxy's, so that no SDK can get around the proxy.
+PROXY_PORT, HTTP_PORT, PEER_PORT = NODE_PORTS = range(3)
 
 
 class Unavailable(Failure):
@@ -34,10 +37,14 @@ class Cluster:
         self._directory = directory
         self._binaries = binaries
         self._base_port = _free_base_port()
-        self._ca = directory / "credentials/server/ca.crt"
-        self._key_file = directory / "credentials/admin-key"
+        self._certificates = directory / "server"
+        self._key_file = directory / "admin-key"
         self._connections: dict[int, http.client.HTTPSConnection] = {}
-        self._paused: set[int] = set()
+        self._processes: dict[int, subprocess.Popen[bytes]] = {}
+        _run([str(binaries / "holdfast"), "cert", "dev", "--out", str(directory)], self._environment())
+        self._key_file.touch(0o600)
+        self._key_file.write_text(secrets.token_hex(16))
+        self.proxy = Proxy(self._certificates)
 
     @staticmethod
     @contextlib.contextmanager
@@ -45,16 +52,19 @@ class Cluster:
         with tempfile.TemporaryDirectory(prefix="holdfast-conformance-") as directory:
             cluster = Cluster(Path(directory), binaries)
             try:
-                cluster._script("up")
+                for node in NODES:
+                    cluster.start(node)
                 yield cluster
             finally:
-                cluster._wipe()
+                for node in list(cluster._processes):
+                    cluster.kill(node)
+                cluster.proxy.close()
 
     def client_environment(self, *seeds: int) -> dict[str, str]:
         return {
             **self._environment(),
-            "HOLDFAST_ENDPOINTS": ",".join(f"127.0.0.1:{self._port(node)}" for node in seeds),
-            "HOLDFAST_CA": str(self._ca),
+            "HOLDFAST_ENDPOINTS": ",".join(self._address(node, PROXY_PORT) for node in seeds),
+            "HOLDFAST_CA": str(self._certificates / "ca.crt"),
             "HOLDFAST_API_KEY_FILE": str(self._key_file),
         }
 
@@ -85,49 +95,72 @@ class Cluster:
         lines = self._exchange(node, "/metrics").splitlines()
         return any(float(line.split()[-1]) > 0 for line in lines if line.startswith("holdfast_feed_subscribers"))
 
+    def start(self, node: int) -> None:
+        address = self._address
+        settings = {
+            "id": node,
+            "dir": self._directory / f"node-{node}",
+            "http": address(node, PROXY_PORT),
+            "listen-http": address(node, HTTP_PORT),
+            "peer": address(node, PEER_PORT),
+            "cluster": ",".join(f"{each}={address(each, PEER_PORT)}/{address(each, PROXY_PORT)}" for each in NODES),
+            "via": ",".join(f"{address(each, PROXY_PORT)}={address(each, HTTP_PORT)}" for each in NODES),
+            "tls": self._certificates,
+            "peer-tls": self._directory / "peer",
+            "admin-key-file": self._key_file,
+        }
+        try:
+            self.proxy.listen(self._port(node, PROXY_PORT), self._port(node, HTTP_PORT))
+            with self._log_file(node).open("ab") as log:
+                self._processes[node] = subprocess.Popen(
+                    [self._binaries / "holdfast-node", *(f"--{name}={value}" for name, value in settings.items())],
+                    env={**self._environment(), **ELECTION_TIMING},
+                    stdin=subprocess.DEVNULL,
+                    stdout=log,
+                    stderr=log,
+                    start_new_session=True,
+                )
+        except OSError as error:
+            raise Failure(f"cannot start node {node}: {error}") from error
+
     def kill(self, node: int) -> None:
-        self._signal(node, signal.SIGKILL)
+        process = self._processes.pop(node)
+        process.kill()
+        self.proxy.refuse(self._port(node, PROXY_PORT))
+        process.wait()
         self._disconnect(node)
 
-    def start(self, node: int) -> None:
-        self._script("start", str(node))
-
     def pause(self, node: int) -> None:
-        self._paused.add(node)
-        self._signal(node, signal.SIGSTOP)
+        self._processes[node].send_signal(signal.SIGSTOP)
 
     def resume(self, node: int) -> None:
-        self._signal(node, signal.SIGCONT)
-        self._paused.remove(node)
+        self._processes[node].send_signal(signal.SIGCONT)
 
     def audit(self) -> None:
         _run([str(self._binaries / "holdfast"), "audit"], self.client_environment(*NODES))
 
-    def _port(self, node: int) -> int:
-        return self._base_port + 100 * (node - 1)
+    def _port(self, node: int, offset: int) -> int:
+        return self._base_port + len(NODE_PORTS) * (node - 1) + offset
+
+    def _address(self, node: int, offset: int) -> str:
+        return f"{HOST}:{self._port(node, offset)}"
+
+    def _log_file(self, node: int) -> Path:
+        return self._directory / f"node-{node}.log"
 
     def _environment(self) -> dict[str, str]:
         """Omits the caller's Holdfast settings, which are meant for another cluster."""
         inherited = {name: value for name, value in os.environ.items() if not name.startswith("HOLDFAST_")}
         return {**inherited, "HOLDFAST_BIN": str(self._binaries)}
 
-    def _script(self, *arguments: str) -> None:
-        flags = ["--nodes-only", "--dir", str(self._directory), "--base-port", str(self._base_port)]
-        _run([str(ROOT / "scripts/cluster"), *arguments, *flags], {**self._environment(), **ELECTION_TIMING})
-
-    def _signal(self, node: int, number: signal.Signals) -> None:
-        try:
-            os.kill(int((self._directory / f"node-{node}/pid").read_text()), number)
-        except ProcessLookupError:
-            raise Failure(f"node {node} has exited unexpectedly") from None
-
     def _exchange(self, node: int, path: str, body: Json | None = None) -> str:
+        if (code := self._processes[node].poll()) is not None:
+            log = self._log_file(node).read_text().splitlines()
+            raise Failure("\n".join([f"node {node} has exited with {code}:", *log[-10:]]))
         if node not in self._connections:
-            context = ssl.create_default_context(cafile=self._ca)
-            # Python 3.13 turns this on, and then rejects a certificate that has no authority key identifier.
-            context.verify_flags &= ~ssl.VERIFY_X509_STRICT
+            context = client_context(self._certificates)
             self._connections[node] = http.client.HTTPSConnection(
-                "127.0.0.1", self._port(node), timeout=REQUEST_TIMEOUT_SECONDS, context=context
+                self._address(node, HTTP_PORT), timeout=REQUEST_TIMEOUT_SECONDS, context=context
             )
         connection = self._connections[node]
         method, payload = ("GET", None) if body is None else ("POST", json.dumps(body).encode())
@@ -147,15 +180,6 @@ class Cluster:
     def _disconnect(self, node: int) -> None:
         if connection := self._connections.pop(node, None):
             connection.close()
-
-    def _wipe(self) -> None:
-        for node in NODES:
-            self._disconnect(node)
-        # A stopped process does not act on SIGTERM.
-        for node in list(self._paused):
-            with contextlib.suppress(Failure):
-                self.resume(node)
-        self._script("wipe")
 
 
 def _run(command: list[str], environment: dict[str, str]) -> None:
@@ -179,7 +203,7 @@ def _free_base_port() -> int:
     first = int(os.environ.get("HOLDFAST_FIRST_PORT", "20000"))
     for base in random.sample(range(first, first + 3000), 50):
         with contextlib.suppress(OSError), contextlib.ExitStack() as sockets:
-            for offset in (0, 5, 100, 105, 200, 205):
-                sockets.enter_context(socket.socket()).bind(("127.0.0.1", base + offset))
+            for offset in range(len(NODES) * len(NODE_PORTS)):
+                sockets.enter_context(socket.socket()).bind((HOST, base + offset))
             return base
     raise Failure(f"found no free ports between {first} and {first + 3000}")

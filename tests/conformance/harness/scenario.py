@@ -5,14 +5,13 @@ import time
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import dataclass
-from datetime import datetime
 from pathlib import Path
 
 from . import Failure
 from .checks import History, violations
 from .cluster import NODES, Cluster, Unavailable
 from .driver import Driver
-from .workload import OPENING_STOCK, Json, Operation, Workload
+from .workload import OPENING_STOCK, Operation, Order, Receipt, Workload
 
 BUYERS = 8
 # A phase lasts until at least this many orders were paid, as many refused, and as many receipts booked.
@@ -22,27 +21,13 @@ MAX_PHASE_OPERATIONS = 2000
 # This is longer than the driver's deadline, so that a stuck call is reported with the SDK's own error.
 WAIT_TIMEOUT_SECONDS = 70
 POLL_SECONDS = 0.02
-# A leader without followers stops appending when its lease ends, so waiting longer for that is pointless.
-APPEND_TIMEOUT_SECONDS = 0.8
-# A fault loses no response just after an election, or if the machine stalls. Further pauses make up for that.
-MAX_EXTRA_PAUSES = 3
 
 
 @dataclass(frozen=True)
 class Fault:
     in_flight: int
-    # Between these times, in seconds since the Unix epoch, the leader had no quorum and so acknowledged nothing new.
-    isolated_at: float
-    injected_at: float
-
-    def lost_responses(self, ledger: list[Json]) -> Counter[str]:
-        """Counts the writes that the leader proposed in isolation and its successor committed, by record kind."""
-        return Counter(
-            record["kind"]
-            for record in ledger
-            if record["kind"] in ("ORDER_PLACED", "ORDER_PAID", "RECEIVED")
-            and self.isolated_at < _proposed_at(record) <= self.injected_at
-        )
+    # The writes that had committed when the fault struck, and whose responses the proxy had dropped.
+    lost_responses: list[Operation]
 
 
 @dataclass(frozen=True)
@@ -81,15 +66,15 @@ class _Scenario:
         kill = self._inject(seed, cluster.kill)
         self._recover("after the kill", seed)
         cluster.start(seed)
+        _await_leader(cluster, NODES)
         self._trade("after the restart")
 
-        pause = self._pause()
-        faults = [kill, pause]
-        for _ in range(MAX_EXTRA_PAUSES):
-            ledger = cluster.read_all(_await_leader(cluster, NODES), "/movements", "movements", self._after)
-            if _is_conclusive(_lost_responses(faults, ledger)):
-                break
-            faults.append(self._pause())
+        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
+        paused = self._feed_server()
+        pause = self._inject(paused, cluster.pause)
+        self._recover("during the pause", paused)
+        cluster.resume(paused)
+        self._trade("after the pause")
 
         self._wait("the last operations", lambda: not driver.in_flight)
         leader = _await_leader(cluster, NODES)
@@ -97,20 +82,10 @@ class _Scenario:
         driver.finish()
         cluster.audit()
         history = self._history(leader)
-        found = violations(history)
-        lost = _lost_responses(faults, history.ledger)
-        if not _is_conclusive(lost):
-            found.append(f"inconclusive: the faults must lose a response to an order and a receipt, but lost {lost}")
-        return Report(history, kill, pause, driver.longest_stall_seconds, found)
-
-    def _pause(self) -> Fault:
-        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
-        paused = self._feed_server()
-        fault = self._inject(paused, self._cluster.pause)
-        self._recover("during the pause", paused)
-        self._cluster.resume(paused)
-        self._trade("after the pause")
-        return fault
+        lost = kill.lost_responses + pause.lost_responses
+        if {type(write) for write in lost} != {Order, Receipt}:
+            raise Failure(f"inconclusive: the faults must lose a response to an order and a receipt, but lost {lost}")
+        return Report(history, kill, pause, driver.longest_stall_seconds, violations(history))
 
     def _trade(self, phase: str) -> None:
         """Keeps every buyer busy until the phase has had enough of each outcome. Operations remain in flight."""
@@ -134,45 +109,41 @@ class _Scenario:
             self._driver.submit(self._workload.any_operation())
 
     def _inject(self, leader: int, fault: Callable[[int], None]) -> Fault:
-        """Makes `leader` lead, and applies `fault` to it while it holds writes that will commit unacknowledged.
+        """Makes `leader` lead, and applies `fault` to it once chosen writes have committed and lost their responses.
 
-        The followers are stopped for a moment, so the leader's entries wait in their sockets. They read them after the
-        fault, and the next leader commits them. The driver gets no response and must retry without a second effect.
+        The driver must retry them on the next leader without a second effect.
         """
-        cluster, driver, workload = self._cluster, self._driver, self._workload
+        driver, proxy = self._driver, self._cluster.proxy
         self._make_leader(leader)
         # This lets the SDK find the leader, and leaves the other buyers at any step of an order.
         self._trade(f"before the fault on node {leader}")
-        writes: list[Operation] = []
-        for _ in range(2):
-            writes += (workload.receipt(), workload.stocked_order())
-        bursts, other_buyers = [[write] for write in writes], BUYERS - len(writes)
+        writes = self._workload.writes_to_interrupt()
         if self._coalesces:
-            # Only the first request reaches the leader, and later writes queue behind it. So no other may be in flight,
-            # and because it may carry a single write, receipts and orders take turns to go first.
-            bursts, other_buyers = [writes[::-1] if self._faults_injected % 2 else writes], 0
+            # A second write could wait in the SDK's queue behind the first, so the receipt and the order take turns.
+            writes = [writes[self._faults_injected]]
         self._faults_injected += 1
-        self._wait("buyers to become free", lambda: len(driver.in_flight) <= other_buyers)
-        self._top_up(other_buyers)
+        self._wait("buyers to become free", lambda: len(driver.in_flight) <= BUYERS - len(writes))
 
-        for follower in _others(leader):
-            cluster.pause(follower)
-        isolated_at, deadline = time.time(), time.monotonic() + APPEND_TIMEOUT_SECONDS
-        for burst in bursts:
-            index = self._last_log_index(leader)
-            for write in burst:
+        with proxy.dropping(write.reference for write in writes):
+            for write in writes:
                 driver.submit(write)
-            while self._last_log_index(leader) == index and time.monotonic() < deadline:
-                driver.receive(POLL_SECONDS / 4)
-        if self._coalesces:
-            # These wait in the SDK's queue when the fault strikes.
             self._top_up(BUYERS)
-        fault(leader)
-        injected_at = time.time()
-        driver.receive(0)
-        for follower in _others(leader):
-            cluster.resume(follower)
-        return Fault(len(driver.in_flight), isolated_at, injected_at)
+            self._wait(
+                "the chosen writes to commit and lose their responses",
+                lambda: all(
+                    write.reference in proxy.dropped and self._has_committed(write, leader) for write in writes
+                ),
+            )
+            self._top_up(BUYERS)
+            fault(leader)
+            driver.receive(0)
+            return Fault(len(driver.in_flight), [write for write in writes if write.reference in driver.in_flight])
+
+    def _has_committed(self, write: Operation, node: int) -> bool:
+        records = "orders" if isinstance(write, Order) else "movements"
+        with contextlib.suppress(Unavailable):
+            return bool(self._cluster.request(node, f"/{records}?reference={write.reference}")[records])
+        return False
 
     def _recover(self, phase: str, failed: int) -> None:
         """Waits until the interrupted calls, new calls and the feed have all been served without `failed`."""
@@ -207,9 +178,6 @@ class _Scenario:
         last, feed = self._cluster.request(leader, "/cluster")["appliedSeq"], self._driver.feed
         self._wait(f"the feed to reach seq {last} {phase}", lambda: max(feed, default=0) >= last)
 
-    def _last_log_index(self, node: int) -> int:
-        return int(self._cluster.request(node, "/cluster")["lastLogIndex"])
-
     def _wait(self, what: str, condition: Callable[[], bool]) -> None:
         deadline = time.monotonic() + WAIT_TIMEOUT_SECONDS
         self._driver.receive(0)
@@ -236,14 +204,6 @@ class _Scenario:
         )
 
 
-def _lost_responses(faults: list[Fault], ledger: list[Json]) -> Counter[str]:
-    return sum((fault.lost_responses(ledger) for fault in faults), Counter[str]())
-
-
-def _is_conclusive(lost: Counter[str]) -> bool:
-    return lost["ORDER_PLACED"] > 0 and lost["RECEIVED"] > 0
-
-
 def _await_leader(cluster: Cluster, nodes: tuple[int, ...]) -> int:
     deadline = time.monotonic() + WAIT_TIMEOUT_SECONDS
     while (leader := cluster.leader(nodes)) is None:
@@ -255,7 +215,3 @@ def _await_leader(cluster: Cluster, nodes: tuple[int, ...]) -> int:
 
 def _others(node: int) -> tuple[int, ...]:
     return tuple(other for other in NODES if other != node)
-
-
-def _proposed_at(record: Json) -> float:
-    return datetime.fromisoformat(record["at"].replace("Z", "+00:00")).timestamp()

@@ -62,12 +62,13 @@ class Workload:
 
     def any_operation(self) -> Operation:
         if self._random.random() < RECEIPT_SHARE:
-            return self.receipt()
+            return Receipt(f"d{next(self._numbers)}", next(self._delivery_rows), self._random.randint(3, 5))
         rows = self._random.sample(SCARCE_ROWS, self._random.randint(1, 3))
         return Order(f"r{next(self._numbers)}", {row: self._random.randint(1, 3) for row in rows})
 
-    def receipt(self) -> Receipt:
-        return Receipt(f"d{next(self._numbers)}", next(self._delivery_rows), self._random.randint(3, 5))
-
-    def stocked_order(self) -> Order:
-        return Order(f"r{next(self._numbers)}", {STOCKED_ROW: 1})
+    def writes_to_interrupt(self) -> list[Operation]:
+        """Returns a receipt and an order that must succeed. Their references occur in no other request's bytes."""
+        return [
+            Receipt(f"lost-d{next(self._numbers)}-response", next(self._delivery_rows), 4),
+            Order(f"lost-r{next(self._numbers)}-response", {STOCKED_ROW: 1}),
+        ]
