@@ -58,7 +58,7 @@ def driver_command(language: str, rust_driver: Path | None) -> list[str]:
 
 
 def figures(report: scenario.Report, seconds: float) -> list[str]:
-    history, faults = report.history, (report.kill, report.pause)
+    history, faults = report.history, report.faults
     outcomes = Counter(event.get("outcome") for event in history.outcomes.values())
     return [
         *(str(outcomes[name]) for name in ("paid", "refused", "ok")),
@@ -72,10 +72,10 @@ def figures(report: scenario.Report, seconds: float) -> list[str]:
 
 def missed_duplicates(report: scenario.Report) -> list[str]:
     """With the planted bug, each write that lost its response must be reported as a violation."""
-    lost = report.kill.lost_responses + report.pause.lost_responses
     return [
         f"the planted bug was not caught for {write.reference}"
-        for write in lost
+        for fault in report.faults
+        for write in fault.lost_responses
         if not any(write.reference in violation for violation in report.violations)
     ]
 

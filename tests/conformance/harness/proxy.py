@@ -77,7 +77,10 @@ class Proxy:
 
         def accept() -> None:
             with contextlib.suppress(BlockingIOError, ConnectionAbortedError):
-                connection = asyncio.create_task(self._connect(listener.accept()[0], node_port))
+                accepted, _ = listener.accept()
+                connection = asyncio.create_task(self._connect(accepted, node_port))
+                # This also runs if the task is cancelled before it starts, or during the handshake.
+                connection.add_done_callback(lambda _: _hang_up(accepted))
                 connections.add(connection)
                 connection.add_done_callback(connections.discard)
 
@@ -91,7 +94,7 @@ class Proxy:
 
     async def _connect(self, accepted: socket.socket, node_port: int) -> None:
         with contextlib.suppress(OSError), contextlib.ExitStack() as cleanup:
-            cleanup.enter_context(accepted).setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+            accepted.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             node = await asyncio.open_connection(HOST, node_port, ssl=self._client_tls)
             cleanup.callback(node[1].transport.abort)
             reader = asyncio.StreamReader()
@@ -126,6 +129,11 @@ class Proxy:
             await asyncio.wait(directions, return_when=asyncio.FIRST_COMPLETED)
         finally:
             await _cancel(directions)
+
+
+def _hang_up(connection: socket.socket) -> None:
+    with connection, contextlib.suppress(OSError):
+        connection.shutdown(socket.SHUT_RDWR)
 
 
 async def _cancel(tasks: list[asyncio.Task[None]]) -> None:

@@ -33,8 +33,7 @@ class Fault:
 @dataclass(frozen=True)
 class Report:
     history: History
-    kill: Fault
-    pause: Fault
+    faults: list[Fault]
     longest_stall_seconds: float
     violations: list[str]
 
@@ -56,25 +55,17 @@ class _Scenario:
         self._driver = driver
         self._after = after
         self._coalesces = coalesces
-        self._faults_injected = 0
         self._workload = Workload()
 
     def run(self, seed: int) -> Report:
         cluster, driver = self._cluster, self._driver
         self._wait("the driver to be ready", lambda: driver.is_ready)
 
-        kill = self._inject(seed, cluster.kill)
-        self._recover("after the kill", seed)
-        cluster.start(seed)
-        _await_leader(cluster, NODES)
-        self._trade("after the restart")
-
-        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
-        paused = self._feed_server()
-        pause = self._inject(paused, cluster.pause)
-        self._recover("during the pause", paused)
-        cluster.resume(paused)
-        self._trade("after the pause")
+        if self._coalesces:
+            # A second write could wait in the SDK's queue behind the first, so each kind gets its own faults.
+            faults = self._kill_and_pause(seed, [Receipt]) + self._kill_and_pause(self._feed_server(), [Order])
+        else:
+            faults = self._kill_and_pause(seed, [Receipt, Order])
 
         self._wait("the last operations", lambda: not driver.in_flight)
         leader = _await_leader(cluster, NODES)
@@ -82,10 +73,23 @@ class _Scenario:
         driver.finish()
         cluster.audit()
         history = self._history(leader)
-        lost = kill.lost_responses + pause.lost_responses
-        if {type(write) for write in lost} != {Order, Receipt}:
-            raise Failure(f"inconclusive: the faults must lose a response to an order and a receipt, but lost {lost}")
-        return Report(history, kill, pause, driver.longest_stall_seconds, violations(history))
+        return Report(history, faults, driver.longest_stall_seconds, violations(history))
+
+    def _kill_and_pause(self, killed: int, kinds: list[type[Operation]]) -> list[Fault]:
+        cluster = self._cluster
+        kill = self._inject(killed, cluster.kill, kinds)
+        self._recover("after the kill", killed)
+        cluster.start(killed)
+        _await_leader(cluster, NODES)
+        self._trade("after the restart")
+
+        # Pausing the node that serves the feed also tests that the SDK gives up on a silent stream.
+        paused = self._feed_server()
+        pause = self._inject(paused, cluster.pause, kinds)
+        self._recover("during the pause", paused)
+        cluster.resume(paused)
+        self._trade("after the pause")
+        return [kill, pause]
 
     def _trade(self, phase: str) -> None:
         """Keeps every buyer busy until the phase has had enough of each outcome. Operations remain in flight."""
@@ -108,7 +112,7 @@ class _Scenario:
         while len(self._driver.in_flight) < in_flight:
             self._driver.submit(self._workload.any_operation())
 
-    def _inject(self, leader: int, fault: Callable[[int], None]) -> Fault:
+    def _inject(self, leader: int, fault: Callable[[int], None], kinds: list[type[Operation]]) -> Fault:
         """Makes `leader` lead, and applies `fault` to it once chosen writes have committed and lost their responses.
 
         The driver must retry them on the next leader without a second effect.
@@ -117,11 +121,7 @@ class _Scenario:
         self._make_leader(leader)
         # This lets the SDK find the leader, and leaves the other buyers at any step of an order.
         self._trade(f"before the fault on node {leader}")
-        writes = self._workload.writes_to_interrupt()
-        if self._coalesces:
-            # A second write could wait in the SDK's queue behind the first, so the receipt and the order take turns.
-            writes = [writes[self._faults_injected]]
-        self._faults_injected += 1
+        writes = [self._workload.write_to_interrupt(kind, fault.__name__) for kind in kinds]
         self._wait("buyers to become free", lambda: len(driver.in_flight) <= BUYERS - len(writes))
 
         with proxy.dropping(write.reference for write in writes):
@@ -137,7 +137,9 @@ class _Scenario:
             self._top_up(BUYERS)
             fault(leader)
             driver.receive(0)
-            return Fault(len(driver.in_flight), [write for write in writes if write.reference in driver.in_flight])
+        if answered := [write.reference for write in writes if write.reference not in driver.in_flight]:
+            raise Failure(f"inconclusive: the fault must lose the responses to {answered}, but those calls have ended")
+        return Fault(len(driver.in_flight), writes)
 
     def _has_committed(self, write: Operation, node: int) -> bool:
         records = "orders" if isinstance(write, Order) else "movements"

@@ -66,9 +66,9 @@ class Workload:
         rows = self._random.sample(SCARCE_ROWS, self._random.randint(1, 3))
         return Order(f"r{next(self._numbers)}", {row: self._random.randint(1, 3) for row in rows})
 
-    def writes_to_interrupt(self) -> list[Operation]:
-        """Returns a receipt and an order that must succeed. Their references occur in no other request's bytes."""
-        return [
-            Receipt(f"lost-d{next(self._numbers)}-response", next(self._delivery_rows), 4),
-            Order(f"lost-r{next(self._numbers)}-response", {STOCKED_ROW: 1}),
-        ]
+    def write_to_interrupt(self, kind: type[Operation], fault: str) -> Operation:
+        """Returns a write that must succeed. Its reference occurs in no other request's bytes."""
+        reference = f"w{next(self._numbers)}-unanswered-at-{fault}"
+        if kind is Order:
+            return Order(reference, {STOCKED_ROW: 1})
+        return Receipt(reference, next(self._delivery_rows), 4)
