@@ -1,10 +1,12 @@
 //! Starts and inspects a cluster of `holdfast-node` processes.
 
+use std::time::Duration;
+
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use crate::{Certificates, Http, HttpResponse, Node, eventually};
+use crate::{Certificates, Http, HttpResponse, Link, Node, eventually};
 
 /// The admin API key of test clusters that require authentication.
 pub const ADMIN_KEY: &str = "an-admin-key-for-tests-and-nothing-else";
@@ -26,11 +28,28 @@ impl Cluster {
     /// Starts `count` nodes with extra flags, and waits until they agree on a leader.
     pub async fn start_with(count: u64, flags: &[&str]) -> Self {
         let mut cluster = Self::prepare(count, flags);
-        for index in 0..cluster.nodes.len() {
-            cluster.start_node(index);
-        }
-        cluster.leader().await;
+        cluster.start_all().await;
         cluster
+    }
+
+    async fn start_all(&mut self) {
+        for index in 0..self.nodes.len() {
+            self.start_node(index);
+        }
+        self.leader().await;
+    }
+
+    /// Starts the prepared nodes, and waits until they agree on a leader. Returns, for each node, the link through which its peers
+    /// reach it. Clients reach the nodes directly.
+    pub async fn start_behind_links(&mut self) -> Vec<Link> {
+        let mut links = Vec::new();
+        for node in &mut self.nodes {
+            let link = Link::to(std::slice::from_ref(&node.peer_address), Duration::ZERO).await;
+            node.advertise(node.http_address.clone(), link.address.clone());
+            links.push(link);
+        }
+        self.start_all().await;
+        links
     }
 
     /// Configures `count` nodes without starting them.
@@ -59,21 +78,27 @@ impl Cluster {
 
     /// Starts `count` nodes with authentication and the extra flags `more`, and waits until they agree on a leader. The nodes' HTTP
     /// clients authenticate with [`ADMIN_KEY`].
+    pub async fn start_with_auth(count: u64, more: &[&str]) -> Self {
+        let mut cluster = Self::prepare_with_auth(count, more);
+        cluster.start_all().await;
+        cluster
+    }
+
+    /// Configures the nodes of [`Self::start_with_auth`] without starting them.
     ///
     /// # Panics
     /// When the key cannot be written.
-    pub async fn start_with_auth(count: u64, more: &[&str]) -> Self {
+    #[must_use]
+    pub fn prepare_with_auth(count: u64, more: &[&str]) -> Self {
         let mut cluster = Self::prepare(count, &[]);
         let file = cluster.dir.path().join("admin-key");
         std::fs::write(&file, ADMIN_KEY).expect("the key is written");
         let file = file.to_string_lossy().into_owned();
         let flags = ["--admin-key-file", &file];
         cluster.flags = flags.iter().chain(more).map(|&flag| flag.to_owned()).collect();
-        for index in 0..cluster.nodes.len() {
-            cluster.nodes[index].use_key(ADMIN_KEY);
-            cluster.start_node(index);
+        for node in &mut cluster.nodes {
+            node.use_key(ADMIN_KEY);
         }
-        cluster.leader().await;
         cluster
     }
 

@@ -10,11 +10,15 @@ use tokio::sync::{mpsc, watch};
 use tokio::task::{JoinHandle, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until};
 
+/// An allowance that no test can use up.
+const UNLIMITED: u64 = u64::MAX;
+
 /// A proxy on a free loopback port. Dropping it closes its connections.
 pub struct Link {
     /// The address at which the proxy listens.
     pub address: String,
-    is_cut: watch::Sender<bool>,
+    /// How much more the link delivers. At zero it is cut.
+    allowance_bytes: watch::Sender<u64>,
     task: JoinHandle<()>,
 }
 
@@ -27,21 +31,27 @@ impl Link {
     pub async fn to(servers: &[String], round_trip: Duration) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("a bound address").to_string();
-        let (is_cut, cuts) = watch::channel(false);
-        let servers = servers.to_vec();
+        let allowance_bytes = watch::Sender::new(UNLIMITED);
+        let (servers, allowance) = (servers.to_vec(), allowance_bytes.clone());
         let task = tokio::spawn(async move {
             let mut connections = JoinSet::new();
             for server in servers.iter().cycle() {
                 let Ok((near, _)) = listener.accept().await else { return };
-                connections.spawn(relay(near, server.clone(), round_trip, cuts.clone()));
+                connections.spawn(relay(near, server.clone(), round_trip, allowance.clone()));
             }
         });
-        Self { address, is_cut, task }
+        Self { address, allowance_bytes, task }
     }
 
     /// With `true`, simulates a partition: no data is delivered, but connections stay open. With `false`, resumes delivery.
     pub fn cut(&self, is_cut: bool) {
-        self.is_cut.send_replace(is_cut);
+        self.cut_after(if is_cut { 0 } else { UNLIMITED });
+    }
+
+    /// Cuts the link once it has delivered about `bytes` more, counting both directions. A longer transfer stalls part-way, so a test
+    /// can interrupt it without a race.
+    pub fn cut_after(&self, bytes: u64) {
+        self.allowance_bytes.send_replace(bytes);
     }
 }
 
@@ -55,15 +65,15 @@ async fn relay(
     near: TcpStream,
     server: String,
     round_trip: Duration,
-    cuts: watch::Receiver<bool>,
+    allowance: watch::Sender<u64>,
 ) -> io::Result<()> {
     sleep(round_trip).await;
     let far = TcpStream::connect(server).await?;
     near.set_nodelay(true)?;
     far.set_nodelay(true)?;
     let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
-    let outbound = pipe(near_read, far_write, round_trip / 2, cuts.clone());
-    tokio::try_join!(outbound, pipe(far_read, near_write, round_trip / 2, cuts)).map(drop)
+    let outbound = pipe(near_read, far_write, round_trip / 2, allowance.clone());
+    tokio::try_join!(outbound, pipe(far_read, near_write, round_trip / 2, allowance)).map(drop)
 }
 
 /// Copies one direction. Reading continues while data is delayed, so that the delay does not limit throughput.
@@ -71,7 +81,7 @@ async fn pipe(
     mut from: OwnedReadHalf,
     mut to: OwnedWriteHalf,
     delay: Duration,
-    mut cuts: watch::Receiver<bool>,
+    allowance: watch::Sender<u64>,
 ) -> io::Result<()> {
     let (sender, mut in_flight) = mpsc::unbounded_channel();
     let read = async move {
@@ -84,7 +94,8 @@ async fn pipe(
     let write = async move {
         while let Some((due, bytes)) = in_flight.recv().await {
             sleep_until(due).await;
-            cuts.wait_for(|is_cut| !is_cut).await.map(drop).map_err(io::Error::other)?;
+            allowance.subscribe().wait_for(|&left| left > 0).await.map(drop).map_err(io::Error::other)?;
+            allowance.send_modify(|left| *left = left.saturating_sub(bytes.len() as u64));
             to.write_all(&bytes).await?;
         }
         to.shutdown().await

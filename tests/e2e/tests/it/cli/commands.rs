@@ -8,6 +8,8 @@ use tokio::io::AsyncReadExt;
 use tokio::net::TcpListener;
 use tokio::process::Command;
 
+use super::deferred_replay::{PAUSE, with_pause};
+
 fn holdfast(cluster: &Cluster, args: &[&str]) -> impl Future<Output = Output> + use<> {
     let endpoints: Vec<&str> = cluster.nodes.iter().map(|node| node.http_address.as_str()).collect();
     let mut command = Command::new(binary("holdfast"));
@@ -28,11 +30,8 @@ async fn replay_accounts_for_every_unit_across_a_leader_kill() {
     let mut cluster = Cluster::start(3).await;
     let leader = cluster.leader().await;
     let dir = tempfile::tempdir().unwrap();
-    let (rejects, half) = (dir.path().join("rejects.csv"), dir.path().join("half"));
-    let killer = dir.path().join("kill");
-    let script = format!("#!/bin/sh\necho >{}\n", half.display());
-    std::fs::write(&killer, script).unwrap();
-    std::fs::set_permissions(&killer, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+    let rejects = dir.path().join("rejects.csv");
+    let pause = format!("cd '{}' || exit; {PAUSE}", dir.path().display());
     let file = baskets();
     let args = [
         "-o",
@@ -46,21 +45,10 @@ async fn replay_accounts_for_every_unit_across_a_leader_kill() {
         "--reject-file",
         rejects.to_str().unwrap(),
         "--at-half",
-        killer.to_str().unwrap(),
+        &pause,
     ];
     let replay = holdfast(&cluster, &args);
-    tokio::pin!(replay);
-    let half_is_sold = holdfast_e2e::eventually("half of the baskets are replayed", || {
-        let half = half.clone();
-        async move { half.exists().then_some(()) }
-    });
-    let output = tokio::select! {
-        output = &mut replay => output,
-        () = half_is_sold => {
-            cluster.nodes[leader].kill().await;
-            replay.await
-        }
-    };
+    let output = with_pause(replay, dir.path(), cluster.nodes[leader].kill()).await;
     assert!(output.status.success(), "{}", text(&output));
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert_eq!(report["baskets"], 600, "each basket is replayed twice");

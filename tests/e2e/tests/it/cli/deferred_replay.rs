@@ -27,10 +27,10 @@ fn text(output: &Output) -> String {
 }
 
 /// An `--at-half` command that creates the file `half`, and keeps the replay from ending until the file `resume` exists.
-const PAUSE: &str = "touch half; while [ -e half ] && [ ! -e resume ]; do sleep 0.05; done";
+pub const PAUSE: &str = "touch half; while [ -e half ] && [ ! -e resume ]; do sleep 0.05; done";
 
 /// Awaits a replay that was started with [`PAUSE`], and runs `action` at its halfway point.
-async fn with_pause(
+pub async fn with_pause(
     run: impl Future<Output = Output>,
     dir: &Path,
     action: impl Future<Output = ()>,

@@ -4,12 +4,13 @@ use std::path::Path;
 use std::process::Stdio;
 
 use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, WAIT_LIMIT, eventually};
+use holdfast_e2e::{Cli, Cluster, WAIT_LIMIT};
 use serde_json::{Value, json};
 use tokio::process::Command;
 
 use super::import_export::{minutes_ago, totals};
 use super::support::{Shell, output, text_of};
+use crate::api::stocktakes::failover::kill_leader_while_posting;
 
 const ID: &str = "ST-01981c50-0000-7000-8000-000000000001";
 
@@ -293,7 +294,8 @@ async fn posting_fails_and_names_the_items_that_cannot_be_booked() {
 #[tokio::test]
 async fn post_waits_through_a_leader_failure() {
     const ROWS: u64 = 8000;
-    let (mut cluster, dir) = (Cluster::start_with_auth(3, &[]).await, tempfile::tempdir().unwrap());
+    let (mut cluster, dir) = (Cluster::prepare_with_auth(3, &[]), tempfile::tempdir().unwrap());
+    let links = cluster.start_behind_links().await;
     let cli = Cli::new(&current_bin(), &cluster, dir.path());
     let file = |name: &str, header: &str, qty: u64| {
         let lines = Vec::from_iter((0..ROWS).map(|item| format!("S1,I{item},{qty}\n")));
@@ -306,17 +308,9 @@ async fn post_waits_through_a_leader_failure() {
     cli.json(&["stocktake", "open", "S1", "--id", ID]).await;
     assert_eq!(cli.json(&["stocktake", "tally", ID, "--file", "sheet.csv"]).await["loaded"], ROWS);
 
-    let leader = cluster.leader().await;
     let mut post = cli.command(&["-o", "json", "stocktake", "post", ID, "--uncounted", "keep"]);
-    let post = post.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    let http = cluster.http(leader);
-    let begun = eventually("posting begins", || async {
-        let stocktake = http.get("/stocktakes").await.expect(200).body["stocktakes"][0].clone();
-        (stocktake["bookedItems"] != 0).then_some(stocktake)
-    })
-    .await;
-    cluster.nodes[leader].kill().await;
-    assert_eq!(begun["status"], "POSTING");
+    let post = || post.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    let post = kill_leader_while_posting(&mut cluster, &links, &format!("/stocktakes/{ID}"), post).await;
 
     let done = tokio::time::timeout(WAIT_LIMIT, post.wait_with_output()).await.unwrap().unwrap();
     assert!(done.status.success(), "{done:?}");

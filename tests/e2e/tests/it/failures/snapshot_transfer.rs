@@ -1,16 +1,14 @@
 //! The sender or the receiver of a snapshot is killed during the transfer. The transfer must restart and leave no partial files.
 
-use std::time::Duration;
-
-use holdfast_e2e::{Cluster, Http, WAIT_LIMIT, eventually};
+use holdfast_e2e::{Cluster, Http, Link, eventually};
 use serde_json::json;
 
 /// Enough rows for a snapshot to be sent in several chunks.
 const ROWS: u64 = 40_000;
 const BATCH: u64 = 2000;
 
-/// The kill races with the transfer. The test makes up to this many attempts and needs to win the race once.
-const MAX_ATTEMPTS: u64 = 10;
+/// The transfer stalls after this many bytes, in the second of at least three chunks of 1 MiB.
+const STALL_AFTER_BYTES: u64 = 1536 << 10;
 
 /// Which end of the transfer is killed.
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -19,15 +17,19 @@ enum KillTarget {
     Sender,
 }
 
-/// A cluster that is reused across attempts, and the number of rows written to it.
+/// A cluster, the links to its nodes, and the number of rows written to it.
 struct Fixture {
     cluster: Cluster,
+    links: Vec<Link>,
     rows: u64,
 }
 
 impl Fixture {
     async fn start() -> Self {
-        let mut fixture = Self { cluster: Cluster::start(3).await, rows: 0 };
+        // On a busy machine, writing a snapshot of this size outlasts the default request timeout.
+        let mut cluster = Cluster::prepare(3, &["--request-timeout-ms", "20000"]);
+        let links = cluster.start_behind_links().await;
+        let mut fixture = Self { cluster, links, rows: 0 };
         for _ in 0..ROWS / BATCH {
             fixture.write(BATCH).await;
         }
@@ -74,21 +76,18 @@ impl Fixture {
         files.filter(|file| file.file_name().to_string_lossy().contains("-received-")).count()
     }
 
-    /// Restarts a lagging member and kills `target` during the snapshot transfer. Returns whether the kill interrupted the
-    /// transfer.
-    async fn interrupt_transfer(&mut self, target: KillTarget) -> bool {
+    /// Restarts a lagging member and kills `target` during the snapshot transfer.
+    async fn interrupt_transfer(&mut self, target: KillTarget) {
         let down = self.leave_one_behind().await;
         let sender = self.cluster.leader().await;
+        self.links[down].cut_after(STALL_AFTER_BYTES);
         self.cluster.start_node(down);
-        let transfer_started = async {
-            while self.partial_files(down) == 0 {
-                tokio::time::sleep(Duration::from_millis(1)).await;
-            }
-        };
-        tokio::time::timeout(WAIT_LIMIT, transfer_started).await.expect("the snapshot transfer starts");
+        eventually("the snapshot transfer starts", || async { (self.partial_files(down) > 0).then_some(()) })
+            .await;
         let victim = if target == KillTarget::Receiver { down } else { sender };
         self.cluster.nodes[victim].kill().await;
-        let was_interrupted = self.partial_files(down) > 0;
+        assert!(self.partial_files(down) > 0, "the transfer finished before the {target:?} was killed");
+        self.links[down].cut(false);
         if target == KillTarget::Sender {
             // The two remaining members must make progress before the sender restarts.
             self.write(1).await;
@@ -97,7 +96,6 @@ impl Fixture {
         self.cluster.start_node(victim);
         self.cluster.equal_digests().await;
         self.check(down).await;
-        was_interrupted
     }
 
     /// Checks that the member caught up from a snapshot, has the complete ledger and kept no partial files.
@@ -123,14 +121,7 @@ async fn status_field(http: &Http, name: &str) -> u64 {
 
 async fn assert_transfer_restarts(target: KillTarget) {
     let mut fixture = Fixture::start().await;
-    let mut was_interrupted = false;
-    for _ in 0..MAX_ATTEMPTS {
-        was_interrupted = fixture.interrupt_transfer(target).await;
-        if was_interrupted {
-            break;
-        }
-    }
-    assert!(was_interrupted, "every transfer finished before the {target:?} was killed");
+    fixture.interrupt_transfer(target).await;
     fixture.cluster.audit().await;
 }
 

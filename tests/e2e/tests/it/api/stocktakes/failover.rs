@@ -3,13 +3,48 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use holdfast_e2e::{Cluster, eventually};
+use holdfast_e2e::{Cluster, Link, eventually};
 use serde_json::{Value, json};
 
 use super::{all_pages, create_rows, open, posted};
 
 const ROWS: u64 = 50_000;
 const ON_THE_BOOKS: u64 = 20;
+
+/// Replication stalls after this many bytes. They hold several log entries of counts, but fewer than 8,000 counts.
+const STALL_AFTER_BYTES: u64 = 96 << 10;
+
+/// Calls `post` to start posting the stocktake at `path`, and kills the leader when only some counts are booked. Replication stalls
+/// part-way, so the posting cannot end before the kill. Returns the result of `post`.
+pub async fn kill_leader_while_posting<T>(
+    cluster: &mut Cluster,
+    links: &[Link],
+    path: &str,
+    post: impl FnOnce() -> T,
+) -> T {
+    // A lagging follower would spend its link's allowance on earlier entries.
+    cluster.equal_digests().await;
+    let leader = cluster.leader().await;
+    let followers = [1, 2].map(|offset| cluster.http((leader + offset) % 3));
+    links.iter().for_each(|link| link.cut_after(STALL_AFTER_BYTES));
+    let client = post();
+    let path = format!("{path}?itemId=none&consistency=local");
+    let survivor = eventually("a follower has booked some counts", || async {
+        for follower in &followers {
+            if follower.get(&path).await.body["bookedItems"].as_u64() > Some(0) {
+                return Some(follower);
+            }
+        }
+        None
+    })
+    .await;
+    cluster.nodes[leader].kill().await;
+    let known = survivor.get(&path).await.expect(200).body;
+    assert_eq!(known["status"], "POSTING", "the kill came too late: {known}");
+    println!("the leader died at {} counts", known["bookedItems"]);
+    links.iter().for_each(|link| link.cut(false));
+    client
+}
 
 fn item(number: u64) -> String {
     format!("I{number:05}")
@@ -22,7 +57,8 @@ const fn shelf(number: u64) -> u64 {
 
 #[tokio::test]
 async fn a_stocktake_of_50_000_rows_is_posted_once_through_a_leader_kill() {
-    let mut cluster = Cluster::start(3).await;
+    let mut cluster = Cluster::prepare(3, &[]);
+    let links = cluster.start_behind_links().await;
     let (leader, follower) = (cluster.leader().await, cluster.follower().await);
     let (http, survivor) = (cluster.http(leader), cluster.http(follower));
     create_rows(&http, (0..ROWS).map(|number| (item(number), ON_THE_BOOKS))).await;
@@ -47,23 +83,11 @@ async fn a_stocktake_of_50_000_rows_is_posted_once_through_a_leader_kill() {
 
     // The client is gone when the leader dies, and nobody repeats its request.
     let (started, post) = (Instant::now(), format!("{path}/post"));
-    let progress = eventually("some counts are booked", || async {
-        let booked =
-            survivor.get(&format!("{path}?itemId=none&consistency=local")).await.body["bookedItems"].as_u64();
-        booked.filter(|&booked| booked > 0)
-    });
-    let request = tokio::spawn({
-        let http = http.clone();
-        async move { http.post(&post, json!({"uncounted": "ZERO"})).await }
-    });
-    let booked = progress.await;
-    cluster.nodes[leader].kill().await;
-    request.abort();
-    let known = survivor.get(&format!("{path}?itemId=none&consistency=local")).await.expect(200).body;
-    assert_eq!(known["status"], "POSTING", "the kill came too late: {known}");
+    let post = || tokio::spawn(async move { http.post(&post, json!({"uncounted": "ZERO"})).await });
+    kill_leader_while_posting(&mut cluster, &links, &path, post).await.abort();
     sell(&cluster, ROWS / 2..ROWS).await;
     let result = posted(&survivor, &path).await;
-    println!("the leader died at {booked} of {ROWS} counts; posted after {:.1?}", started.elapsed());
+    println!("posted {ROWS} counts after {:.1?}", started.elapsed());
     assert_eq!((&result["bookedItems"], &result["failedItems"]), (&json!(ROWS), &json!(0)));
 
     let rows = all_pages(&survivor, "/inventory/S1/items?limit=5000", "rows").await;

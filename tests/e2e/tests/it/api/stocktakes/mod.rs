@@ -1,6 +1,6 @@
 //! Stocktakes, tested with real processes. The model's golden scripts cover the rules in detail.
 
-mod failover;
+pub mod failover;
 mod requests;
 
 use holdfast_e2e::{Http, eventually};
