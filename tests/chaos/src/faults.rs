@@ -180,8 +180,8 @@ impl<'a> Nemesis<'a> {
         self.cluster
     }
 
-    /// Injects faults for `length`, then heals the cluster. Beforehand, it injects each fault that must run alone and that this run
-    /// has not had yet, so that even the shortest run covers those.
+    /// Injects faults for `length` and until the run has had each of them, then heals the cluster. Beforehand, it injects each fault
+    /// that must run alone and that this run has not had yet.
     ///
     /// # Errors
     /// Fails if a node reacts incorrectly to a fault.
@@ -192,7 +192,7 @@ impl<'a> Nemesis<'a> {
             }
         }
         let end = Instant::now() + length;
-        while Instant::now() < end {
+        while Instant::now() < end || self.faults.iter().any(|&fault| self.run.times(fault) == 0) {
             self.pause(300, 2000).await;
             if self.random.bool() {
                 self.take_snapshot().await;

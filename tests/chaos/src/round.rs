@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep};
 use crate::agents::Agents;
 use crate::archive::{self, HitCounter};
 use crate::auth::{self, StoreKeys};
-use crate::check::{Report, check};
+use crate::check::{Coverage, Report, check};
 use crate::clients::Clients;
 use crate::consumer::{Consumer, Transport};
 use crate::deferred::DeferredClients;
@@ -41,6 +41,9 @@ const MIN_LENGTH_FOR_HITS: Duration = Duration::from_secs(10);
 /// A round at least this long fails unless the deferred-order workload reached every required coverage case.
 const MIN_LENGTH_FOR_COVERAGE: Duration = Duration::from_secs(45);
 
+/// How long the clients may continue after recovery to reach a missing coverage case. The checker reports one that is still missing.
+const COVERAGE_TIMEOUT: Duration = Duration::from_secs(120);
+
 /// The name of the history file in a round's directory.
 pub const HISTORY: &str = "history.jsonl";
 
@@ -54,7 +57,7 @@ pub struct Plan {
     pub faults: Vec<Fault>,
     /// The network and disks that the nodes run on.
     pub environment: Environment,
-    /// How long faults are injected.
+    /// The minimum time for which faults are injected.
     pub length: Duration,
     /// The seed of the fault schedule.
     pub seed: u64,
@@ -64,6 +67,12 @@ pub struct Plan {
     pub rate: u32,
     /// If set, the round ignores `length`, kills the leader this many times and measures each outage.
     pub kills: Option<u32>,
+}
+
+impl Plan {
+    fn requires_coverage(&self) -> bool {
+        self.kills.is_none() && self.length >= MIN_LENGTH_FOR_COVERAGE
+    }
 }
 
 /// The results of a round.
@@ -148,7 +157,7 @@ async fn check_round(
             .violation("archive", "no look-up found an archived record, so the archive was not tested");
     }
     let missing = outcome.report.deferred.missing();
-    if !missing.is_empty() && plan.kills.is_none() && plan.length >= MIN_LENGTH_FOR_COVERAGE {
+    if !missing.is_empty() && plan.requires_coverage() {
         outcome.report.violation("coverage", format_args!("the deferred workload never reached {missing:?}"));
     }
     for node in 0..MEMBERS {
@@ -195,6 +204,11 @@ async fn run_workload(
         Ok(()) => await_liveness(nemesis.cluster()).await,
         Err(why) => Err(why),
     };
+    if recovered.is_ok() && plan.requires_coverage() {
+        deferred
+            .run_until(COVERAGE_TIMEOUT, |attempts| Coverage::of_responses(attempts).missing().is_empty())
+            .await;
+    }
     let panicked = clients.stop().await + deferred.stop().await;
     outcome.archive_hits = hits.total();
     outcome.load_duration = begun.elapsed();

@@ -1,13 +1,13 @@
 //! The clients of the deferred-order workload. Each processes a few orders on its own group of stock rows. It sends requests
 //! concurrently as the administrator (head office) and as both stores, so that they race.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use futures_util::future::join_all;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{Instant, sleep};
 
 use super::request::{lines_of, on_row, store_of};
 use super::{Action, Attempt, Caller, FIRST_ID, RefundTerms, Request, Response, Units, wire};
@@ -50,6 +50,7 @@ struct Shared {
     api: Arc<ApiClient>,
     history: Arc<History>,
     keys: StoreKeys,
+    attempts: Mutex<Vec<Attempt>>,
     next_id: AtomicU64,
     stop: AtomicBool,
 }
@@ -58,12 +59,29 @@ impl DeferredClients {
     #[must_use]
     pub fn start(api: &Arc<ApiClient>, history: &Arc<History>, keys: StoreKeys) -> Self {
         let (next_id, stop) = (AtomicU64::new(FIRST_ID), AtomicBool::new(false));
-        let shared = Arc::new(Shared { api: api.clone(), history: history.clone(), keys, next_id, stop });
+        let shared = Arc::new(Shared {
+            api: api.clone(),
+            history: history.clone(),
+            keys,
+            attempts: Mutex::default(),
+            next_id,
+            stop,
+        });
         let mut tasks = JoinSet::new();
         for _ in 0..CLIENTS {
             tasks.spawn(Client { shared: shared.clone(), group: 0, sent: Vec::new() }.run());
         }
         Self { shared, tasks }
+    }
+
+    /// Waits until the attempts so far satisfy `is_enough`, or until `time_limit` has passed.
+    pub async fn run_until(&self, time_limit: Duration, is_enough: impl Fn(&[Attempt]) -> bool) {
+        let deadline = Instant::now() + time_limit;
+        while !is_enough(&self.shared.attempts.lock().expect("no client panicked"))
+            && Instant::now() < deadline
+        {
+            sleep(STEP_INTERVAL * 5).await;
+        }
     }
 
     /// Lets every attempt in flight end, so that the history has it. Returns how many clients panicked.
@@ -120,6 +138,7 @@ impl Shared {
         };
         let attempt =
             Attempt { request, node, started, ended: self.history.now(), response: response.clone() };
+        self.attempts.lock().expect("no client panicked").push(attempt.clone());
         self.history.write(&Event::Deferred(attempt));
         response
     }

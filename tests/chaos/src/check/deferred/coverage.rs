@@ -3,11 +3,10 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::Attempts;
-use super::replay::Timelines;
+use super::{Attempts, by_request};
 use crate::deferred::{Action, Attempt, Caller, Request, Response};
 
-/// The coverage cases that a round of normal length must reach. Each occurs many times per round, so a miss is not bad luck.
+/// The coverage cases that a round of normal length must reach. Its clients keep running until they have reached all.
 const REQUIRED: [&str; 18] = [
     "place",
     "pay",
@@ -40,8 +39,18 @@ impl Default for Coverage {
 }
 
 impl Coverage {
-    pub(super) fn of(attempts: &Attempts<'_>, timelines: &Timelines) -> Self {
-        let is_applied = |request: &Request| timelines[&request.group].position(request.id).is_some();
+    /// Returns the coverage that the responses alone prove, which is a lower bound on the coverage in the ledger.
+    pub(crate) fn of_responses(attempts: &[Attempt]) -> Self {
+        let attempts = by_request(attempts);
+        // A replay may also mean that there was nothing to change, unless the request creates something.
+        let proves_effect = |attempt: &&Attempt| match attempt.request.action {
+            Action::Create { .. } | Action::Place { .. } | Action::Block { .. } => attempt.is_acknowledged(),
+            _ => matches!(attempt.response, Response::Acknowledged { replayed: false, .. }),
+        };
+        Self::of(&attempts, |request| attempts[&request.id].iter().any(proves_effect))
+    }
+
+    pub(super) fn of(attempts: &Attempts<'_>, is_applied: impl Fn(&Request) -> bool) -> Self {
         let mut moves: BTreeMap<u64, Vec<&Attempt>> = BTreeMap::new();
         for attempt in attempts.values().flatten() {
             if let Action::Move { order, .. } = attempt.request.action {

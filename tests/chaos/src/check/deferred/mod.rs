@@ -22,17 +22,24 @@ pub use coverage::Coverage;
 /// The attempts of each request by its id, in the order in which they started.
 type Attempts<'a> = BTreeMap<u64, Vec<&'a Attempt>>;
 
-/// Checks the workload's attempts against the ledger, and counts what they covered.
-pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
+fn by_request<'a>(all: impl IntoIterator<Item = &'a Attempt>) -> Attempts<'a> {
     let mut attempts = Attempts::new();
-    for event in events {
-        if let Event::Deferred(attempt) = event {
-            attempts.entry(attempt.request.id).or_default().push(attempt);
-        }
+    for attempt in all {
+        attempts.entry(attempt.request.id).or_default().push(attempt);
     }
     attempts.values_mut().for_each(|retries| retries.sort_by_key(|attempt| attempt.started));
+    attempts
+}
+
+/// Checks the workload's attempts against the ledger, and counts what they covered.
+pub fn check(events: &[Event], ledger: &[Value], report: &mut Report) {
+    let attempts = by_request(events.iter().filter_map(|event| match event {
+        Event::Deferred(attempt) => Some(attempt),
+        _ => None,
+    }));
     invariants::check(ledger, report);
     let timelines = replay::check(&attempts, ledger, report);
     responses::check(&attempts, &timelines, report);
-    report.deferred = Coverage::of(&attempts, &timelines);
+    report.deferred =
+        Coverage::of(&attempts, |request| timelines[&request.group].position(request.id).is_some());
 }
