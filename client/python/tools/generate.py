@@ -104,7 +104,7 @@ def generate_types(service: str, document: bytes, output: Path) -> None:
     if service == "node":
         widened = use_python_classes(run_generator(accept_python_values(document), header))
         output.with_name("inputs.py").write_text(header + inputs_module(widened))
-        # _core/responses.py adds these lists.
+        # _core/responses.py makes these lists read as empty.
         source = re.sub(r"(NotRequired\[list.*\n.*)Absent( if there are none)", r"\1Empty\2", source)
     # mypy narrows a union by `"itemId" in record` only if its members are final. The generator's
     # --class-decorators does not apply to TypedDicts.
