@@ -2,6 +2,7 @@
 //!
 //! A script lists commands and their expected output. `script/` translates between that text and the model. After changing a rule, run
 //! with `UPDATE_GOLDENFILES=1` to regenerate the expected output, and review the diff before committing it.
+//! `script/versions.rs` describes the model versions at which a script runs.
 
 mod script;
 
@@ -9,8 +10,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-
-use script::Shop;
 
 fn main() -> ExitCode {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scripts");
@@ -23,12 +22,15 @@ fn main() -> ExitCode {
     libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
 }
 
-/// Every file in the folders of `root`, in order.
+/// Every file below `root`, in order.
 fn scripts_in(root: &Path) -> std::io::Result<Vec<PathBuf>> {
     let mut paths = Vec::new();
-    for family in std::fs::read_dir(root)? {
-        for script in std::fs::read_dir(family?.path())? {
-            paths.push(script?.path());
+    for entry in std::fs::read_dir(root)? {
+        let path = entry?.path();
+        if path.is_dir() {
+            paths.extend(scripts_in(&path)?);
+        } else {
+            paths.push(path);
         }
     }
     paths.sort();
@@ -37,5 +39,6 @@ fn scripts_in(root: &Path) -> std::io::Result<Vec<PathBuf>> {
 
 fn trial(root: &Path, path: PathBuf) -> Trial {
     let name = path.strip_prefix(root).unwrap_or(&path).display().to_string();
-    Trial::test(name, move || Ok(goldenscript::run(&mut Shop::new(), path)?))
+    let is_legacy = path.starts_with(root.join("legacy"));
+    Trial::test(name, move || Ok(script::check(&path, is_legacy)?))
 }

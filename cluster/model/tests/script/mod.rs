@@ -11,6 +11,7 @@ mod requests;
 mod shop_floor;
 mod show;
 mod stocktakes;
+mod versions;
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -23,6 +24,7 @@ use holdfast_model::{
 
 use args::{Args, Failure};
 use show::Show;
+pub use versions::check;
 
 /// Long lists of records or replies are abbreviated to this many lines at each end.
 const SHOWN_AT_EACH_END: usize = 3;
@@ -243,6 +245,7 @@ impl Shop {
 }
 
 fn through_snapshot(frozen: &Frozen) -> Result<Inventory, Box<dyn Error>> {
+    frozen.check_snapshot(frozen.chunks())?;
     Ok(Inventory::restore(frozen.chunks())?)
 }
 

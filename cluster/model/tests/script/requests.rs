@@ -70,6 +70,7 @@ impl Shop {
             "ship" | "expect" | "arrive" | "close" | "cancel" => transfer_command(name, args)?,
             "configure" => Command::Configure { changes: changes(args)? },
             "trim" => Command::TrimLedger { before: Seq(args.number("a sequence")?) },
+            "raise" if args.flag("current") => Command::RaiseModelVersion { to: self.live.model_version() },
             "raise" => Command::RaiseModelVersion { to: u32::try_from(args.number("a version")?)? },
             _ => return fulfillment::command(name, args),
         }))
