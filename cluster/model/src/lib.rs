@@ -19,10 +19,11 @@ mod types;
 mod version;
 
 pub use inventory::{
-    Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Frozen, FrozenCatalog, History, HoldCursor,
-    HoldFilter, Inventory, LineQuery, LineScan, MAX_LOOKUP_MOVEMENTS, OrderQuery, OrderSelection, OutOfScope,
-    Page, PairAvailability, Piece, PieceReader, Replay, RestoreError, ReversalQuery, RowFilter, RowHead,
-    RowSlot, Scan, ScopeCheck, Stats, TransferFilter, Violation,
+    Admission, Audit, CatalogFilter, CompactReplay, CountQuery, Fetched, Footprint, Frozen, FrozenCatalog,
+    History, HoldCursor, HoldFilter, Inventory, LineQuery, LineScan, MAX_ENTRY_WORK, MAX_LOOKUP_MOVEMENTS,
+    OrderQuery, OrderSelection, OutOfScope, Page, PairAvailability, Piece, PieceReader, Replay, RestoreError,
+    ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter,
+    Verdict, Violation,
 };
 pub use types::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
 pub use types::catalog::{
@@ -47,7 +48,7 @@ pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq}
 pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
 pub use types::outcome::{Outcome, Reply};
 pub use types::properties::{Effect, Properties, Target};
-pub use types::qualified::{CommandOptions, Qualified, share_scopes};
+pub use types::qualified::{CommandOptions, Qualified, share_scopes, split_requests};
 pub use types::record::{OrderEvent, OrderEventKind, Record};
 pub use types::refusal::{Refusal, ShortLine};
 pub use types::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
@@ -89,5 +90,5 @@ pub use types::view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
 };
 pub use version::{
-    ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION,
+    ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION, VERSION_8,
 };

@@ -6,7 +6,11 @@
 /// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them. Version 7
 /// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`. It also adds pre-orders, order edits,
 /// picks, deposits and the catalog, and sources from shelves first.
-pub const MODEL_VERSION: u32 = 7;
+/// Version 8 corrects rules that could corrupt the state.
+pub const MODEL_VERSION: u32 = 8;
+
+/// The first model version to which only an operator raises a cluster.
+pub const VERSION_8: u32 = 8;
 
 /// The first model version with command options, reversals, and store events that name a document.
 pub const SHOP_FLOOR_VERSION: u32 = 7;

@@ -191,6 +191,13 @@ impl From<&Refusal> for Problem {
                     .with("limit", *limit)
             }
             Refusal::NoLines => Self::new(Code::NoLines, "at least one line is needed"),
+            Refusal::TooManyLines { got, limit: limit @ holdfast_model::MAX_ENTRY_WORK } => {
+                let detail = format!(
+                    "with its kits, groups and the records that it names, this is the work of at least {got} lines, and one \
+                     command or atomic batch may have {limit}: split it"
+                );
+                Self::new(Code::TooManyLines, detail).with("limit", *limit)
+            }
             Refusal::TooManyLines { got, limit } => {
                 Self::new(Code::TooManyLines, format!("{got} lines, at most {limit} are allowed"))
                     .with("limit", *limit)
@@ -248,7 +255,7 @@ impl From<&Refusal> for Problem {
                     .with("row", row(key))
                     .with("onHand", *on_hand)
                     .with("reserved", *reserved)
-                    .with("inTransit", *in_transit)
+                    .with("inTransit", signed(*in_transit))
             }
             Refusal::KeyRequired => Self::new(
                 Code::IdempotencyKeyRequired,
@@ -368,9 +375,10 @@ impl From<&Refusal> for Problem {
                 with_lines(Code::OverReturn, "more would come back than has left of", lines, *omitted)
             }
             Refusal::TotalsChanged { order, items, omitted } => {
-                let listed = items.iter().map(
-                    |total| json!({"itemId": total.item, "requested": total.requested, "open": total.open}),
-                );
+                let listed = items.iter().map(|total| {
+                    let (requested, open) = (signed(total.requested), signed(total.open));
+                    json!({"itemId": total.item, "requested": requested, "open": open})
+                });
                 let detail =
                     format!("{order} is paid, so its lines must add up to its open units of each item; to change those, send an editId");
                 let problem = Self::new(Code::TotalsChanged, detail);
@@ -481,9 +489,19 @@ fn model_version_detail(current: u32, supported: u32) -> String {
             "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
              need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"
         )
+    } else if (current, supported) == (holdfast_model::SHOP_FLOOR_VERSION, holdfast_model::VERSION_8) {
+        format!(
+            "this request needs the rules of model version {supported}, and the cluster is at {current}: upgrade every node, then \
+             run `holdfast cluster raise-model-version`"
+        )
     } else {
         format!("the active model version is {current} and the highest supported is {supported}")
     }
+}
+
+/// Caps a sum over many rows or transfers, which Java's `long` would otherwise read as negative.
+fn signed(sum: u64) -> i64 {
+    i64::try_from(sum).unwrap_or(i64::MAX)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 //!
 //! | folder | contents |
 //! |---|---|
+//! | `admission` | the limits that the leader checks before it proposes an entry |
 //! | `audit` | invariant checks and ledger replay |
 //! | `snapshot` | freezing, encoding and restoring the state |
 //! | `commands` | the rules, one file per family of commands |
@@ -15,6 +16,7 @@
 //! Several folders add `impl Inventory` blocks. The order also applies to calls of those methods, which the compiler does not
 //! check. Only unit tests call upwards, to set up a state.
 
+mod admission;
 mod audit;
 mod commands;
 mod dedup;
@@ -23,7 +25,8 @@ mod state;
 mod tables;
 mod transaction;
 
-pub use audit::{Audit, CompactReplay, Replay, RowSlot, Violation};
+pub use admission::{Admission, Footprint, MAX_ENTRY_WORK, Verdict};
+pub use audit::{Audit, CompactReplay, Replay, RowSlot, STRANDED_UNITS, Violation};
 pub use snapshot::{Frozen, Piece, PieceReader, RestoreError};
 pub use state::{
     CatalogFilter, CountQuery, Fetched, FrozenCatalog, History, HoldCursor, HoldFilter, Inventory, LineQuery,

@@ -181,6 +181,20 @@ impl Command {
     }
 }
 
+/// Removes and returns the requests from position `at` on, for a later entry. A list of stores that they share is repeated in them.
+pub fn split_requests(requests: &mut Vec<Request>, at: usize) -> Vec<Request> {
+    fn scope(request: &mut Request) -> Option<&mut Scope> {
+        if let Command::Qualified(qualified) = &mut request.command { qualified.scope.as_mut() } else { None }
+    }
+    let mut rest = requests.split_off(at);
+    if let Some(shared @ Scope::AsBefore) = rest.iter_mut().find_map(scope)
+        && let Some(listed) = requests.iter_mut().filter_map(scope).rfind(|it| matches!(it, Scope::Stores(_)))
+    {
+        *shared = listed.clone();
+    }
+    rest
+}
+
 /// Replaces each list of stores that repeats the previous one with a reference to it. The requests must then enter the log
 /// together and in this order.
 pub fn share_scopes(requests: &mut [Request]) {

@@ -1,5 +1,6 @@
 //! Consensus: drives openraft with proposals and linearizable reads, applies committed entries, and serves peers' RPCs.
 
+mod admission;
 pub mod archive_indexer;
 pub mod archive_lookup;
 pub mod clock_sync;

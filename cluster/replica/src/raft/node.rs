@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{Inventory, Request, Seq};
+use holdfast_model::{Inventory, Reply, Request, Seq, split_requests};
 use openraft::alias::InstantOf;
 use openraft::async_runtime::watch::WatchReceiver as _;
 use openraft::{AsyncRuntime, Raft};
@@ -41,32 +41,50 @@ enum Leader {
     Nobody,
 }
 
+/// How far a submission has come. It outlives the timeout.
+#[derive(Default)]
+struct Progress {
+    ticket: Option<Ticket>,
+    /// The reason for which the last attempt was not proposed, if it was the archive.
+    obstacle: Option<ArchiveError>,
+    replies: Vec<Reply>,
+    /// The requests that have a reply without having been proposed.
+    refused: Vec<Request>,
+}
+
 impl<H: Host> RaftNode<H> {
-    /// Proposes `requests` and waits until they are applied.
+    /// Proposes `requests` and waits until they are applied. They take several entries, in order, if they are too much work for one.
     pub async fn submit(
         &self,
         requests: &mut Vec<Request>,
         timeout: Duration,
     ) -> Result<Submitted, SubmitError> {
-        let (mut ticket, mut obstacle) = (None, None);
-        let attempt = self.submit_with_retries(requests, &mut ticket, &mut obstacle, timeout);
-        match H::Runtime::timeout(timeout, attempt).await {
-            Ok(done) => done,
-            Err(_) => match ticket.as_ref().map(Ticket::cancel) {
-                Some(false) => Err(SubmitError::OutcomeUnknown),
-                Some(true) | None => Err(obstacle.map_or(SubmitError::NoLeader, SubmitError::Archive)),
-            },
+        let mut progress = Progress::default();
+        let attempt =
+            H::Runtime::timeout(timeout, self.submit_with_retries(requests, &mut progress, timeout)).await;
+        let Progress { ticket, obstacle, replies, mut refused } = progress;
+        let error = match attempt {
+            Ok(Ok(())) => return Ok(Submitted { replies, applied_seq: self.state.applied_seq() }),
+            Ok(Err(error)) => error,
+            Err(_) if ticket.is_some_and(|ticket| !ticket.cancel()) => SubmitError::OutcomeUnknown,
+            Err(_) => obstacle.map_or(SubmitError::NoLeader, SubmitError::Archive),
+        };
+        // Any other error tells the caller that nothing was applied.
+        if replies.len() > refused.len() {
+            return Err(SubmitError::OutcomeUnknown);
         }
+        refused.append(requests);
+        *requests = refused;
+        Err(error)
     }
 
-    /// `obstacle` receives the reason for which the last attempt was not proposed, if it was the archive.
     async fn submit_with_retries(
         &self,
         requests: &mut Vec<Request>,
-        ticket: &mut Option<Ticket>,
-        obstacle: &mut Option<ArchiveError>,
+        progress: &mut Progress,
         timeout: Duration,
-    ) -> Result<Submitted, SubmitError> {
+    ) -> Result<(), SubmitError> {
+        let Progress { ticket, obstacle, replies, refused } = progress;
         let start = Moment::<H>::now();
         loop {
             self.check_running().map_err(SubmitError::Stopped)?;
@@ -80,12 +98,48 @@ impl<H: Host> RaftNode<H> {
                     let bytes = self.read(|inventory| inventory.memory_bytes(requests));
                     // Computed for each attempt, because cluster time can jump while this member takes over as leader.
                     let deadline = self.clock.after(timeout.saturating_sub(start.elapsed()));
-                    let queued = self.queue.push(std::mem::take(requests), bytes, deadline);
-                    let mine =
-                        ticket.insert(queued.map_err(|(queued, _)| SubmitError::Overloaded { queued })?);
+                    let term = self.term();
+                    let mine = match self.queue.push(std::mem::take(requests), bytes, deadline) {
+                        Ok(mine) => ticket.insert(mine),
+                        Err((queued, _)) if replies.is_empty() => {
+                            return Err(SubmitError::Overloaded { queued });
+                        }
+                        Err((_, rest)) => {
+                            *requests = rest;
+                            H::Runtime::sleep(LEADER_POLL).await;
+                            continue;
+                        }
+                    };
                     match mine.result().await {
-                        ProposalResult::Applied(replies) => {
-                            return Ok(Submitted { replies, applied_seq: self.state.applied_seq() });
+                        ProposalResult::Applied(mut more, rest) => {
+                            if replies.is_empty() {
+                                *replies = more;
+                            } else {
+                                replies.append(&mut more);
+                            }
+                            *requests = rest;
+                            if requests.is_empty() {
+                                return Ok(());
+                            }
+                        }
+                        ProposalResult::Refused(refusals, given_back) => {
+                            *requests = given_back;
+                            // A leader that has been replaced may have judged a state that is out of date.
+                            if self.reads.next_index().await.is_none()
+                                || !self.raft.is_leader()
+                                || self.term() != term
+                            {
+                                H::Runtime::sleep(LEADER_POLL).await;
+                                continue;
+                            }
+                            let rest = split_requests(requests, refusals.len());
+                            refused.append(&mut std::mem::replace(requests, rest));
+                            let reply =
+                                |refusal| Reply { result: Err(refusal), seq: Seq(0), replayed: false };
+                            replies.extend(refusals.into_iter().map(reply));
+                            if requests.is_empty() {
+                                return Ok(());
+                            }
                         }
                         ProposalResult::Unknown => return Err(SubmitError::OutcomeUnknown),
                         ProposalResult::NotLookedUp(_, error) if !error.is_transient() => {
@@ -141,6 +195,10 @@ impl<H: Host> RaftNode<H> {
 
     pub fn check_running(&self) -> Result<(), String> {
         self.stop.reason().map_or(Ok(()), |reason| Err(reason.to_owned()))
+    }
+
+    fn term(&self) -> u64 {
+        self.raft.metrics().borrow_watched().current_term
     }
 
     fn leader(&self) -> Leader {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-use holdfast_model::{ClusterTime, Reply, Request};
+use holdfast_model::{ClusterTime, Refusal, Reply, Request, split_requests};
 use parking_lot::Mutex;
 use tokio::sync::{Notify, oneshot};
 
@@ -23,8 +23,10 @@ pub const MAX_ENTRY_BYTES: usize = 64 << 20;
 /// The outcome of one caller's queued commands.
 #[derive(Debug)]
 pub enum ProposalResult {
-    /// The commands were committed and applied.
-    Applied(Vec<Reply>),
+    /// The first commands were committed and applied. The others did not fit into the entry, and are returned to the caller.
+    Applied(Vec<Reply>, Vec<Request>),
+    /// Admission refused the first commands. All commands are returned to the caller.
+    Refused(Vec<Refusal>, Vec<Request>),
     /// The commands were not appended to the log, because their deadline passed or this member cannot currently act as leader. They
     /// are returned to the caller.
     NotHanded(Vec<Request>),
@@ -38,6 +40,8 @@ pub enum ProposalResult {
 pub struct QueuedCommands {
     /// The commands. The proposer takes them when it builds the entry.
     pub requests: Vec<Request>,
+    /// The commands that admission has left for a later entry.
+    deferred: Vec<Request>,
     commands: usize,
     bytes: usize,
     deadline: ClusterTime,
@@ -64,7 +68,12 @@ impl QueuedCommands {
         self.settle(ProposalResult::NotHanded(requests));
     }
 
-    /// The number of commands that the caller queued. It stays valid after the proposer has taken them out of `requests`.
+    /// Keeps only the first `commands` for this entry.
+    pub fn defer_after(&mut self, commands: usize) {
+        (self.deferred, self.commands) = (split_requests(&mut self.requests, commands), commands);
+    }
+
+    /// The number of the caller's commands in this entry. It stays valid after the proposer has taken them out of `requests`.
     pub fn commands(&self) -> usize {
         self.commands
     }
@@ -74,8 +83,11 @@ impl QueuedCommands {
         self.bytes
     }
 
-    /// Sends the result to the caller.
-    pub fn settle(self, result: ProposalResult) {
+    /// Sends the result to the caller, and adds the deferred commands to those that it returns.
+    pub fn settle(mut self, mut result: ProposalResult) {
+        if let ProposalResult::Applied(_, returned) | ProposalResult::NotHanded(returned) = &mut result {
+            returned.append(&mut self.deferred);
+        }
         // The send fails only if the caller has stopped waiting.
         let _ = self.result.send(result);
     }
@@ -160,6 +172,7 @@ impl Queue {
         let (sender, receiver) = oneshot::channel();
         inner.callers.push_back(QueuedCommands {
             requests,
+            deferred: Vec::new(),
             commands,
             bytes,
             deadline,
@@ -188,6 +201,16 @@ impl Queue {
         inner.commands -= commands;
         inner.bytes -= bytes;
         taken
+    }
+
+    /// Returns callers from `take` to the front of the queue.
+    pub fn put_back(&self, callers: Vec<QueuedCommands>) {
+        let mut inner = self.waiting.lock();
+        for caller in callers.into_iter().rev() {
+            inner.commands += caller.commands;
+            inner.bytes += caller.bytes;
+            inner.callers.push_front(caller);
+        }
     }
 
     /// The number of queued commands.

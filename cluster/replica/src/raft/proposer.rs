@@ -1,7 +1,8 @@
 //! The leader's background task that turns queued commands into log entries.
 //!
 //! All queued commands are batched into one entry, so they share one log record, one fsync and one message to each peer. Entries
-//! are pipelined: the next one does not wait for the previous one to commit, which is slow when members are far apart.
+//! are pipelined: the next one does not wait for the previous one to commit, which is slow when members are far apart. `admission`
+//! bounds the work of each entry.
 //!
 //! On an idle cluster the proposer appends empty entries (ticks) to advance cluster time: when a hold is due or many are about to
 //! be, and once a second while any hold has a deadline.
@@ -12,8 +13,8 @@ use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, MODEL_VERSION, Refusal, Reply,
-    Request, Setting, codec,
+    Applied, ArchiveLookup, ClusterTime, Command, ConfigChange, Entry, Footprint, MODEL_VERSION, Refusal,
+    Reply, Request, Setting, codec,
 };
 use openraft::alias::{InstantOf, OneshotReceiverOf};
 use openraft::async_runtime::watch::WatchReceiver as _;
@@ -25,6 +26,7 @@ use parking_lot::Mutex;
 use tokio::sync::OwnedSemaphorePermit;
 
 use crate::host::{Host, WallClock, detach};
+use crate::raft::admission::EntryAdmission;
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
 use crate::raft::proposal_queue::{ProposalResult, Queue, QueuedCommands};
@@ -111,10 +113,10 @@ impl EntryOutcome {
 impl<H: Host> Proposer<H> {
     /// Proposes entries until openraft stops.
     pub async fn run(self) {
-        let proposer = Arc::new(self);
+        let (proposer, mut admission) = (Arc::new(self), EntryAdmission::default());
         loop {
             let mut permit = proposer.inflight.take(1).await;
-            proposer.delay_to_fill_batch().await;
+            proposer.delay_to_fill_batch(admission.must_drain()).await;
             proposer.yield_to_fill_batch().await;
             let mut callers = proposer.next().await;
             let needed = proposer.inflight.needed(callers.iter().map(QueuedCommands::bytes).sum());
@@ -130,19 +132,20 @@ impl<H: Host> Proposer<H> {
             }
             let now = proposer.clock.now();
             callers.extract_if(.., |caller| caller.is_expired(now)).for_each(QueuedCommands::give_back);
+            let footprint = admission.run(&proposer.state, &proposer.queue, &mut callers, lookup.as_ref());
             callers.retain(QueuedCommands::hand_over);
             if callers.is_empty() && !proposer.tick_is_due() {
                 continue;
             }
-            if !proposer.propose(callers, lookup, permit).await {
+            if !proposer.propose(callers, lookup, (footprint, permit)).await {
                 return;
             }
         }
     }
 
     /// Waits briefly for the entries in flight, so that the next entry batches more commands.
-    async fn delay_to_fill_batch(&self) {
-        let at_most = if self.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
+    async fn delay_to_fill_batch(&self, must_drain: bool) {
+        let at_most = if must_drain || self.is_sweeping() { POLL_INTERVAL } else { MAX_BATCH_DELAY };
         // On timeout, the next entry is proposed while the earlier ones are still in flight.
         let _ = H::Runtime::timeout(at_most, self.inflight.wait_for_others()).await;
     }
@@ -265,7 +268,7 @@ impl<H: Host> Proposer<H> {
         self: &Arc<Self>,
         mut callers: Vec<QueuedCommands>,
         lookup: Option<ArchiveLookup>,
-        permit: OwnedSemaphorePermit,
+        in_flight: (Arc<Footprint>, OwnedSemaphorePermit),
     ) -> bool {
         let mut requests = match &mut callers[..] {
             // A large batch gets an entry of its own, so avoid copying it.
@@ -298,7 +301,7 @@ impl<H: Host> Proposer<H> {
                 Ok(Err(_)) | Err(_) => EntryOutcome::Unknown,
             };
             proposer.settle(outcome, callers, start).await;
-            drop(permit);
+            drop(in_flight);
         });
         is_proposed
     }
@@ -334,7 +337,7 @@ impl<H: Host> Proposer<H> {
                     } else {
                         replies.by_ref().take(caller.commands()).collect()
                     };
-                    caller.settle(ProposalResult::Applied(own));
+                    caller.settle(ProposalResult::Applied(own, Vec::new()));
                 }
             }
             EntryOutcome::NotAppended(requests) => {

@@ -1,13 +1,12 @@
-//! `POST /batch`: many commands in one request and one log entry. Each succeeds or fails independently, unless the batch is
-//! atomic.
+//! `POST /batch`: many commands in one request. Each succeeds or fails independently, unless the batch is atomic.
 
 use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use axum::response::Response;
 use holdfast_api::routes::BatchRoute;
 use holdfast_api::{
-    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, BatchResult, ErrorCode,
-    MAX_BATCH_COMMANDS, OCTET_STREAM, Problem, WireBatch, aborted_batch, check_post_url_in,
+    AnswerBody, BatchBody, BatchCommand, BatchOutcome, BatchRequest, ErrorCode, MAX_BATCH_COMMANDS,
+    OCTET_STREAM, Problem, WireBatch, aborted_batch, check_post_url_in,
 };
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
@@ -15,13 +14,15 @@ use holdfast_model::{
     Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, codec, encode_released_replies,
     encode_replies, encode_version_6_replies,
 };
+use serde::{Serialize, Serializer};
 
 use super::calls::calls;
 use crate::auth::Principal;
+use crate::blocking::blocking;
 use crate::http::App;
 use crate::http::reply::EndedHolds;
 use crate::http::write::idempotency::{KeyText, Submission};
-use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all, is_octets};
+use crate::http::write::{BackgroundTurn, BufferedRequest, execute_all_async, is_octets};
 
 /// The largest body of a batch in JSON, in bytes.
 const MAX_BATCH_BYTES: usize = 64 << 20;
@@ -29,6 +30,9 @@ const MAX_BATCH_BYTES: usize = 64 << 20;
 /// The largest body of a batch in the compact encoding, in bytes: 1.6 KiB per command of a full batch. It is lower than the JSON
 /// limit because decoding can expand the data twentyfold.
 const MAX_COMPACT_BYTES: usize = 16 << 20;
+
+/// The response to a batch that needs more memory than this is encoded on another thread, so that it does not delay heartbeats.
+const MAX_INLINE_BYTES: usize = 16 << 20;
 
 /// The maximum size of a compact batch's prefix: one format byte, then the command count as a variable-length `u64`.
 const MAX_LENGTH_PREFIX_BYTES: usize = 1 + 9;
@@ -92,9 +96,10 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     check_batchable(&commands, is_atomic)?;
     let created: Vec<bool> =
         commands.iter().map(|one| one.command.properties().effect == Effect::Creates).collect();
-    let respond = |replies, ended: &EndedHolds| answer(ended, encoding, is_atomic, &created, replies);
+    let is_empty = created.is_empty();
+    let respond = move |replies, ended: &EndedHolds| answer(ended, encoding, is_atomic, &created, replies);
     let submission = submission_of(commands, is_atomic, &buffered.parts)?;
-    if created.is_empty() {
+    if is_empty {
         buffered.validate_routing_headers(&app)?;
         let of_marker = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
         return Ok(respond(is_atomic.then_some(of_marker).into_iter().collect(), &EndedHolds::default()));
@@ -113,7 +118,15 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
         )
         .into());
     };
-    Ok(execute_all(&app, &buffered, submission, |submitted, ended| respond(submitted.replies, ended)).await)
+    let response = execute_all_async(&app, &buffered, submission, |submitted, ended| async move {
+        let encode = move || respond(submitted.replies, &ended);
+        if bytes <= MAX_INLINE_BYTES {
+            encode()
+        } else {
+            blocking(encode).await.unwrap_or_else(|it| problem(&it))
+        }
+    });
+    Ok(response.await)
 }
 
 /// Waits for the turn of a background batch on the leader.
@@ -268,7 +281,21 @@ fn outcomes(ended: &EndedHolds, created: &[bool], replies: &[Reply]) -> Response
         }
         outcome
     });
-    json(200, &BatchResult { outcomes: outcomes.collect() })
+    json(200, &LazyResult { outcomes })
+}
+
+/// A [`holdfast_api::BatchResult`] that has only one outcome in memory at a time.
+#[derive(Serialize)]
+struct LazyResult<I: Iterator<Item: Serialize> + Clone> {
+    #[serde(serialize_with = "serialize_each")]
+    outcomes: I,
+}
+
+fn serialize_each<S: Serializer>(
+    outcomes: &(impl Iterator<Item: Serialize> + Clone),
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(outcomes.clone())
 }
 
 #[cfg(test)]

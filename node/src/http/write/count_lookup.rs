@@ -28,7 +28,7 @@ const RECORDS_PER_TURN: u64 = 256;
 /// which case no retry helps.
 const MAX_ATOMIC_ATTEMPTS: usize = 4;
 
-/// Proposes `requests` as one log entry and returns one reply for each. A stock count taken as of an earlier time or sequence
+/// Proposes `requests` and returns one reply for each. A stock count taken as of an earlier time or sequence
 /// number is first looked up in the ledger, and is retried if the state machine refuses that look-up as stale.
 pub async fn submit(app: &App, requests: Vec<Request>, deadline: Instant) -> Attempt<Submitted> {
     if is_atomic(&requests) {

@@ -30,7 +30,7 @@ pub async fn execute(
     .await
 }
 
-/// Executes commands in one log entry and builds the response with `answer`. Requests with admin-only commands are written to the
+/// Executes commands in order and builds the response with `answer`. Requests with admin-only commands are written to the
 /// audit log.
 pub async fn execute_all(
     app: &App,
@@ -38,10 +38,21 @@ pub async fn execute_all(
     submission: Submission,
     answer: impl FnOnce(Submitted, &EndedHolds) -> Response,
 ) -> Response {
+    let answer = |submitted, ended| std::future::ready(answer(submitted, &ended));
+    execute_all_async(app, buffered, submission, answer).await
+}
+
+/// Like [`execute_all`], for a response that may have to be built on another thread.
+pub async fn execute_all_async<F: Future<Output = Response>>(
+    app: &App,
+    buffered: &BufferedRequest,
+    submission: Submission,
+    answer: impl FnOnce(Submitted, EndedHolds) -> F,
+) -> Response {
     let is_audited = submission.requests.iter().any(|request| needs_admin(&request.command));
     let audited = is_audited.then(|| Audited::new(&buffered.parts));
     let response = match admit_and_commit(app, buffered, submission).await {
-        Ok((submitted, ended)) => answer(submitted, &ended),
+        Ok((submitted, ended)) => answer(submitted, ended).await,
         Err(response) => response,
     };
     if let Some(audited) = audited {

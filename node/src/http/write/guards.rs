@@ -36,7 +36,7 @@ impl Guards<'_> {
     }
 }
 
-/// Proposes `requests` in one log entry, which lists their caller's stores only once.
+/// Proposes `requests` so that a log entry lists their caller's stores only once.
 ///
 /// # Errors
 /// As [`holdfast_replica::Replica::submit`].

@@ -22,7 +22,7 @@ mod withheld;
 
 pub use background::BackgroundTurn;
 pub use count_lookup::read_in_turns;
-pub use execute::{administer, execute, execute_all};
+pub use execute::{administer, execute, execute_all, execute_all_async};
 pub use idempotency::keyed;
 pub use request::{BufferedRequest, MAX_BODY_BYTES, is_octets};
 pub use stocktake_posting::post_stocktakes;

@@ -1,5 +1,6 @@
 //! Tests the state machine against oracles that simulate the physical goods on store shelves.
 
+mod admission;
 #[cfg(feature = "planted-bugs")]
 mod planted;
 mod shelves;

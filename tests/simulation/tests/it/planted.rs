@@ -47,6 +47,7 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         Bug::WallClockInApply => &["agreement", "time"],
         Bug::WallClockInStamp => &["time"],
         Bug::FeedBeyondCommitted => &["feed"],
+        Bug::TimeBeyondYear9999 | Bug::AuditExpectsFinalRefund => &["invariants"],
     }
 }
 

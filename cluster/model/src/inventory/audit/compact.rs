@@ -66,6 +66,8 @@ enum RowStatus {
     OlderRetired,
     /// See [`ReplayedRow::maybe_gone`].
     MaybeGone,
+    /// Like `MaybeGone`, without a retained `Retired` movement.
+    MaybeStranded,
 }
 
 impl Inventory {
@@ -118,6 +120,7 @@ impl RowChecksums {
         let is_new = self.status == RowStatus::Absent || movement.kind == MovementKind::Created;
         let mut replayed = if is_new { ReplayedRow::absent((0, 0)) } else { self.row_before(movement)? };
         self.status.restore(&mut replayed);
+        replayed.row.last_seq = self.last_seq.get();
         replayed.assume_original(movement);
         let assumed = add_totals(0, &replayed.row, first);
         replayed.apply(movement, first, next_number)?;
@@ -190,7 +193,10 @@ impl RowChecksums {
         };
         match self.status {
             RowStatus::Absent => first > Seq(1) && row.last_seq < first.0,
-            RowStatus::OlderActive | RowStatus::OlderRetired | RowStatus::MaybeGone => has_same_balances(),
+            RowStatus::OlderActive
+            | RowStatus::OlderRetired
+            | RowStatus::MaybeGone
+            | RowStatus::MaybeStranded => has_same_balances(),
             RowStatus::Active | RowStatus::Retired => {
                 has_same_balances()
                     && row.retired == (self.status == RowStatus::Retired)
@@ -204,7 +210,8 @@ impl RowStatus {
     fn of(replayed: &ReplayedRow) -> Self {
         match (replayed.whole, replayed.row.retired) {
             _ if replayed.row.removed => Self::Absent,
-            _ if replayed.maybe_gone => Self::MaybeGone,
+            (_, true) if replayed.maybe_gone => Self::MaybeGone,
+            (_, false) if replayed.maybe_gone => Self::MaybeStranded,
             (true, false) => Self::Active,
             (true, true) => Self::Retired,
             (false, false) => Self::OlderActive,
@@ -216,7 +223,7 @@ impl RowStatus {
         replayed.row.removed = self == Self::Absent;
         replayed.row.retired = matches!(self, Self::Retired | Self::OlderRetired | Self::MaybeGone);
         replayed.whole = matches!(self, Self::Active | Self::Retired);
-        replayed.maybe_gone = self == Self::MaybeGone;
+        replayed.maybe_gone = matches!(self, Self::MaybeGone | Self::MaybeStranded);
     }
 }
 
@@ -268,16 +275,20 @@ impl Frozen {
 
     fn audit_checksummed_rows(&self, audit: &mut Audit, replay: &CompactReplay) {
         let first = replay.first_seq();
-        let must_exist =
-            |replayed: &RowChecksums| !matches!(replayed.status, RowStatus::Absent | RowStatus::MaybeGone);
+        let must_exist = |replayed: &RowChecksums| {
+            !matches!(replayed.status, RowStatus::Absent | RowStatus::MaybeGone | RowStatus::MaybeStranded)
+        };
         let replayed = replay.rows.iter().copied().chain(std::iter::repeat(RowChecksums::default()));
         for ((slot, row), replayed) in (0_u32..).zip(self.rows.iter()).zip(replayed) {
             let (extra, name) = (self.extras.get(slot), || self.row_name(row));
             if row.removed && must_exist(&replayed) {
                 audit.fault(4, || format!("{} of the ledger is missing from the state", name()));
             }
-            let is_same =
-                if row.removed { extra == RowExtra::default() } else { replayed.matches(row, extra, first) };
+            let is_same = if row.removed {
+                extra == RowExtra { blocked: row.reserved, ..RowExtra::default() }
+            } else {
+                replayed.matches(row, extra, first)
+            };
             if !is_same {
                 audit.fault(4, || format!("{} does not match the ledger", name()));
             }

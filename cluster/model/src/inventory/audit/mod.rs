@@ -13,12 +13,13 @@ use std::collections::BTreeMap;
 
 pub use compact::{CompactReplay, RowSlot};
 pub use replay::Replay;
-pub use report::{Audit, Violation};
+pub use report::{Audit, STRANDED_UNITS, Violation};
 
 use self::open_work::{LineKey, OpenWork};
 use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::rows::{self, Row, RowNames};
+use crate::inventory::tables::transfers::unbalanced_items;
 use crate::{HoldKind, RowKey, Seq};
 
 /// Placeholder hashes of a store id and an item id, for comparing the digests of two rows that are known to have the same key.
@@ -30,6 +31,12 @@ impl Frozen {
     #[must_use]
     pub fn audit(&self) -> Audit {
         let mut audit = Audit::default();
+        let recomputed = self.recomputed();
+        let is_explained = self.explains(recomputed);
+        if is_explained && recomputed != self.sums {
+            audit.fault(STRANDED_UNITS, || {
+"a cancelled transfer has returned units to a removed row: run `holdfast cluster raise-model-version` to restore them".to_owned() });
+        }
         let reserved = self.audit_holds(&mut audit);
         self.audit_rows(&mut audit, &reserved);
         self.audit_row_extras(&mut audit);
@@ -38,7 +45,7 @@ impl Frozen {
         self.audit_keys(&mut audit);
         self.audit_orders(&mut audit);
         self.audit_registry(&mut audit);
-        if self.recomputed() != self.sums {
+        if !is_explained {
             audit.fault(0, || "the digest does not match the records".to_owned());
         }
         audit
@@ -115,7 +122,10 @@ impl Frozen {
         if told != met {
             audit.fault(4, || format!("{} rows of the ledger are missing from the state", told - met));
         }
-        if replay.first_seq() == Seq(1) && replay.stock_digest() != self.sums.stock {
+        if replay.first_seq() == Seq(1)
+            && replay.stock_digest() != self.sums.stock
+            && !audit.has_stranded_units()
+        {
             audit.fault(4, || "the ledger does not match the stock part of the digest".to_owned());
         }
     }
@@ -198,12 +208,15 @@ impl Frozen {
                 reserved.split_at(reserved.iter().take_while(|&&(slot, _)| slot == ix).count());
             let held: u128 = lines.iter().map(|&(_, qty)| u128::from(qty)).sum();
             if u128::from(row.reserved) != held {
-                audit.fault(2, || {
+                let lacks_blocks = held
+                    .checked_sub(row.reserved.into())
+                    .is_some_and(|units| units <= self.extras.get(ix).blocked.into());
+                audit.fault(if lacks_blocks { audit.stranded_or(2) } else { 2 }, || {
                     format!("{}: reserved is {}, its holds reserve {held}", key(), row.reserved)
                 });
             }
-            if row.removed && (row.available != 0 || row.reserved != 0) {
-                audit.fault(1, || format!("{}: removed, but not empty", key()));
+            if row.has_stranded_units() {
+                audit.fault(audit.stranded_or(1), || format!("{}: removed, but not empty", key()));
             }
         }
     }
@@ -237,19 +250,8 @@ impl Frozen {
 
     /// Checks, for each item across all stores, that every unit sent has arrived, is in transit or was booked as a shortfall.
     fn audit_items(&self, audit: &mut Audit) {
-        let mut open: BTreeMap<u32, i128> = BTreeMap::new();
-        for row in self.rows.iter().filter(|row| !row.removed && row.net_out() != 0) {
-            *open.entry(row.item).or_default() += row.net_out();
-        }
-        for transfer in self.transfers().filter(|transfer| !transfer.is_delivery()) {
-            let item = self.rows.get(transfer.from).item;
-            *open.entry(item).or_default() -= i128::from(transfer.in_transit());
-        }
-        for (item, sums) in self.item_sums() {
-            *open.entry(item).or_default() += sums.net_out - i128::from(sums.shortfall);
-        }
-        for (item, balance) in open.into_iter().filter(|&(_, balance)| balance != 0) {
-            audit.fault(1, || {
+        for (item, balance) in unbalanced_items(&self.rows, &self.transfers, &self.item_sums) {
+            audit.fault(audit.stranded_or(1), || {
                 format!("item {}: {balance} transferred units are unaccounted for", self.items.text(item))
             });
         }

@@ -144,7 +144,12 @@ fn is_consistent(order: &Order) -> bool {
     let (progress, paid) = (order.progress(), order.final_payments().count());
     // A committed order can give back a part of its deposits before it is paid.
     let is_of_deposit = |payment| progress.committed_at.is_some() && progress.deposits.contains(payment);
-    let must_be_paid = order.status == OrderStatus::Paid
+    // Its refunds may also all come from deposits after that, if the final payment was 0 or has been charged back.
+    let was_paid = order.extension.as_ref().is_some_and(|known| known.paid_at.is_some());
+    #[cfg(feature = "planted-bugs")]
+    let was_paid = was_paid && !crate::planted::is(crate::planted::Bug::AuditExpectsFinalRefund);
+    let must_be_paid = (was_paid && !order.refunds().is_empty())
+        || order.status == OrderStatus::Paid
         || order.refunds().iter().any(|refund| !is_of_deposit(&refund.payment))
         || progress.cancellations.iter().any(|known| known.was_paid);
     let fits_status = match order.status {

@@ -16,7 +16,7 @@ pub(super) struct ReplayedRow {
     /// Whether the ledger contains the row's first movement.
     pub whole: bool,
     /// Whether the row predates the ledger and its last movement is its only retained `Retired` movement. That movement may have
-    /// retired the row or removed it.
+    /// retired the row or removed it. The same holds if all of its retained movements may be those of stranded units.
     pub maybe_gone: bool,
 }
 
@@ -35,14 +35,25 @@ impl ReplayedRow {
 
     /// Applies the row's next movement in a ledger that starts at `first`. A `Created` movement takes `next_number`.
     pub fn apply(&mut self, movement: &Movement, first: Seq, next_number: &mut Number) -> Result<(), String> {
+        // Model version 7 can book onto a removed row. The audit of the state reports such units until they are restored.
+        let may_be_stranded = matches!(
+            movement.kind,
+            MovementKind::TransferIn
+                | MovementKind::Blocked
+                | MovementKind::Released
+                | MovementKind::WrittenOff
+        ) && (self.row.removed || self.maybe_gone);
+        let is_stranded = may_be_stranded && self.row.removed && movement.prev_seq.0 == self.row.last_seq;
         if movement.kind == MovementKind::Created {
             if !self.row.removed && !self.maybe_gone {
                 return Err("the row already exists".to_owned());
             }
             *self = Self::new(self.names(), *next_number);
+            // Stranded blocks outlive their row.
+            self.extra.blocked = extra_after(movement).blocked;
             *next_number = next_number.next();
         } else if self.row.removed {
-            if movement.prev_seq == Seq(0) || movement.prev_seq >= first {
+            if movement.prev_seq == Seq(0) || (movement.prev_seq >= first && !is_stranded) {
                 return Err("the row does not exist".to_owned());
             }
             *self = Self::before(self.names(), movement).ok_or("its quantity is invalid")?;
@@ -52,7 +63,8 @@ impl ReplayedRow {
         }
         let was_retired = self.row.retired;
         self.follow(movement)?;
-        self.row.removed = movement.kind == MovementKind::Retired && was_retired;
+        self.maybe_gone |= may_be_stranded;
+        self.row.removed = is_stranded || (movement.kind == MovementKind::Retired && was_retired);
         Ok(())
     }
 
@@ -82,6 +94,7 @@ impl ReplayedRow {
         let qty = movement.qty.unsigned_abs();
         match movement.kind {
             MovementKind::Committed => extra.committed = extra.committed.checked_sub(qty)?,
+            MovementKind::Blocked if movement.cause == Cause::Row => {}
             MovementKind::Blocked => extra.blocked = extra.blocked.checked_sub(qty)?,
             MovementKind::WrittenOff => extra.blocked = extra.blocked.checked_add(qty)?,
             MovementKind::Reversed => match reopened_kind(movement) {
@@ -148,6 +161,8 @@ fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) ->
 pub(super) fn extra_changes(movement: &Movement) -> impl Iterator<Item = (i128, i128)> {
     let signs: &[(i128, i128)] = match movement.kind {
         MovementKind::Committed => &[(1, 0)],
+        // The row reserves the units of its stranded blocks again.
+        MovementKind::Blocked if movement.cause == Cause::Row => &[(0, 0)],
         MovementKind::Blocked => &[(0, 1)],
         MovementKind::WrittenOff => &[(0, -1)],
         MovementKind::Confirmed => &[(0, 0), (-1, 0)],

@@ -3,11 +3,15 @@
 /// The maximum number of violations that an audit reports. The first few are enough for a diagnosis.
 const MAX_VIOLATIONS: usize = 100;
 
+/// The invariant that no units are booked onto a removed row, if model version 7 has broken it. Such a state loads, and raising the
+/// version repairs it.
+pub const STRANDED_UNITS: u8 = 7;
+
 /// One violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Violation {
     /// The violated invariant: 1 row totals, 2 reserved quantities, 3 hold lines and status, 4 the ledger, 5 dedup keys, 6 orders.
-    /// 0 stands for the digest, subscriptions and dead letters.
+    /// 0 stands for the digest, subscriptions and dead letters. See also [`STRANDED_UNITS`].
     pub invariant: u8,
     /// A human-readable description of the violation.
     pub detail: String,
@@ -29,8 +33,19 @@ pub struct Audit {
 }
 
 impl Audit {
+    pub(super) fn has_stranded_units(&self) -> bool {
+        self.violations.first().is_some_and(|first| first.invariant == STRANDED_UNITS)
+    }
+
+    /// The invariant under which to report a violation that stranded units would explain.
+    pub(super) fn stranded_or(&self, invariant: u8) -> u8 {
+        if self.has_stranded_units() { STRANDED_UNITS } else { invariant }
+    }
+
     pub(super) fn fault(&mut self, invariant: u8, detail: impl FnOnce() -> String) {
-        if self.violations.len() < MAX_VIOLATIONS {
+        // Stranded units are only a warning for a backup, so they must not crowd out other violations.
+        let limit = if invariant == STRANDED_UNITS { MAX_VIOLATIONS / 2 } else { MAX_VIOLATIONS };
+        if self.violations.len() < limit {
             self.violations.push(Violation { invariant, detail: detail() });
         }
     }

@@ -172,7 +172,7 @@ impl Inventory {
         Ok(Success::applied(Outcome::Trimmed(self.clock.ledger_start)))
     }
 
-    pub(super) fn raise_model_version(&mut self, to: u32) -> Decision {
+    pub(super) fn raise_model_version(&mut self, step: &mut Step, by: Attribution<'_>, to: u32) -> Decision {
         let current = self.clock.model_version;
         if to < current || to > MODEL_VERSION {
             return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
@@ -181,6 +181,9 @@ impl Inventory {
         if current < SHOP_FLOOR_VERSION && self.has_version_7() {
             self.pin_letter_times();
             self.pin_api_key_times();
+        }
+        if current == SHOP_FLOOR_VERSION && self.has_version_8() {
+            self.restore_stranded_units(step, by);
         }
         let outcome = Outcome::ModelVersion(to);
         Ok(if to == current { Success::replayed(outcome, Seq(0)) } else { Success::applied(outcome) })

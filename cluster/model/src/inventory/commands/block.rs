@@ -69,13 +69,8 @@ impl Inventory {
         reason: &Reason,
     ) -> u32 {
         let by = Attribution { reason: Some(reason), ..by };
-        for &(row, qty) in units {
-            let cause = Cause::Hold { hold: id, expires_at: None, order: None };
-            self.book_with_extra(step, by, row, (MovementKind::Blocked, signed(qty), cause), |row, extra| {
-                row.available -= signed(qty);
-                row.reserved += qty;
-                extra.blocked += qty;
-            });
+        for &on_row in units {
+            self.block_on_row(step, by, id, on_row);
         }
         let block = BlockReason { hold: id, reason: reason.clone() };
         self.sums.holds = self.sums.holds.wrapping_add(block.digest());
@@ -103,6 +98,21 @@ impl Inventory {
             lines: units.iter().map(line).collect(),
             kind: HoldKind::Block,
         })
+    }
+
+    pub(super) fn block_on_row(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: HoldId,
+        (row, qty): (u32, u64),
+    ) {
+        let cause = Cause::Hold { hold: id, expires_at: None, order: None };
+        self.book_with_extra(step, by, row, (MovementKind::Blocked, signed(qty), cause), |row, extra| {
+            row.available -= signed(qty);
+            row.reserved += qty;
+            extra.blocked += qty;
+        });
     }
 
     /// Releases or writes off blocked units.

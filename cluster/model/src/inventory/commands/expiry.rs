@@ -19,11 +19,15 @@ use crate::{Cause, ClusterTime, Command, HoldKind, MovementKind};
 /// always shrinks.
 const EVICTIONS_PER_ENTRY: usize = 64;
 
+/// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
+const SWEPT_RECORDS_PER_ENTRY: usize = 5000;
+
 impl Inventory {
     /// Expires overdue holds, oldest first, up to the per-entry limit.
     pub(crate) fn sweep(&mut self, step: &mut Step) {
         for _ in 0..self.config.expiries_per_entry {
             match self.holds.next_due() {
+                _ if self.has_version_8() && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
                 Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
                 _ => return,
             }

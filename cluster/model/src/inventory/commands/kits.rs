@@ -4,6 +4,7 @@
 //! Content hashes and fingerprints cover what the caller sent, so a retry is recognised whatever the catalog says by then.
 
 use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, Success};
@@ -14,6 +15,15 @@ use crate::{
     Code, Command, CommandOptions, CountLookup, Fact, FactKind, ItemId, ItemRef, Line, Occurred, Outcome,
     Quantity, ReceiptKind, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreEvent, StoreId,
 };
+
+#[derive(Default)]
+pub(super) struct ForcedRows(BTreeMap<StoreId, BTreeSet<ItemId>>);
+
+impl ForcedRows {
+    pub fn contains(&self, store: &StoreId, item: &ItemId) -> bool {
+        self.0.get(store).is_some_and(|items| items.contains(item))
+    }
+}
 
 impl Inventory {
     /// Replaces the kits among `lines` with their components. Returns `None` if there is no kit.
@@ -42,13 +52,18 @@ impl Inventory {
         })
     }
 
-    /// Whether the caller has forced the line of this row, or that of a kit with this component.
-    #[inline]
-    pub(super) fn is_forced(&self, options: &CommandOptions, store: &StoreId, item: &ItemId) -> bool {
-        let has_part = |kit| {
-            self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
-        };
-        options.forced.iter().any(|row| row.store == *store && (row.item == *item || has_part(&row.item)))
+    /// The rows whose lines the caller has forced, with the components of forced kits.
+    pub(super) fn forced_rows(&self, options: &CommandOptions) -> ForcedRows {
+        let mut forced = ForcedRows::default();
+        for RowKey { store, item } in &options.forced {
+            let parts = self.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
+            forced
+                .0
+                .entry(store.clone())
+                .or_default()
+                .extend(parts.map(|(part, _)| part).chain([item]).cloned());
+        }
+        forced
     }
 
     /// Replaces the forced kits with their components, because they need no stock.
@@ -60,10 +75,10 @@ impl Inventory {
         if options.forced.is_empty() || !self.catalog.has_kits() {
             return Ok(Cow::Borrowed(lines));
         }
-        let mut opened = Vec::new();
+        let (forced, mut opened) = (self.forced_rows(options), Vec::new());
         for line in lines {
             match &line.source {
-                Source::Store(store) if self.is_forced(options, store, &line.item) => {
+                Source::Store(store) if forced.contains(store, &line.item) => {
                     let parts = self.components_of(&line.item, line.qty.get())?.into_iter();
                     opened.extend(parts.map(|(item, qty)| SourcedLine {
                         source: line.source.clone(),

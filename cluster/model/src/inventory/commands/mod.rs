@@ -30,6 +30,7 @@ mod preorders;
 mod refunds;
 mod registry;
 mod reopening;
+mod repair;
 mod reserve;
 mod returns;
 mod reversal;
@@ -142,7 +143,7 @@ impl Inventory {
             Command::DeadLetter { letter, action } => self.act_on_letter(*letter, action),
             Command::Configure { changes } => self.configure(changes),
             Command::TrimLedger { before } => self.trim_ledger(step, *before),
-            Command::RaiseModelVersion { to } => self.raise_model_version(*to),
+            Command::RaiseModelVersion { to } => self.raise_model_version(step, by, *to),
             Command::ApiKey { name, action } => self.act_on_api_key(name, action),
             Command::ReserveSourced { hold, lines, ttl_ms, allow_partial, owner } => {
                 let (hold, ttl_ms, allow_partial, owner) = (*hold, *ttl_ms, *allow_partial, owner.as_ref());

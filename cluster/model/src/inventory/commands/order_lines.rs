@@ -286,11 +286,12 @@ impl Inventory {
         }
         self.change_order(ix, |order| order.hold = hold);
         // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
+        let forced = self.forced_rows(&step.options);
         let must_queue = |claim: &&Claim<'_>| {
             let HoldLine { row, granted, .. } = claim.line();
             let RowKey { store, item } = self.row_key(row);
             (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
-                && !self.is_forced(&step.options, &store, &item)
+                && !forced.contains(&store, &item)
         };
         let claimed: BTreeSet<u32> = claims.iter().filter(must_queue).map(|claim| claim.line().row).collect();
         // A place from an earlier claim on a row does not outlive that claim's units.

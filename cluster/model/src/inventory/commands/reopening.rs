@@ -1,15 +1,16 @@
 //! What a reversal does to the hold, order or transfer on which its original was booked. Called by `reversal`.
 
+use std::collections::BTreeMap;
+
 use super::lines::MergedLine;
 use super::reversal::Planned;
 use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
-use crate::inventory::tables::orders::Order;
 use crate::types::reversal::Document;
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
-    OrderPart, OrderStatus, Original, Quantity, Return, RowKey, TransferStatus,
+    OrderPart, OrderStatus, Original, Quantity, Return, RowKey, Seq, StoreId, TransferStatus,
 };
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
@@ -41,12 +42,20 @@ impl Reopening {
     }
 }
 
-/// An order, and the units that were taken out of one of its fulfillments or returns.
-type ChangedPart = (u32, OrderEventDetail);
+/// The result of [`Inventory::returnable`] by order slot, which one reversal may need for each of a thousand movements.
+pub(super) type Returnable = BTreeMap<u32, BTreeMap<u32, u64>>;
+
+/// A reversal that is booked, and the last ledger record that it wrote.
+pub(super) type BookedReversal<'a> = (&'a Planned<'a>, Seq);
 
 impl Inventory {
     /// Finds the record that the reversal of `original`, a movement of `row`, changes.
-    pub(super) fn reopening(&self, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+    pub(super) fn reopening(
+        &self,
+        original: &Original,
+        row: u32,
+        returnable: &mut Returnable,
+    ) -> Result<Reopening, Irreversible> {
         let qty = original.delta.unsigned_abs();
         let found = match original.document {
             None => None,
@@ -62,7 +71,7 @@ impl Inventory {
             }),
             Some(Document::Order(order)) => {
                 let ix = self.orders.find(order).filter(|&ix| self.orders.get(ix).made_seq < original.seq.0);
-                ix.map(|ix| self.order_reopening(ix, original, row)).transpose()?
+                ix.map(|ix| self.order_reopening(ix, original, row, returnable)).transpose()?
             }
             Some(Document::Transfer(transfer)) => self
                 .transfers
@@ -75,7 +84,13 @@ impl Inventory {
         found.or((!is_transferred).then_some(Reopening::Nothing)).ok_or(Irreversible::TooOld)
     }
 
-    fn order_reopening(&self, ix: u32, original: &Original, row: u32) -> Result<Reopening, Irreversible> {
+    fn order_reopening(
+        &self,
+        ix: u32,
+        original: &Original,
+        row: u32,
+        returnable: &mut Returnable,
+    ) -> Result<Reopening, Irreversible> {
         let (order, qty) = (self.orders.get(ix), original.delta.unsigned_abs());
         if original.kind == MovementKind::Received {
             // An order event follows its movements.
@@ -101,7 +116,8 @@ impl Inventory {
         };
         let part = order.fulfillments().iter().position(|part| part.seq > original.seq).filter(has_units);
         let part = part.filter(|_| original.kind == MovementKind::Confirmed).ok_or(Irreversible::Kind)?;
-        if !self.returnable(ix).iter().any(|&(slot, outstanding)| slot == row && outstanding >= qty) {
+        let returnable = returnable.entry(ix).or_insert_with(|| self.returnable(ix).into_iter().collect());
+        if returnable.get(&row).is_none_or(|&outstanding| outstanding < qty) {
             return Err(Irreversible::Returned);
         }
         Ok(Reopening::Fulfillment { order: ix, part })
@@ -143,41 +159,26 @@ impl Inventory {
         }
     }
 
-    /// Updates the document of the reversal that was just booked.
+    /// Updates the document of the reversal that was just booked. An order is left to `reopen_orders`.
     pub(super) fn reopen_document(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         &Planned { original, row, reopening }: &Planned<'_>,
-    ) -> Option<ChangedPart> {
-        let (qty, now, seq) = (original.delta.unsigned_abs(), self.clock.now, self.clock.last_seq);
+    ) {
+        let (qty, seq) = (original.delta.unsigned_abs(), self.clock.last_seq);
         match reopening {
-            Reopening::Nothing => {}
-            Reopening::Cart(hold) => self.unconfirm(hold, row, qty, |line| line.released += qty),
-            Reopening::Block(hold) => self.unconfirm(hold, row, qty, |line| line.reserved += qty),
-            Reopening::Fulfillment { order: ix, part } => {
-                self.unconfirm(self.hold_of(ix), row, qty, |line| line.reserved += qty);
-                return Some(self.take_out_of_order(ix, |order| {
-                    order.status = if order.is_paid() { OrderStatus::Paid } else { OrderStatus::Committed };
-                    order.ended_at = None;
-                    let known = &mut order.detail.get_or_insert_default().fulfillments[part];
-                    known.content = REVERSED_CONTENT;
-                    let lines = known.lines.extract_if(.., |line| is_on(line, &original.row)).collect();
-                    OrderEventDetail { part: OrderPart::Fulfillment(known.id.clone()), lines }
-                }));
+            Reopening::Nothing | Reopening::Fulfillment { .. } => {}
+            Reopening::Cart(hold) => {
+                self.unconfirm(hold, &[(row, qty)].into(), seq, |line| &mut line.released);
             }
-            Reopening::Return { order: ix, part } => {
-                let (order, before) = (self.orders.get(ix).id, self.orders.get(ix).returns()[part].clone());
-                step.annotate(|detail| detail.returned_from = Some(order));
-                self.release_phantom_units(step, by, before.block, (row, qty));
-                return Some(self.take_out_of_order(ix, |order| {
-                    order.ended_at = order.ended_at.map(|_| now);
-                    let known = &mut order.detail.get_or_insert_default().returns[part];
-                    known.content = REVERSED_CONTENT;
-                    let lines =
-                        known.lines.extract_if(.., |line| arrives_on(&before, line, &original.row)).collect();
-                    OrderEventDetail { part: OrderPart::Return(known.id.clone()), lines }
-                }));
+            Reopening::Block(hold) => {
+                self.unconfirm(hold, &[(row, qty)].into(), seq, |line| &mut line.reserved);
+            }
+            Reopening::Return { order, part } => {
+                let order = self.orders.get(order);
+                step.annotate(|detail| detail.returned_from = Some(order.id));
+                self.release_phantom_units(step, by, order.returns()[part].block, (row, qty));
             }
             Reopening::Arrival(ix) => {
                 // Units beyond those shipped were never in transit.
@@ -205,17 +206,23 @@ impl Inventory {
                 self.block_arrival(step, by, ix, (row, qty));
             }
         }
-        None
     }
 
-    /// Takes `qty` units out of what a hold has confirmed on `row`. `put` adds them to another of the line's quantities.
-    fn unconfirm(&mut self, ix: u32, row: u32, qty: u64, put: impl Fn(&mut HoldLine)) {
-        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+    /// Takes `units`, by row, out of what a hold has confirmed, and adds them to the quantity that `target` selects.
+    fn unconfirm(
+        &mut self,
+        ix: u32,
+        units: &BTreeMap<u32, u64>,
+        Seq(last_seq): Seq,
+        target: fn(&mut HoldLine) -> &mut u64,
+    ) {
+        let now = self.clock.now;
         self.change_hold(ix, |hold| {
             hold.lines.change(|lines| {
-                for line in lines.iter_mut().filter(|line| line.row == row) {
+                for line in lines.iter_mut() {
+                    let qty = units.get(&line.row).copied().unwrap_or(0);
                     line.confirmed -= qty;
-                    put(line);
+                    *target(line) += qty;
                 }
             });
             hold.last_seq = last_seq;
@@ -230,15 +237,45 @@ impl Inventory {
         });
     }
 
-    fn take_out_of_order(
-        &mut self,
-        ix: u32,
-        change: impl FnOnce(&mut Order) -> OrderEventDetail,
-    ) -> ChangedPart {
+    /// Takes the reversed units out of one fulfillment or return, and returns its order and the lines that it has lost.
+    fn take_out_of_order(&mut self, booked: &[BookedReversal<'_>]) -> Option<(u32, OrderEventDetail)> {
+        let &(last, seq) = booked.last()?;
+        let (Reopening::Fulfillment { order: ix, part } | Reopening::Return { order: ix, part }) =
+            last.reopening
+        else {
+            return None;
+        };
+        let rows = booked.iter().map(|(one, _)| (&one.original.row.store, &one.original.row.item));
+        let positions: BTreeMap<_, usize> = rows.zip(0..).collect();
+        let extract = |lines: &mut Vec<Line>, to: Option<&StoreId>| {
+            let position = |line: &Line| positions.get(&(to.unwrap_or(&line.store), &line.item)).copied();
+            let mut taken: Vec<Line> = lines.extract_if(.., |line| position(line).is_some()).collect();
+            taken.sort_by_cached_key(position);
+            taken
+        };
         let mut order = self.orders.get(ix).clone();
-        let detail = change(&mut order);
+        let detail = if last.reopening.reserves() {
+            let units = booked.iter().map(|(one, _)| (one.row, one.original.delta.unsigned_abs())).collect();
+            self.unconfirm(self.hold_of(ix), &units, seq, |line| &mut line.reserved);
+            order.status = if order.is_paid() { OrderStatus::Paid } else { OrderStatus::Committed };
+            order.ended_at = None;
+            let known = &mut order.detail.get_or_insert_default().fulfillments[part];
+            known.content = REVERSED_CONTENT;
+            OrderEventDetail {
+                part: OrderPart::Fulfillment(known.id.clone()),
+                lines: extract(&mut known.lines, None),
+            }
+        } else {
+            order.ended_at = order.ended_at.map(|_| self.clock.now);
+            let known = &mut order.detail.get_or_insert_default().returns[part];
+            known.content = REVERSED_CONTENT;
+            OrderEventDetail {
+                part: OrderPart::Return(known.id.clone()),
+                lines: extract(&mut known.lines, known.to.as_ref()),
+            }
+        };
         self.change_order(ix, |known| *known = order);
-        (ix, detail)
+        Some((ix, detail))
     }
 
     /// Releases units that never arrived from the block that was made for them, as far as it still has them.
@@ -259,20 +296,18 @@ impl Inventory {
         }
     }
 
-    /// Emits one order event for each fulfillment or return that has changed.
-    pub(super) fn emit_reversed_parts(
+    /// Changes each reversed fulfillment or return once, however many movements it has, and emits an order event for it.
+    pub(super) fn reopen_orders(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        mut parts: Vec<ChangedPart>,
+        mut booked: Vec<BookedReversal<'_>>,
     ) {
-        parts.dedup_by(|(ix, next), (first_ix, first)| {
-            let is_same = (*ix, &next.part) == (*first_ix, &first.part);
-            if is_same {
-                first.lines.append(&mut next.lines);
-            }
-            is_same
+        booked.retain(|(one, _)| {
+            matches!(one.reopening, Reopening::Fulfillment { .. } | Reopening::Return { .. })
         });
+        let by_part = booked.chunk_by(|(one, _), (next, _)| one.reopening == next.reopening);
+        let parts: Vec<_> = by_part.filter_map(|of_part| self.take_out_of_order(of_part)).collect();
         for (ix, detail) in parts {
             if matches!(detail.part, OrderPart::Fulfillment(_)) {
                 let seq = self.clock.last_seq.next();

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::kits::ForcedRows;
 use super::lines::{LineVec, MergedLine, merge};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
@@ -229,10 +230,10 @@ impl Inventory {
 
     /// Grants each line as much as is available, and returns the lines that lack stock.
     fn measure(&mut self, options: &CommandOptions, claims: &mut [Claim<'_>]) -> Vec<ShortLine> {
-        let mut short = Vec::new();
+        let (forced, mut short) = (self.forced_rows(options), Vec::new());
         for claim in claims {
             let requested = claim.merged.qty;
-            let available = self.available_to(options, claim.merged, claim.row, claim.own);
+            let available = self.available_to(options, &forced, claim.merged, claim.row, claim.own);
             claim.granted = requested.min(available.unsigned_abs());
             if claim.granted < requested {
                 short.push(ShortLine { row: claim.merged.key(), requested, available });
@@ -246,11 +247,12 @@ impl Inventory {
     pub(super) fn available_to(
         &mut self,
         options: &CommandOptions,
+        forced: &ForcedRows,
         merged: MergedLine<'_>,
         row: u32,
         own: u64,
     ) -> i64 {
-        if self.is_forced(options, &merged.line.store, &merged.line.item) {
+        if forced.contains(&merged.line.store, &merged.line.item) {
             return signed(merged.qty);
         }
         if options.live_only && self.is_silent(&merged.line.store) {

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::reopening::Reopening;
+use super::reopening::{Reopening, Returnable};
 use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::stock::out_of_range;
@@ -166,6 +166,7 @@ impl Inventory {
         mut tolerates: impl FnMut(Irreversible) -> bool,
     ) -> Result<Vec<Planned<'a>>, Refusal> {
         let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
+        let mut returnable = Returnable::new();
         for original in originals {
             if original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some() {
                 continue;
@@ -179,7 +180,7 @@ impl Inventory {
                 return Err(irreversible(Irreversible::Kind));
             }
             let row = self.row_of_original(original)?;
-            let reopening = match self.reopening(original, row) {
+            let reopening = match self.reopening(original, row, &mut returnable) {
                 Err(cause) if tolerates(cause) => Reopening::Nothing,
                 reopening => reopening.map_err(irreversible)?,
             };
@@ -203,14 +204,15 @@ impl Inventory {
         void: Option<&EventId>,
         content: u64,
     ) {
-        let (mut changed_parts, mut counted) = (Vec::new(), Vec::new());
+        let (mut booked, mut counted) = (Vec::new(), Vec::new());
         for one in planned {
             if self.book_reversal(step, by, one, void) {
                 counted.push(one);
             }
-            changed_parts.extend(self.reopen_document(step, by, one));
+            self.reopen_document(step, by, one);
+            booked.push((one, self.clock.last_seq));
         }
-        self.emit_reversed_parts(step, by, changed_parts);
+        self.reopen_orders(step, by, booked);
         for one in counted {
             self.cancel_counted(step, by, one.row, -one.original.delta);
         }

@@ -14,7 +14,7 @@
 //! With several groups in one command, stores are ranked by their first appearance.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::hint::black_box;
 use std::ops::Range;
 use std::sync::Arc;
@@ -169,10 +169,10 @@ impl Inventory {
         old: Option<u32>,
     ) -> Result<Vec<UnsourcedLine>, Refusal> {
         let claims = self.claims(fixed.into(), old)?;
-        let mut short = Vec::new();
+        let (forced, mut short) = (self.forced_rows(plan.options), Vec::new());
         for (merged, row) in fixed.iter().zip(claims.iter().map(|claim| claim.line().row)) {
             let own = plan.own.get(&row).copied().unwrap_or_default();
-            let available = self.available_to(plan.options, *merged, row, own);
+            let available = self.available_to(plan.options, &forced, *merged, row, own);
             if available < signed(merged.qty) {
                 let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
                 short.push(UnsourcedLine { source, item, requested: merged.qty, available });
@@ -427,13 +427,32 @@ impl<'a> Plan<'a> {
     fn bind_whole(&mut self, candidate: usize) -> usize {
         let mut bound = 0;
         for position in 0..self.offers(candidate).len() {
+            self.refresh(candidate, position);
             let offer = &self.offers(candidate)[position];
             if self.is_covered_by(offer) {
                 self.bind(offer.demand, (candidate, offer.row), self.demands[offer.demand].qty);
                 bound += 1;
             }
         }
+        (0..self.offers(candidate).len()).for_each(|position| self.refresh(candidate, position));
         bound
+    }
+
+    /// What an offer has left. With kits, binding one demand only lowers `stock`, because updating all other offers would be quadratic.
+    fn supply_left(&self, candidate: usize, offer: &Offer) -> Supply {
+        match (&self.stock, self.kit_rows.get(&(candidate, offer.demand))) {
+            (None, _) => offer.free,
+            (Some(stock), None) => stock[&offer.row],
+            (Some(stock), Some(rows)) => whole_kits(stock, rows),
+        }
+    }
+
+    fn refresh(&mut self, candidate: usize, position: usize) {
+        let offer = &self.offers(candidate)[position];
+        if self.demands[offer.demand].bound.is_empty() {
+            let free = self.supply_left(candidate, offer);
+            self.candidates[candidate].offers.get_or_insert_default()[position].free = free;
+        }
     }
 
     fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
@@ -444,10 +463,6 @@ impl<'a> Plan<'a> {
             let single = [(row, 1)];
             for &(row, per) in self.kit_rows.get(&(candidate, demand)).map_or(&single[..], Vec::as_slice) {
                 stock.entry(row).and_modify(|free| *free = without(*free, qty.saturating_mul(per)));
-            }
-            for offer in offers.iter_mut().flatten() {
-                let kit = self.kit_rows.get(&(candidate, offer.demand));
-                offer.free = kit.map_or(stock[&offer.row], |rows| whole_kits(stock, rows));
             }
         } else if self.groups.len() > 1 {
             // Demands from different sources can be for the same item, and then compete for the row.
@@ -462,7 +477,7 @@ impl<'a> Plan<'a> {
         let Demand { source, item, qty: requested, group, .. } = self.demands[demand];
         let offer_of = |&candidate: &usize| {
             let offer = self.offers(candidate).iter().find(|offer| offer.demand == demand)?;
-            Some(((candidate, offer.row), offer.free))
+            Some(((candidate, offer.row), self.supply_left(candidate, offer)))
         };
         let offers: Vec<((usize, u32), Supply)> = self.groups[group].iter().filter_map(offer_of).collect();
         let is_kit = self.demands[demand].kit.is_some();
@@ -494,16 +509,24 @@ impl<'a> Plan<'a> {
     fn split(&mut self, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
         let mut missing = self.demands[demand].qty;
         for kind in LIVE..=ALL {
-            while missing > 0 {
-                let rank = |((candidate, _), free): &&mut ((usize, u32), Supply)| {
-                    let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
-                    (is_silent, Reverse((is_used, free[kind].min(missing))))
-                };
-                let Some((target, free)) =
-                    offers.iter_mut().filter(|(_, free)| free[kind] > 0).min_by_key(rank)
-                else {
-                    break;
-                };
+            let rank = |(position, ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
+                let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
+                (missing > 0 && free[kind] > 0).then_some((
+                    (!is_silent, is_used),
+                    free[kind],
+                    Reverse(position),
+                ))
+            };
+            let mut best: BinaryHeap<_> = offers.iter().enumerate().filter_map(rank).collect();
+            while missing > 0
+                && let Some((class, units, Reverse(mut position))) = best.pop()
+            {
+                // Among the stores that can supply all of the rest, the earliest wins.
+                if units >= missing {
+                    let equals = best.iter().filter(|other| other.0 == class && other.1 >= missing);
+                    position = equals.fold(position, |first, other| first.min(other.2.0));
+                }
+                let (target, free) = &mut offers[position];
                 let qty = free[kind].min(missing);
                 (*free, missing) = (without(*free, qty), missing - qty);
                 self.bind(demand, *target, qty);
@@ -559,5 +582,6 @@ fn without(supply: Supply, units: u64) -> Supply {
 
 /// The whole kits that the `rows` of their components can supply.
 fn whole_kits(stock: &BTreeMap<u32, Supply>, rows: &[(u32, u64)]) -> Supply {
-    std::array::from_fn(|kind| rows.iter().map(|(row, per)| stock[row][kind] / per).min().unwrap_or_default())
+    let kits = rows.iter().map(|(row, per)| stock[row].map(|units| units / per));
+    kits.reduce(|least, next| std::array::from_fn(|kind| least[kind].min(next[kind]))).unwrap_or_default()
 }

@@ -44,7 +44,13 @@ impl Inventory {
         if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }
 
-    fn create_row(&mut self, step: &mut Step, by: Attribution<'_>, name: RowName<'_>, opening: u64) -> u32 {
+    pub(super) fn create_row(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        name: RowName<'_>,
+        opening: u64,
+    ) -> u32 {
         let (store, item) = (self.stores.intern(name.store), self.items.intern(name.item));
         let hash = spread(store, self.items.hash(item));
         self.undo.push(|| match self.rows.find(hash, |old| (old.store, old.item) == (store, item)) {

@@ -386,6 +386,11 @@ impl Inventory {
         if transfer.is_delivery() {
             self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
         } else {
+            // The source row can have been removed before the receipt was reversed.
+            if self.has_version_8() && self.rows.get(from).removed {
+                let row = self.row_key(from);
+                self.create_row(step, by, RowName { store: &row.store, item: &row.item }, 0);
+            }
             self.check_arrival(ix, from, qty)?;
             self.block_arrival(step, by, ix, (from, qty));
             self.arrive(step, by, from, qty, id);

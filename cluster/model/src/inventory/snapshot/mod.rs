@@ -5,6 +5,7 @@
 mod frozen;
 mod piece;
 mod restore;
+mod stranded;
 
 pub use frozen::Frozen;
 pub use piece::{Piece, PieceReader};

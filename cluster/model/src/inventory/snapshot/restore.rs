@@ -340,7 +340,7 @@ impl Restorer {
         }
         self.inventory.rows = self.rows.finish().ok_or_else(|| invalid("a row"))?;
         let frozen = self.inventory.freeze();
-        if frozen.recomputed_with(self.rows_digest) != header.sums
+        if !frozen.explains(frozen.recomputed_with(self.rows_digest))
             || frozen.digest().config != header.config_digest
         {
             return Err(corrupt("its records do not match its digest"));

@@ -19,7 +19,11 @@ impl Inventory {
     pub fn memory_bytes(&self, requests: &[Request]) -> usize {
         let brought: usize = requests
             .iter()
-            .map(|request| request.memory_bytes() + self.sourcing_bytes(&request.command))
+            .map(|request| {
+                request.memory_bytes()
+                    + self.sourcing_bytes(&request.command)
+                    + self.kit_lines(&request.command) * LINE_BYTES
+            })
             .sum();
         let names_more = |request: &Request| {
             matches!(request.command.properties().target, Target::Hold(_) | Target::Order(_))
@@ -31,6 +35,18 @@ impl Inventory {
         let named: usize =
             requests.iter().map(|request| self.referenced_lines(&request.command, &mut made)).sum();
         brought + named * LINE_BYTES
+    }
+
+    /// The lines that a command's kits add to its hold.
+    fn kit_lines(&self, command: &Command) -> usize {
+        if !self.catalog.has_kits() {
+            return 0;
+        }
+        let fixed = command.properties().lines.unwrap_or_default().iter().map(|line| &line.item);
+        let items = fixed.chain(command.sourced_lines().iter().map(|line| &line.item));
+        let added: usize =
+            items.filter_map(|item| self.catalog.components(item)).map(|parts| parts.len() - 1).sum();
+        added.min(usize::try_from(self.config.max_hold_lines).unwrap_or(usize::MAX))
     }
 
     /// The memory for the rows that a command's group lines are matched against, and for the lines that a split can produce.
@@ -53,6 +69,7 @@ impl Inventory {
         let properties = command.properties();
         let lines = properties.lines.unwrap_or_default().len() + command.sourced_lines().len();
         let lines = lines
+            + self.kit_lines(command)
             + command.cart().map_or(0, |cart| {
                 self.lines_of(cart).max(made.get(&cart.uuid()).copied().unwrap_or_default())
             });

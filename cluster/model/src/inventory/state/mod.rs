@@ -138,6 +138,10 @@ impl Inventory {
         self.clock.model_version >= SHOP_FLOOR_VERSION
     }
 
+    pub(super) const fn has_version_8(&self) -> bool {
+        self.clock.model_version >= crate::VERSION_8
+    }
+
     pub(super) fn row_names(&self, ix: u32) -> RowNames {
         rows::names(self.rows.get(ix), &self.stores, &self.items)
     }

@@ -1,7 +1,7 @@
 //! Decides where an order goes when one of its rows is oversold. The list of reroutable orders and the command both use it, so an
 //! order is listed only if it would move.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Inventory;
 use crate::inventory::tables::holds::Hold;
@@ -36,7 +36,8 @@ impl Inventory {
         let mut after = before.clone();
         for row in short {
             // A store that ships a part of the order anyway adds no parcel.
-            stores.sort_by_cached_key(|&store| !after.keys().any(|&used| self.store_of(used) == store));
+            let used: BTreeSet<&StoreId> = after.keys().map(|&row| self.store_of(row)).collect();
+            stores.sort_by_cached_key(|store| !used.contains(store));
             let offer = |from: u32, store: &StoreId| self.offer(from, store, &before, &after);
             let bundle = self.bundle(row, &after);
             let whole = stores.iter().find_map(|store| {

@@ -82,6 +82,11 @@ impl Row {
         self.available.saturating_add_unsigned(self.reserved)
     }
 
+    /// Whether units were booked onto the row after its removal, which only model version 7 allows.
+    pub fn has_stranded_units(&self) -> bool {
+        self.removed && (self.available != 0 || self.reserved != 0)
+    }
+
     /// The quantity that a new hold could reserve.
     pub fn sellable(&self) -> i64 {
         self.sendable().saturating_add_unsigned(self.backorder_limit.get())

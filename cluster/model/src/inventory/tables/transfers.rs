@@ -10,7 +10,7 @@ use uuid::Uuid;
 
 use super::digest::{self, DigestInput, DigestKind};
 use super::orders::after_in;
-use super::rows::RowNames;
+use super::rows::{RowNames, RowPages};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::types::detail::TransferExtension;
@@ -269,6 +269,11 @@ impl Transfers {
         self.arriving.get(&row).map_or(0, |arrivals| arrivals.qty)
     }
 
+    /// The number of open transfers to a row.
+    pub fn arrival_count(&self, row: u32) -> u64 {
+        self.arriving.get(&row).map_or(0, |arrivals| arrivals.slots.len() as u64)
+    }
+
     /// The transfers with goods in transit to a row, in an order that can differ between members.
     pub fn arriving_at(&self, row: u32) -> impl Iterator<Item = &Transfer> {
         self.arriving.get(&row).into_iter().flat_map(|arrivals| &arrivals.slots).map(|&ix| self.get(ix))
@@ -325,6 +330,26 @@ impl Transfers {
     pub fn frozen(&self) -> (Paged<Option<Transfer>>, Paged<ItemSums>) {
         (self.transfers.slots(), self.sums.clone())
     }
+}
+
+/// By item, the units that were sent but have not arrived on a row, and are neither in transit nor booked as a shortfall.
+pub fn unbalanced_items(
+    rows: &RowPages,
+    transfers: &Paged<Option<Transfer>>,
+    sums: &Paged<ItemSums>,
+) -> BTreeMap<u32, i128> {
+    let mut open: BTreeMap<u32, i128> = BTreeMap::new();
+    for row in rows.iter().filter(|row| !row.removed && row.net_out() != 0) {
+        *open.entry(row.item).or_default() += row.net_out();
+    }
+    for transfer in transfers.iter().flatten().filter(|transfer| !transfer.is_delivery()) {
+        *open.entry(rows.get(transfer.from).item).or_default() -= i128::from(transfer.in_transit());
+    }
+    for (item, sums) in (0..).zip(sums.iter()).filter(|(_, sums)| **sums != ItemSums::default()) {
+        *open.entry(item).or_default() += sums.net_out - i128::from(sums.shortfall);
+    }
+    open.retain(|_, units| *units != 0);
+    open
 }
 
 #[cfg(test)]

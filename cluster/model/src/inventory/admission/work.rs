@@ -1,0 +1,403 @@
+//! Estimates how long `apply` takes for one request.
+//!
+//! The weights are thousandths of a reservation of one line. The `entry_work` benchmark shows how well they fit: after a change to
+//! a rule's cost, add its worst case there.
+
+use super::expansion::Expansion;
+use super::footprint::RecordSize;
+use super::{Admission, BUDGET, too_much_work};
+use crate::inventory::state::Body;
+use crate::inventory::tables::orders::Order;
+use crate::types::key::event_id;
+use crate::types::qualified::Scope;
+use crate::{
+    ApiKeyAction, ArchiveId, Command, LetterAction, MAX_GROUP_STORES, MAX_TALLIES_PER_COMMAND, MovementKind,
+    OrderAction, Original, Refusal, Request, StocktakeAction, StoreEventKind, Target,
+};
+
+pub const RESERVATION: u64 = COMMAND + LISTED + BOOKED;
+const COMMAND: u64 = 100;
+/// Sorting, hashing and merging one line.
+const LISTED: u64 = 250;
+/// One movement.
+const BOOKED: u64 = 650;
+/// Hashing one line of a hold, or showing it in a reply.
+const SCANNED: u64 = 100;
+/// An order's own event, digest and indexes.
+const ORDER: u64 = 3000;
+/// Indexing the claim of one line of an order, as each order event does.
+const CLAIM: u64 = 600;
+/// Hashing and copying one payment or recorded line of an order.
+const HISTORY: u64 = 600;
+/// A row that sourcing examines, and what a component of a kit adds to that.
+const PAIR: u64 = 200;
+const KIT_PAIR: u64 = 600;
+/// One order in a row's queue, and one of its deliveries.
+const QUEUED: u64 = 15;
+const DELIVERY: u64 = 60;
+/// One comparison in a linear search.
+const COMPARISON: u64 = 3;
+/// A catalog entry's code or component.
+const CODE: u64 = 6000;
+/// An item or a count of a stocktake.
+const STOCKTAKE_RECORD: u64 = 2000;
+
+/// The most lines in one command, before those for the same row are merged. It is twice the highest `maxHoldLines`.
+const MAX_LISTED_LINES: u64 = 20_000;
+/// The most deposits on one order. Ending it refunds each with an event of its own, and an expiry cannot be refused.
+const MAX_DEPOSITS: u64 = 100;
+
+/// How a command treats the hold or order that it names.
+#[derive(Default)]
+struct Access {
+    /// The number of times that it changes the record. Each change hashes all of it.
+    changes: u64,
+    /// The movements that it books for each line of the record.
+    movements: u64,
+    /// Whether its lines become those of the record.
+    sets_lines: bool,
+    /// Whether it adds the lines that it acts on to an order's history.
+    is_recorded: bool,
+}
+
+impl Admission<'_> {
+    /// Returns the work of a request, and notes how its record grows.
+    ///
+    /// # Errors
+    /// If the request is too large for any entry. The size of its record counts only if it replaces the lines, because an
+    /// order that was accepted must be able to end.
+    pub(super) fn work_of(&mut self, request: &Request, is_atomic: bool) -> Result<u64, Refusal> {
+        let command = &request.command;
+        let (lines, id) = (self.expand(command), record_of(command));
+        let mut size = id.map(|id| self.size_of(id, command)).unwrap_or_default();
+        let cart = command.cart().map_or(0, |cart| self.size_of(ArchiveId::Hold(cart), command).lines);
+        size.lines += cart;
+        let access = Self::access(command, &lines, size);
+
+        let is_order = matches!(id, Some(ArchiveId::Order(_)));
+        let (base, claim) = if is_order { (ORDER, CLAIM) } else { (0, 0) };
+        let change = base + size.lines * (SCANNED + claim) + size.history * HISTORY;
+        let reply = (size.lines + size.history) * SCANNED + self.waiting_work(command, id);
+        let sourcing = lines.pairs * PAIR
+            + lines.kit_pairs * KIT_PAIR
+            + lines.demands * (lines.offers + lines.candidates * COMPARISON)
+            + lines.deliveries * DELIVERY
+            + lines.stores.min(lines.rows) * claim * 2;
+        let scope = self.scope_stores(command) * COMPARISON;
+        let avoidable = COMMAND
+            + lines.listed * (LISTED + scope)
+            + lines.candidates * scope
+            + lines.rows * (BOOKED + claim)
+            + sourcing
+            + self.other_work(command, size)
+            + access.changes.saturating_sub(1) * change;
+        let inherent = change * (1 + size.deposits) + size.lines * (access.movements * BOOKED + scope);
+        let refusable = if access.sets_lines { avoidable + inherent } else { avoidable };
+
+        let is_deposit = command.options().partial
+            && matches!(
+                command.plain(),
+                Command::Order { action: OrderAction::Pay { .. } | OrderAction::PayForHold { .. }, .. }
+            );
+        let refusal = if lines.listed > MAX_LISTED_LINES {
+            Some(Refusal::TooManyLines { got: lines.listed, limit: self.inventory.config.max_hold_lines })
+        } else if is_deposit
+            && size.deposits > 0
+            && (size.deposits >= MAX_DEPOSITS || size.deposits * change > BUDGET / 2)
+        {
+            Some(Refusal::TooManyPayments { limit: size.deposits })
+        } else {
+            (refusable > BUDGET).then(|| too_much_work(refusable))
+        };
+        // A caller takes a refusal to mean that no attempt has had an effect.
+        if refusal.is_some() || is_atomic {
+            let named = command.properties().lines.unwrap_or_default().len() + command.sourced_lines().len();
+            if named as u64 * LISTED <= BUDGET && self.is_retry(request) {
+                return Ok(COMMAND + named as u64 * LISTED + reply);
+            }
+        }
+        refusal.map_or(Ok(()), Err)?;
+
+        if command.event().is_some() {
+            self.footprint.largest_event = self.footprint.largest_event.max(lines.rows);
+        }
+        // Most holds have one line, which is not worth an entry in the footprint.
+        if let Some(id) = id.filter(|_| is_order || lines.rows > 1) {
+            let recorded = if access.movements > 0 { size.lines + lines.rows } else { lines.rows };
+            let growth = RecordSize {
+                lines: if access.sets_lines { lines.rows + cart } else { 0 },
+                stores: if access.sets_lines { lines.stores + cart } else { 0 },
+                history: u64::from(is_order) + if access.is_recorded { recorded } else { 0 },
+                deposits: u64::from(is_deposit),
+                has_picks: matches!(command.plain(), Command::Order { action: OrderAction::Pick { .. }, .. }),
+            };
+            self.footprint.grow(id, growth);
+        }
+        Ok((avoidable + inherent + reply).max(RESERVATION))
+    }
+
+    fn access(command: &Command, lines: &Expansion, size: RecordSize) -> Access {
+        let is_whole = lines.listed == 0;
+        let movements = u64::from(is_whole);
+        let once = Access { changes: 1, ..Access::default() };
+        // Each store that becomes ready gets an order event.
+        let ready = |stores: u64| 1 + if size.has_picks { stores.min(size.stores) } else { 0 };
+        match command.plain() {
+            Command::Order { action, .. } => match action {
+                OrderAction::Place { .. } | OrderAction::Checkout(_) => {
+                    Access { movements, sets_lines: true, ..once }
+                }
+                OrderAction::ReplaceLines { .. }
+                | OrderAction::ReplaceSourced { .. }
+                | OrderAction::Reroute { .. }
+                | OrderAction::Edit(_) => Access {
+                    changes: ready(lines.stores),
+                    movements: 5,
+                    sets_lines: true,
+                    is_recorded: matches!(action, OrderAction::Edit(_)),
+                },
+                OrderAction::Pay { .. }
+                | OrderAction::PayForHold { .. }
+                | OrderAction::Extend { .. }
+                | OrderAction::Commit => Access { movements, ..once },
+                OrderAction::Cancel { .. } | OrderAction::CancelLines { .. } | OrderAction::Fulfil { .. } => {
+                    Access {
+                        changes: ready(lines.stores),
+                        movements: 2 * movements,
+                        is_recorded: true,
+                        ..once
+                    }
+                }
+                OrderAction::Pick { .. } => {
+                    let stores = if is_whole { size.stores } else { lines.stores.min(size.stores) };
+                    Access { changes: 1 + stores, movements, is_recorded: true, ..once }
+                }
+                OrderAction::Return(_) => Access { is_recorded: true, ..once },
+                OrderAction::Refund { .. } | OrderAction::RefundLines { .. } => once,
+            },
+            Command::StoreEvent(event) => match event.kind {
+                StoreEventKind::Fulfillment { .. } => Access { changes: ready(1), is_recorded: true, ..once },
+                StoreEventKind::Scan { .. } => once,
+                StoreEventKind::Void { .. } => {
+                    let is_part =
+                        |it: &&Original| matches!(it.kind, MovementKind::Received | MovementKind::WrittenOff);
+                    Access { changes: command.originals().iter().filter(is_part).count() as u64, ..once }
+                }
+                // The components of a kit are booked one by one.
+                StoreEventKind::Return { .. }
+                | StoreEventKind::Waste { .. }
+                | StoreEventKind::Receipt { .. } => Access { changes: lines.rows, is_recorded: true, ..once },
+            },
+            Command::Reverse(_) => once,
+            Command::ReplaceHoldLines { .. } => Access { movements: 2, sets_lines: true, ..once },
+            plain => Access {
+                movements,
+                sets_lines: matches!(plain.properties().target, Target::NewHold(_)),
+                ..once
+            },
+        }
+    }
+
+    /// The work that depends on something other than lines. The match has no wildcard, so that a new command states its own.
+    fn other_work(&self, command: &Command, size: RecordSize) -> u64 {
+        let count = |length: usize| length as u64;
+        let options = command.options();
+        let of_options = count(options.if_picked.len()) * LISTED
+            + count(options.charged_back.len()) * (LISTED + size.history * COMPARISON)
+            + count(options.metadata.bytes());
+        let reversed =
+            |movements: u64| movements * (2 * RESERVATION + (size.lines + size.history) * COMPARISON);
+        of_options
+            + match command.plain() {
+                Command::Reverse(_) => {
+                    // The block of a return releases its units row by row.
+                    let has_block = |order: &Order| order.returns().iter().any(|known| known.block.is_some());
+                    let is_blocked = record_of(command)
+                        .and_then(|id| self.read_record(id, |_, order| order.is_some_and(has_block)));
+                    let returned = command
+                        .originals()
+                        .iter()
+                        .filter(|it| it.kind == MovementKind::Received && is_blocked == Some(true));
+                    reversed(count(command.originals().len())) + count(returned.count()).pow(2) * SCANNED
+                }
+                Command::StoreEvent(_) if command.voided_event().is_some() => {
+                    reversed(count(command.originals().len()).max(self.footprint.largest_event))
+                }
+                Command::PutCatalogItem(entry) => {
+                    count(1 + entry.codes.len() + entry.components.len())
+                        .min(count(2 * crate::MAX_ITEM_PARTS))
+                        * CODE
+                }
+                Command::DeleteCatalogItem { item } => {
+                    let known = self.inventory.catalog.get(item);
+                    known.map_or(0, |entry| count(entry.codes.len() + entry.components.len())) * CODE
+                }
+                Command::SetGroup { group, stores } => {
+                    (count(stores.len().min(MAX_GROUP_STORES)) + self.group_stores(group)) * PAIR
+                }
+                Command::DeleteGroup { group } => self.group_stores(group) * SCANNED,
+                Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. } => {
+                    count(stores.len().min(crate::MAX_KEY_STORES)) * PAIR
+                }
+                Command::DeadLetter { letter, action } => {
+                    let known =
+                        self.inventory.dead_letter(*letter).map_or(0, |known| known.body.as_bytes().len());
+                    let new =
+                        if let LetterAction::Keep { body, .. } = action { body.as_bytes().len() } else { 0 };
+                    RESERVATION + count(known + new) / 4
+                }
+                Command::Stocktake { action: StocktakeAction::Tally(tallies), .. } => {
+                    count(tallies.len().min(MAX_TALLIES_PER_COMMAND)) * 2 * STOCKTAKE_RECORD
+                }
+                Command::Stocktake { action, .. } => {
+                    count(action.records().min(crate::MAX_STOCKTAKE_ITEMS)) * STOCKTAKE_RECORD
+                }
+                Command::Order { action: OrderAction::Pick { cleared, .. }, .. } => {
+                    count(cleared.len()) * LISTED
+                }
+                Command::Order { order, action: OrderAction::Reroute { .. } } => {
+                    let search = self.read_record(ArchiveId::Order(*order), |hold, order| {
+                        let stores = self.group_stores(&order?.progress().rerouting.as_ref()?.group);
+                        let short = hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row)).count();
+                        Some(count(short) * (stores + size.lines))
+                    });
+                    search.unwrap_or(Some(size.lines * count(MAX_GROUP_STORES))).unwrap_or(0) * 2 * PAIR
+                }
+                Command::Heartbeat(_)
+                | Command::Subscription { .. }
+                | Command::Transfer { .. }
+                | Command::Ship { .. }
+                | Command::ReceiveTransfer { .. }
+                | Command::CloseTransfer { .. }
+                | Command::CancelTransfer { .. }
+                | Command::Reschedule { .. }
+                | Command::RetireSku { .. } => 2 * RESERVATION,
+                Command::Tick
+                | Command::CreateSku { .. }
+                | Command::Reserve { .. }
+                | Command::Confirm { .. }
+                | Command::Release { .. }
+                | Command::Extend { .. }
+                | Command::Adjust { .. }
+                | Command::Count { .. }
+                | Command::RecordSale { .. }
+                | Command::Receive { .. }
+                | Command::Order { .. }
+                | Command::SetPolicy { .. }
+                | Command::Configure { .. }
+                | Command::TrimLedger { .. }
+                | Command::RaiseModelVersion { .. }
+                | Command::ApiKey { .. }
+                | Command::Fact(_)
+                | Command::ReactivateSku { .. }
+                | Command::ReserveSourced { .. }
+                | Command::ReplaceHoldLines { .. }
+                | Command::Block { .. }
+                | Command::Unblock { .. }
+                | Command::SetLowStock { .. }
+                | Command::Atomic { .. }
+                | Command::ArchiveLookup(_)
+                | Command::TrimArchive { .. }
+                | Command::Qualified(_)
+                | Command::StoreEvent(_)
+                | Command::StopMonitoring { .. }
+                | Command::Enrolment { .. } => 0,
+            }
+    }
+
+    /// The work on rows that lack units. An order's reply walks their queues and deliveries, and so does a change of a delivery.
+    fn waiting_work(&self, command: &Command, id: Option<ArchiveId>) -> u64 {
+        let inventory = self.inventory;
+        let deliveries =
+            |row: u32| if self.may_be_short(row) { self.deliveries_on(row) * DELIVERY } else { 0 };
+        match id {
+            Some(id @ ArchiveId::Order(_)) => {
+                let queue = |row: u32| inventory.claims.total(row).min(inventory.orders.open_count());
+                let known = self.read_record(id, |hold, _| {
+                    let short = hold.reserved_lines().filter(|&(row, _)| self.may_be_short(row));
+                    short.map(|(row, _)| queue(row) * QUEUED + deliveries(row)).sum()
+                });
+                known.unwrap_or(0)
+            }
+            _ => {
+                let transfers = command.named_records().filter_map(|id| match id {
+                    ArchiveId::Transfer(transfer) => inventory.transfers.find(transfer),
+                    _ => None,
+                });
+                transfers.map(|ix| deliveries(inventory.transfers.get(ix).to)).sum()
+            }
+        }
+    }
+
+    fn may_be_short(&self, row: u32) -> bool {
+        self.inventory.rows.get(row).available < 0 || self.pending().any(|it| it.may_cause_shortage)
+    }
+
+    /// The number of stores that the command's caller is restricted to, which are searched for each of its lines.
+    fn scope_stores(&mut self, command: &Command) -> u64 {
+        let Command::Qualified(qualified) = command else { return 0 };
+        match &qualified.scope {
+            None => return 0,
+            Some(Scope::Stores(stores)) => self.scope_stores = stores.len() as u64,
+            Some(Scope::AsBefore) => {}
+        }
+        self.scope_stores
+    }
+
+    /// Whether the state knows the request's key or id, so that `apply` will only repeat its reply or report a conflict.
+    pub(super) fn is_retry(&self, request: &Request) -> bool {
+        let (inventory, command) = (self.inventory, request.command.plain());
+        let is_known = |id| {
+            inventory.is_in_tables(id)
+                || self.archived(id).is_some_and(|body| match body {
+                    Body::Key(key) => inventory.now().since(key.at) <= inventory.config.key_window_ms,
+                    Body::Hold(_) | Body::Order(..) | Body::Transfer(_) | Body::Event(_) => true,
+                })
+        };
+        let has_known_id = match (command, command.properties().target) {
+            (Command::Order { order, action }, _) => {
+                self.read_record(ArchiveId::Order(*order), |_, order| {
+                    order.is_some_and(|it| has_recorded(it, action))
+                }) == Some(true)
+            }
+            (_, Target::NewHold(hold)) => is_known(ArchiveId::Hold(hold)),
+            (_, Target::NewTransfer { transfer, .. }) => is_known(ArchiveId::Transfer(transfer)),
+            _ => command
+                .event()
+                .is_some_and(|(store, event)| is_known(ArchiveId::Event(event_id(store, &event.id)))),
+        };
+        has_known_id || request.key.is_some_and(|key| is_known(ArchiveId::Key(key.id)))
+    }
+}
+
+/// The hold or order on which a command acts.
+fn record_of(command: &Command) -> Option<ArchiveId> {
+    command.named_records().find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))
+}
+
+fn has_recorded(order: &Order, action: &OrderAction) -> bool {
+    match action {
+        OrderAction::Place { .. } | OrderAction::Checkout(_) => true,
+        OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. } => {
+            order.payment(payment).is_some_and(|known| known.payment.state != crate::PaymentState::Failed)
+        }
+        OrderAction::ReplaceLines { hold, .. }
+        | OrderAction::ReplaceSourced { hold, .. }
+        | OrderAction::Reroute { hold } => order.replacements().iter().any(|known| known.hold == *hold),
+        OrderAction::Edit(request) => order.progress().edits.iter().any(|known| known.id == request.id),
+        OrderAction::Fulfil { fulfillment, .. } => {
+            order.fulfillments().iter().any(|known| known.id == *fulfillment)
+        }
+        OrderAction::Return(request) => order.returns().iter().any(|known| known.id == request.id),
+        OrderAction::CancelLines { refund: Some(id), .. } => {
+            order.refunds().iter().any(|known| known.id == *id)
+                || order.progress().cancellations.iter().any(|known| known.id == *id)
+        }
+        OrderAction::Cancel { .. } | OrderAction::CancelLines { .. } => order.ended_at.is_some(),
+        OrderAction::Commit => order.progress().committed_at.is_some(),
+        OrderAction::Refund { .. }
+        | OrderAction::RefundLines { .. }
+        | OrderAction::Extend { .. }
+        | OrderAction::Pick { .. } => false,
+    }
+}

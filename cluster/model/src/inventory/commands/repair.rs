@@ -1,0 +1,118 @@
+//! Repairs what model version 7 could corrupt. `admin` calls it when the version is raised to 8.
+//!
+//! Under version 7, cancelling a transfer books its units onto the source row even if that row has been removed. Such *stranded*
+//! units are in no balance, their item's transfers do not add up, and the digest no longer matches the rows.
+
+use std::collections::BTreeMap;
+
+use super::step::{Attribution, RowName, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::transfers::{Transfer, unbalanced_items};
+use crate::{Cause, HoldKind, MovementKind, Reason, RowKey};
+
+const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
+
+impl Inventory {
+    pub(super) fn restore_stranded_units(&mut self, step: &mut Step, by: Attribution<'_>) {
+        let (rows, (transfers, sums)) = (self.rows.frozen(), self.transfers.frozen());
+        let stranded = unbalanced_items(&rows, &transfers, &sums);
+        if stranded.is_empty() {
+            return;
+        }
+        let reason = Reason::new(REASON).ok();
+        let by = Attribution { reason: reason.as_ref(), ..by };
+        let (mut erased, mut holds) = (stranded.clone(), self.holds_on_items(&stranded));
+        for (ix, row) in (0..).zip(rows.iter()) {
+            let Some(units) = erased.get_mut(&row.item) else { continue };
+            let holds = holds.remove(&ix).unwrap_or_default();
+            if row.has_stranded_units() {
+                *units -= i128::from(row.on_hand());
+                self.recreate_row(step, by, ix, &holds);
+            } else {
+                self.reserve_again(step, by, ix, holds.iter().map(|&(_, qty)| qty).sum());
+            }
+        }
+        for (item, units) in erased.into_iter().filter(|&(_, units)| units > 0) {
+            // The row was created again. A transfer has returned its units before that if the row's totals lack them.
+            let is_erased = |transfer: &&Transfer| {
+                let row = rows.get(transfer.from);
+                row.item == item
+                    && !row.removed
+                    && !transfer.is_delivery()
+                    && row.transferred_in.get() < transfer.returned
+            };
+            let mut returns =
+                Vec::from_iter(transfers.iter().flatten().filter(is_erased).map(|it| (it.from, it.returned)));
+            returns.sort_unstable();
+            if returns.iter().map(|&(_, qty)| i128::from(qty)).sum::<i128>() == units {
+                returns.into_iter().for_each(|(ix, qty)| self.add_unless_counted(step, by, ix, signed(qty)));
+            }
+        }
+        for (item, units) in stranded {
+            self.change_sums(item, |sums| sums.net_out -= units);
+        }
+        let live =
+            (0..).take(rows.len()).filter(|&ix| !self.rows.get(ix).removed).map(|ix| self.row_digest(ix));
+        let extras = self.extras.iter().map(|(ix, extra)| extra.digest(self.row_names(ix)));
+        self.sums.stock = live.chain(extras).fold(0, u128::wrapping_add);
+    }
+
+    /// For each row of `items`, the slots of its holds with their units. The oldest is first, because slots differ between members.
+    fn holds_on_items(&self, items: &BTreeMap<u32, i128>) -> BTreeMap<u32, Vec<(u32, u64)>> {
+        let mut on_row: BTreeMap<u32, Vec<_>> = BTreeMap::new();
+        for (ix, hold) in (0..).zip(self.holds.frozen().iter()) {
+            for (row, qty) in hold.iter().flat_map(Hold::reserved_lines) {
+                if items.contains_key(&self.rows.get(row).item) {
+                    on_row.entry(row).or_default().push((ix, qty));
+                }
+            }
+        }
+        on_row.values_mut().for_each(|holds| holds.sort_by_key(|&(ix, _)| self.holds.get(ix).made_seq));
+        on_row
+    }
+
+    /// Creates a removed row again, with its stranded units as the opening stock. Those that travelled blocked stay in their `blocks`.
+    fn recreate_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, blocks: &[(u32, u64)]) {
+        for &(block, qty) in blocks {
+            self.unreserve(
+                step,
+                by,
+                ix,
+                qty,
+                (MovementKind::Released, self.cause_of_hold(block), HoldKind::Block),
+            );
+            step.ignore_last_crossing();
+        }
+        let (RowKey { store, item }, units) =
+            (self.row_key(ix), self.rows.get(ix).on_hand().max(0).unsigned_abs());
+        self.create_row(step, by, RowName { store: &store, item: &item }, units);
+        for &(block, qty) in blocks {
+            self.block_on_row(step, by, self.holds.get(block).id, (ix, qty));
+        }
+    }
+
+    /// Gives a row that was created again the reserved units of the blocks that were stranded on it.
+    fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, held: u64) {
+        let missing = held.saturating_sub(self.rows.get(ix).reserved);
+        if missing > 0 {
+            self.book(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |row| {
+                row.available -= signed(missing);
+                row.reserved += missing;
+            });
+        }
+    }
+
+    /// Adds units to a row, unless an opening stock or a count has stated since what is on its shelf.
+    fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, units: i64) {
+        let row = self.rows.get(ix);
+        let is_counted = row.opening.get() > 0 || self.timeline.of_row(ix).latest_count.is_some();
+        if !is_counted && self.check_overflow(ix, units, (row.adjusted + units).unsigned_abs()).is_ok() {
+            self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row), |row| {
+                row.available += units;
+                row.adjusted += units;
+            });
+        }
+    }
+}
