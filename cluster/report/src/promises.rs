@@ -74,9 +74,9 @@ impl Promises {
         if !is_committed {
             return;
         }
-        let mut by_item = BTreeMap::<&ItemId, i64>::new();
+        let mut by_item = BTreeMap::<&ItemId, i128>::new();
         for ((_, item), change) in &changes {
-            *by_item.entry(item).or_default() += change.promised;
+            *by_item.entry(item).or_default() += i128::from(change.promised);
         }
         let has_substitute = by_item.values().any(|&units| units > 0);
         // If the records show which lines were short, the others were only cancelled with them.

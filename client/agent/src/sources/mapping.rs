@@ -235,7 +235,7 @@ impl Mapping {
             event.insert("lines".into(), self.lines(fields)?);
         }
         let occurred_at =
-            holdfast_api::time::rfc3339(holdfast_sdk::model::UtcMillis(occurred_at.as_millisecond()));
+            holdfast_api::time::unclamped(holdfast_sdk::model::UtcMillis(occurred_at.as_millisecond()));
         event.extend(
             [("eventId", id), ("occurredAt", &occurred_at), ("type", &kind)]
                 .map(|(name, value)| (name.into(), value.into())),

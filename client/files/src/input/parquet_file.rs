@@ -103,5 +103,5 @@ fn set_cell(record: &mut Record, index: usize, field: &Field) {
 }
 
 fn set_time(record: &mut Record, index: usize, millis: i64) {
-    record.set(index, &time::rfc3339(UtcMillis(millis)), CellKind::Date);
+    record.set(index, &time::unclamped(UtcMillis(millis)), CellKind::Date);
 }

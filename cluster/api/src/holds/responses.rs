@@ -37,6 +37,7 @@ bodies! {
         backordered: Option<u64>,
         /// When the delivery that brings the last backordered unit is expected, in RFC 3339. Absent unless dated deliveries cover them.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
         /// For an order, the part of `reserved` that is set aside. Absent if none is.
         #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -64,6 +64,7 @@ bodies! {
         /// When the goods moved or were counted, in UTC. Absent if the request gave no time or a future one, in which case `at`
         /// applies. A reversal has the time of its original.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::time::stated")]
         occurred_at: Option<String>,
         /// For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3.
         #[serde(default, skip_serializing_if = "Option::is_none")]

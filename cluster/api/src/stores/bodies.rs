@@ -48,6 +48,7 @@ open_responses! {
         silent_since: Option<String>,
         /// The time up to which all of its events have been delivered, in RFC 3339. Absent unless it is monitored.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::time::stated")]
         complete_through: Option<String>,
         /// The number of undelivered events in its last heartbeat. Absent unless it is monitored.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -143,8 +144,8 @@ impl StoreStatus {
             duplicate_agents: liveness.is_some_and(|known| known.alternated_at.is_some()),
             silent_since,
             complete_through: liveness.map(|known| rfc3339(known.complete_through)),
-            backlog: liveness.map(|known| known.backlog),
-            silent_after_seconds: liveness.map(|known| known.silent_after_ms / 1000),
+            backlog: liveness.map(|known| known.backlog.min(MAX_TOTAL)),
+            silent_after_seconds: liveness.map(|known| known.silent_after_ms.min(MAX_TOTAL) / 1000),
             last_heartbeat_at: liveness.map(|known| rfc3339(known.heard_at)),
             agents: liveness.iter().flat_map(|known| &known.agents).map(agent).collect(),
             silences: liveness.iter().flat_map(|known| &known.silences).map(silence).collect(),

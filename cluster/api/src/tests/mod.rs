@@ -1,5 +1,6 @@
 //! Tests that cover more than one API resource.
 
+mod extreme_values;
 mod fuzz;
 mod supersets;
 

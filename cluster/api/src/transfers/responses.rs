@@ -37,6 +37,7 @@ bodies! {
         supplier: Option<String>,
         /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
         /// The block that the goods were shipped from. They are then not incoming.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,6 +65,7 @@ open_responses! {
         qty: u64,
         /// When the goods are expected, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(deserialize_with = "crate::time::stated")]
         expected_at: Option<String>,
     }
 

@@ -1,13 +1,19 @@
 //! Formats and parses the RFC 3339 timestamps of request and response bodies, with millisecond precision.
+//!
+//! An offset, or the binary encoding, lets a request state a time outside the years 1 to 9999. Parsing keeps it exact, because it is
+//! part of the request's fingerprint. Responses have the nearest time within those years.
 
 use std::fmt;
 use std::str::FromStr;
 
 use chrono::{DateTime, Datelike, NaiveDateTime};
 use holdfast_model::UtcMillis;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 
 const MS_PER_DAY: i64 = 86_400_000;
+
+/// `0000-01-01T00:00:00.000Z`, the first time that a request can state in UTC.
+const YEAR_ZERO: UtcMillis = UtcMillis(UtcMillis::EARLIEST.0 - 366 * MS_PER_DAY);
 
 /// The `occurredAt` of a request: RFC 3339 with any offset, kept to the millisecond.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -48,13 +54,13 @@ impl TryFrom<String> for Timestamp {
 
 impl From<Timestamp> for String {
     fn from(time: Timestamp) -> Self {
-        rfc3339(time.0)
+        unclamped(time.0.clamp(YEAR_ZERO, UtcMillis::LATEST))
     }
 }
 
 impl fmt::Display for Timestamp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&rfc3339(self.0))
+        f.write_str(&String::from(*self))
     }
 }
 
@@ -82,9 +88,39 @@ pub fn parse_member(name: &str, text: Option<&str>) -> Result<Option<UtcMillis>,
     text.map(|text| parse(text).ok_or_else(|| invalid(text))).transpose()
 }
 
-/// Formats a time in UTC, such as `2026-11-24T13:05:00.250Z`. Years with more than four digits are written in full.
+/// Formats a time in UTC, such as `2026-11-24T13:05:00.250Z`. A time outside the years 1 to 9999 becomes the nearest one within them.
 #[must_use]
 pub fn rfc3339(at: UtcMillis) -> String {
+    #[cfg(feature = "planted-bugs")]
+    if holdfast_model::planted::is(holdfast_model::planted::Bug::TimeBeyondYear9999) {
+        return unclamped(at);
+    }
+    unclamped(at.readable())
+}
+
+/// Decodes a response's time that a request has stated. A node on release 0.3 writes it [`unclamped`].
+pub(crate) fn stated<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<String>, D::Error> {
+    let text = Option::<String>::deserialize(deserializer)?;
+    #[cfg(feature = "planted-bugs")]
+    if holdfast_model::planted::is(holdfast_model::planted::Bug::TimeBeyondYear9999) {
+        return Ok(text);
+    }
+    Ok(text.map(|text| exceeded_bound(&text).map_or(text, rfc3339)))
+}
+
+/// The end of the readable range beyond which the output of [`unclamped`] lies, if any.
+fn exceeded_bound(text: &str) -> Option<UtcMillis> {
+    let year = text.get(..text.len().checked_sub("-01-01T00:00:00.000Z".len())?)?;
+    match year.parse::<i64>().ok().filter(|_| text[year.len()..].starts_with('-'))? {
+        ..=0 => Some(UtcMillis::EARLIEST),
+        1..=9999 => None,
+        10_000.. => Some(UtcMillis::LATEST),
+    }
+}
+
+/// Like [`rfc3339`], but writes any year in full, which may not be RFC 3339. It is for input that is validated or hashed later.
+#[must_use]
+pub fn unclamped(at: UtcMillis) -> String {
     let (days, in_day) = (at.0.div_euclid(MS_PER_DAY), at.0.rem_euclid(MS_PER_DAY));
     let (year, month, day) = civil(days);
     let (hour, minute) = (in_day / 3_600_000, in_day / 60_000 % 60);

@@ -18,6 +18,7 @@ pub mod order_progress;
 pub mod outcome;
 pub mod properties;
 pub mod qualified;
+pub mod readable;
 pub mod record;
 pub mod refusal;
 pub mod reversal;

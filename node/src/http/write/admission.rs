@@ -1,18 +1,17 @@
 //! The steps that decide whether commands may be proposed. [`before_routing`] lists those of the node that receives the request, and
 //! [`before_proposing`] those that the leader repeats for each attempt. A new rule is one more step in one of them.
 
-use std::time::Duration;
-
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_model::{Effect, Inventory, Refusal, Request};
 use holdfast_replica::{AdminError, Submitted};
 use parking_lot::Mutex;
+use tokio::time::Instant;
 
 use super::attempt::Attempt;
 use super::guards::Guards;
 use super::idempotency::Submission;
 use super::request::BufferedRequest;
-use super::{admin, retention_floor, unicode_ids};
+use super::{admin, extreme_values, retention_floor, unicode_ids};
 use crate::auth::{Principal, check_commands};
 use crate::http::App;
 
@@ -37,7 +36,7 @@ pub async fn before_routing(
     Ok(refusals)
 }
 
-/// Runs the leader's steps, which have `left` to finish.
+/// Runs the leader's steps, which must finish by `deadline`.
 ///
 /// # Errors
 /// Returns the outcome of the attempt if a step ends it.
@@ -45,11 +44,15 @@ pub async fn before_proposing(
     app: &App,
     requests: &Mutex<Vec<Request>>,
     guards: &Guards<'_>,
-    left: Duration,
+    deadline: Instant,
 ) -> Result<(), Attempt<Submitted>> {
     check_disk_space(app, &requests.lock()).map_err(Attempt::Refused)?;
     let needed = model_version_of(&requests.lock());
-    ensure_model_version(app, needed, left).await.map_err(Attempt::of_admin_error)?;
+    ensure_model_version(app, needed, deadline).await.map_err(Attempt::of_admin_error)?;
+    let extreme = extreme_values::find(&requests.lock());
+    if !extreme.is_empty() {
+        Box::pin(extreme_values::clamp(app, requests, extreme, deadline)).await?;
+    }
     guards.attach(app, &mut requests.lock());
     Ok(())
 }
@@ -96,11 +99,12 @@ fn model_version_of(requests: &[Request]) -> u32 {
 ///
 /// # Errors
 /// If a member does not support that version or does not respond.
-async fn ensure_model_version(app: &App, needed: u32, left: Duration) -> Result<(), AdminError> {
+async fn ensure_model_version(app: &App, needed: u32, deadline: Instant) -> Result<(), AdminError> {
     let replica = app.replica();
     if needed <= FIRST_MODEL_VERSION || !replica.leads() || needed <= replica.read(Inventory::model_version) {
         return Ok(());
     }
+    let left = deadline.saturating_duration_since(Instant::now());
     let raised = Box::pin(replica.raise_model_version(Some(needed), left)).await;
     // A new cluster's first entry, or another request, may have raised the version beyond `needed` meanwhile.
     if needed <= replica.read(Inventory::model_version) { Ok(()) } else { raised }

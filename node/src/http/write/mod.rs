@@ -10,6 +10,7 @@ mod background;
 mod count_lookup;
 mod dead_letter_share;
 mod execute;
+mod extreme_values;
 mod guards;
 pub mod idempotency;
 mod leader;

@@ -60,7 +60,7 @@ impl<'a> Proposal<'a> {
     /// Proposes the commands once, if this node is the leader, and waits up to `left` for their replies.
     pub async fn attempt(&self, left: Duration) -> Attempt<Submitted> {
         let (app, deadline) = (self.app, Instant::now() + left);
-        if let Err(ended) = admission::before_proposing(app, &self.requests, &self.guards, left).await {
+        if let Err(ended) = admission::before_proposing(app, &self.requests, &self.guards, deadline).await {
             return ended;
         }
         let is_traced = app.tracer().is_on() && app.replica().leads();

@@ -8,6 +8,7 @@ pub mod basics;
 pub mod calls;
 pub mod client_ids;
 pub mod enrolments;
+pub mod extreme_values;
 pub mod feed;
 pub mod feed_orders;
 pub mod fulfillment;
