@@ -16,6 +16,8 @@ tests:
         values: '0x120'
       - series: 'process_cpu_seconds_total{job="holdfast-node",instance="n1"}'
         values: '7+3x120'
+      - series: 'holdfast_snapshot_check_failed{job="holdfast-node",instance="n1"}'
+        values: '0x120'
       - series: 'holdfast_storage_low{job="holdfast-node",instance="n1"}'
         values: '0x120'
       - series: 'holdfast_proposals_total{job="holdfast-node",instance="n1",outcome="unknown"}'
@@ -133,6 +135,8 @@ tests:
         eval_time: 110m
       - alertname: HoldfastStorageLow
         eval_time: 110m
+      - alertname: HoldfastSnapshotCheckFailed
+        eval_time: 110m
       - alertname: HoldfastOutcomeUnknown
         eval_time: 110m
       - alertname: HoldfastLeaderChanges
@@ -238,6 +242,22 @@ tests:
               instance: n1
             exp_annotations:
               summary: "Node n1 is low on disk space: while it is the leader, reservations and orders are rejected."
+              runbook: docs/operating/monitoring.md#alerts
+  - name: HoldfastSnapshotCheckFailed
+    interval: 1m
+    input_series:
+      - series: 'holdfast_snapshot_check_failed{job="holdfast-node",instance="n1"}'
+        values: '1x20'
+    alert_rule_test:
+      - alertname: HoldfastSnapshotCheckFailed
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: page
+              job: holdfast-node
+              instance: n1
+            exp_annotations:
+              summary: "Node n1 wrote a snapshot that would not load: its log is not compacted."
               runbook: docs/operating/monitoring.md#alerts
   - name: HoldfastOutcomeUnknown
     interval: 1m

@@ -34,6 +34,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} is low on disk space: while it is the leader, reservations and orders are rejected."
           runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastSnapshotCheckFailed
+        expr: holdfast_snapshot_check_failed == 1
+        labels:
+          severity: page
+        annotations:
+          summary: "Node {{ $labels.instance }} wrote a snapshot that would not load: its log is not compacted."
+          runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDiskFilling
         expr: >-
           holdfast_disk_headroom_bytes / holdfast_disk_capacity_bytes < 0.15

@@ -64,6 +64,7 @@ pub fn of_admin_error(error: &AdminError) -> Problem {
         AdminError::ModelVersion(_) => Problem::new(ErrorCode::ModelVersion, error.to_string()),
         AdminError::InProgress => Problem::new(ErrorCode::MembershipBusy, error.to_string()),
         AdminError::LedgerNeeded(_) => Problem::new(ErrorCode::LedgerRebuilding, error.to_string()),
+        AdminError::SnapshotCheck(_) => Problem::new(ErrorCode::BackupFailed, error.to_string()),
         AdminError::OutcomeUnknown => Problem::new(ErrorCode::OutcomeUnknown, error.to_string()),
         AdminError::Stopped(_) => Problem::new(ErrorCode::Stopped, error.to_string()),
     }

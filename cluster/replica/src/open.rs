@@ -9,6 +9,7 @@ use crate::host::file_disk::FileDisk;
 use crate::host::tcp::{self, AddressOverrides, TcpNetwork};
 use crate::host::{ProductionHost, on_one_thread, wall_clock};
 use crate::membership::discovery::automatic_id;
+use crate::membership::force_new_cluster::ReplayOptions;
 use crate::replica::Replica;
 use crate::start::Parts;
 use crate::storage::archive::LsmIndex;
@@ -102,13 +103,18 @@ fn lock_dir(dir: &std::path::Path) -> Result<DirLock, StartError> {
 ///
 /// # Errors
 /// Fails if the directory is in use or does not belong to this member.
-pub fn force_new_cluster(dir: &std::path::Path, me: &Member) -> Result<String, StartError> {
+pub fn force_new_cluster(
+    dir: &std::path::Path,
+    me: &Member,
+    options: ReplayOptions,
+) -> Result<String, StartError> {
     let _lock = lock_dir(dir)?;
     let disk = FileDisk::open(dir).map_err(|error| StartError(error.to_string()))?;
     crate::membership::force_new_cluster::force_single_member::<ProductionHost>(
         &disk,
         dir,
         me,
+        options,
         uuid::Uuid::new_v4().as_u128(),
     )
 }

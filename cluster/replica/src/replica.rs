@@ -291,6 +291,7 @@ impl<H: Host> Replica<H> {
     pub async fn snapshot(&self, timeout: Duration) -> Result<u64, AdminError> {
         let take = async {
             let upto = self.0.state.applied_index();
+            let earlier = self.0.files.snapshots.failed_check();
             loop {
                 // openraft ignores the trigger while it is building a snapshot, which may lack the latest entries, so trigger
                 // again.
@@ -298,6 +299,16 @@ impl<H: Host> Replica<H> {
                 trigger.map_err(|error| AdminError::Stopped(error.to_string()))?;
                 H::Runtime::sleep(LEADER_POLL).await;
                 self.0.check_running().map_err(AdminError::Stopped)?;
+                if let Some(failure) = self.0.files.snapshots.failed_check() {
+                    let is_new = earlier.as_ref().is_none_or(|earlier| !Arc::ptr_eq(earlier, &failure));
+                    if is_new && failure.index >= upto {
+                        return Err(AdminError::SnapshotCheck(format!(
+                            "on node {}, {failure}",
+                            self.me().id
+                        )));
+                    }
+                    continue;
+                }
                 let newest = self.0.files.snapshots.newest().and_then(|file| file.head.last);
                 if let Some(last) = newest.filter(|last| last.index >= upto) {
                     return Ok(last.index);
@@ -305,6 +316,11 @@ impl<H: Host> Replica<H> {
             }
         };
         self.within(timeout, take).await
+    }
+
+    /// Whether the last snapshot that this member wrote failed its check, so that the log is not being compacted.
+    pub fn has_snapshot_check_failed(&self) -> bool {
+        self.0.files.snapshots.failed_check().is_some()
     }
 
     /// Starts a backup of the applied state. It is incremental if `since` holds the first line of an earlier backup, and full

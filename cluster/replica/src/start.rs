@@ -7,11 +7,11 @@ use std::time::Duration;
 
 use holdfast_model::{ClusterTime, Inventory};
 use openraft::async_runtime::watch::WatchReceiver as _;
-use openraft::{AsyncRuntime, Raft, SnapshotPolicy};
+use openraft::{Raft, SnapshotPolicy};
 use parking_lot::Mutex;
 
 use crate::host::disk::Disk;
-use crate::host::{Host, Moment, Random, WallClock, detach};
+use crate::host::{Host, Random, WallClock, detach};
 use crate::membership::{bootstrap, handover};
 use crate::raft::archive_lookup::ArchiveLookups;
 use crate::raft::cluster_clock::Clock;
@@ -36,7 +36,7 @@ use crate::transport::follower_acks::FollowerAcks;
 use crate::transport::inflight_limiter::InflightLimiter;
 use crate::transport::message::BlockLogKind;
 use crate::transport::peer_client::{self, Peers};
-use crate::types::{ArchiveError, Options, Peer, StartError, Stop};
+use crate::types::{ArchiveError, Options, Peer, StartError, Stop, stranded_units_warning};
 
 /// The resources that a host supplies to a replica.
 pub struct Parts<H: Host> {
@@ -69,15 +69,11 @@ impl<H: Host> Replica<H> {
     /// # Errors
     /// Fails if the files cannot be recovered or the timing options are invalid. The message says what to do.
     pub async fn start_on(options: Options, parts: Parts<H>) -> Result<Self, StartError> {
-        let began = Moment::<H>::now();
         let disk = parts.disk.clone();
         let identity = Identity::open_or_create(disk.clone(), options.me.id, (parts.random)())
             .map_err(|error| StartError(error.to_string()))?;
         let me = Peer { member: options.me.clone(), incarnation: identity.incarnation() };
         let recovered = recover(&parts)?;
-        if identity.cluster().is_some() {
-            outlive_lease(began, options.timing.lease()).await;
-        }
         let identity = Arc::new(identity);
         let stop = Arc::new(Stop::default());
         let queue = Arc::new(Queue::new(options.max_queue));
@@ -92,7 +88,6 @@ impl<H: Host> Replica<H> {
             me: me.clone(),
             state: state.clone(),
             snapshots: snapshots.clone(),
-            log: log.clone(),
             stop: stop.clone(),
             append_timeout: options.timing.append_timeout(),
             bulk_timeout: options.timing.bulk_timeout(),
@@ -113,6 +108,9 @@ impl<H: Host> Replica<H> {
         let raft = Raft::build(options.me.id, config, peers.clone(), log.clone(), machine)
             .await
             .map_err(|error| StartError(format!("the replica cannot start: {error}")))?;
+        if let Some(warning) = stranded_units_warning(&state.look(|at| at.inventory.freeze())) {
+            tracing::warn!("{warning}");
+        }
         let suspect = Arc::new(AtomicBool::new(recovered.suspect));
         if recovered.suspect {
             raft.runtime_config().elect(false);
@@ -182,16 +180,6 @@ impl<H: Host> Replica<H> {
     }
 }
 
-/// Waits until any leader lease that this member granted before it restarted has expired. By acknowledging a leader, a member
-/// promises not to vote or campaign for one lease period, and that leader may still be serving reads under the lease.
-async fn outlive_lease<H: Host>(began: Moment<H>, lease: Duration) {
-    #[cfg(feature = "planted-bugs")]
-    if holdfast_model::planted::is(holdfast_model::planted::Bug::LeaseForgotten) {
-        return;
-    }
-    H::Runtime::sleep(lease.saturating_sub(began.elapsed())).await;
-}
-
 struct Recovered<H: Host> {
     state: Arc<State>,
     snapshots: Arc<Snapshots<H::Disk>>,
@@ -200,26 +188,18 @@ struct Recovered<H: Host> {
     suspect: bool,
 }
 
-/// Loads the newest intact snapshot, then opens the log, the ledger and the archive.
+/// Opens the log, loads the newest intact snapshot, and opens the ledger and the archive.
 fn recover<H: Host>(parts: &Parts<H>) -> Result<Recovered<H>, StartError> {
     let disk = &parts.disk;
     let fail = |error: std::io::Error| StartError(error.to_string());
     let snapshots = Snapshots::open(disk.clone()).map_err(fail)?;
-    let loaded = snapshots.load_newest().map_err(fail)?;
     let log = Log::<H>::open_with(disk.clone(), parts.log_limits).map_err(fail)?;
-    let (inventory, last, membership) = match loaded {
+    let remedy =
+        "this member cannot recover by itself; start it with an empty directory, a new id and --join";
+    let (inventory, last, membership) = match snapshots.load_for(&log, remedy).map_err(fail)? {
         Some((head, inventory)) => (inventory, head.last, head.membership),
         None => (Inventory::new(), None, crate::types::MembershipRecord::default()),
     };
-    let purged = log.last_purged();
-    if purged > last {
-        return Err(StartError(format!(
-            "the log starts after entry {}, and no intact snapshot reaches that far: this member cannot recover by itself; \
-             start it with an empty directory, a new id and --join",
-            purged.map_or(0, |id| id.index)
-        )));
-    }
-
     let (ledger, set_aside) =
         Ledger::open_at(&*parts.ledger).map_err(|error| StartError(error.to_string()))?;
     if let Some(aside) = set_aside {
@@ -260,16 +240,8 @@ fn config(options: &Options) -> Result<Arc<openraft::Config>, StartError> {
         // A follower's log may safely get shorter: a member that lost part of its log does not vote until it has caught up, and a
         // wiped member is rejected.
         allow_log_reversion: Some(true),
-        // A restarted leader must win an election in a new term. It replicates entries before its own fsync, so corruption or a
-        // power loss can leave it with a shorter log. If it resumed its term, it would write different entries at indices that
-        // followers already hold for that term, and the divergence would go undetected. It also would not know its term's commit
-        // index, so it could serve reads that miss writes it had acknowledged.
-        #[cfg(not(feature = "planted-bugs"))]
+        // By default a restarted leader campaigns at once, even with elections disabled. One that has lost part of its log must not.
         enable_leader_restore: Some(false),
-        #[cfg(feature = "planted-bugs")]
-        enable_leader_restore: Some(holdfast_model::planted::is(
-            holdfast_model::planted::Bug::LeaderRestored,
-        )),
         ..openraft::Config::default()
     };
     config

@@ -101,6 +101,7 @@ impl Restore {
             .into_iter()
             .chain(trimmed_archive_warning(&restored))
             .chain(restored.stocktakes.iter().filter_map(stocktake_warning))
+            .chain(restored.warnings.iter().cloned())
             .chain([revoked_keys_warning(&restored)])
             .collect();
         if self.json {
@@ -193,6 +194,7 @@ fn checked_json(checked: &Checked) -> Value {
         "records": checked.records,
         "archivedRecords": checked.archived_records,
         "violations": checked.violations,
+        "warnings": checked.warnings,
     })
 }
 
@@ -214,6 +216,7 @@ fn checked_text(checked: &Checked) -> String {
     if checked.archived_records > 0 {
         text.push_str(&format!("{} archived records\n", checked.archived_records));
     }
+    text.extend(checked.warnings.iter().map(|warning| format!("warning: {warning}\n")));
     match &checked.violations[..] {
         [] => {
             text.push_str(

@@ -9,13 +9,11 @@ use clap::Args;
 use holdfast_api::time;
 use holdfast_model::UtcMillis;
 use holdfast_process::print_stderr;
-use holdfast_replica::{Member, force_new_cluster};
+use holdfast_replica::storage::RECOVERIES_FILE;
+use holdfast_replica::{Member, ReplayOptions, force_new_cluster};
 use rustix::fs::{Mode, OFlags, open};
 
 use super::ownership::{Owner, with_handover};
-
-/// The file in the data directory that gets one line for each recovery.
-const LOG_FILE: &str = "recoveries.log";
 
 /// The arguments of `recover`.
 #[derive(Debug, Args)]
@@ -32,6 +30,12 @@ pub struct Recover {
     /// Client address of this node in the new cluster, host:port
     #[arg(long, env = "HOLDFAST_HTTP", default_value = "127.0.0.1:8082")]
     pub http: String,
+    /// Discard this log entry, which crashes every node, and all later ones
+    #[arg(long, value_name = "INDEX")]
+    pub discard_from: Option<u64>,
+    /// Print the index of each log entry before applying it, to find one that hangs or exhausts memory
+    #[arg(long)]
+    pub print_entries: bool,
     /// Perform the recovery; without this flag the command only explains the consequences
     #[arg(long)]
     pub accept_data_loss: bool,
@@ -45,6 +49,14 @@ impl Recover {
     }
 
     fn consequences(&self) -> String {
+        if let Some(first) = self.discard_from {
+            return format!(
+                "This makes node {} the only member of a new cluster, and discards log entry {first} and all later ones. If no \
+                 node has ever applied that entry, none of them was acknowledged. Otherwise acknowledged writes are lost. Nodes \
+                 of the old cluster must never be started again.",
+                self.id
+            );
+        }
         format!(
             "This makes node {} the only member of a new cluster, with the data in its log. Do this only if the old cluster \
              has permanently lost its quorum: acknowledged writes that were not replicated to this node are lost, and nodes of \
@@ -64,11 +76,19 @@ impl Recover {
         let owner = Owner::of_data(&self.dir);
         print_stderr(self.consequences());
         let member = Member { id: self.id, peer: self.peer.clone(), http: self.http.clone() };
-        let done = force_new_cluster(&self.dir, &member).map_err(|error| error.to_string());
+        let mut options = ReplayOptions::default();
+        options.discard_from = self.discard_from;
+        if self.print_entries {
+            options.before_entry = Some(|index| print_stderr(format_args!("applying entry {index}")));
+        }
+        let done = force_new_cluster(&self.dir, &member, options).map_err(|error| error.to_string());
         if let Ok(summary) = &done
             && let Err(error) = self.log(summary)
         {
-            print_stderr(format_args!("warning: cannot write {LOG_FILE} in {}: {error}", self.dir.display()));
+            print_stderr(format_args!(
+                "warning: cannot write {RECOVERIES_FILE} in {}: {error}",
+                self.dir.display()
+            ));
         }
         with_handover(done, owner.map_or(Ok(()), |owner| owner.adopt_contents(&self.dir)))
     }
@@ -77,7 +97,7 @@ impl Recover {
         let millis = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_millis();
         let now = time::rfc3339(UtcMillis(i64::try_from(millis).unwrap_or(i64::MAX)));
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::APPEND | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-        let mut file = File::from(open(self.dir.join(LOG_FILE), flags, Mode::from_raw_mode(0o644))?);
+        let mut file = File::from(open(self.dir.join(RECOVERIES_FILE), flags, Mode::from_raw_mode(0o644))?);
         writeln!(file, "{now} {summary}")?;
         file.sync_all()
     }

@@ -56,6 +56,11 @@ fn consensus(out: &mut Text, app: &App, status: &Status) {
     );
     let is_low = u8::from(app.storage().is_low());
     out.gauge("holdfast_storage_low", "Whether disk space is too low to accept new data.", is_low);
+    out.gauge(
+        "holdfast_snapshot_check_failed",
+        "Whether this node's last snapshot would not load, so that its log is not compacted.",
+        u8::from(app.replica().has_snapshot_check_failed()),
+    );
     out.gauge("holdfast_members", "Members of the cluster.", status.members.len());
     let voters = status.members.iter().filter(|member| member.voter).count();
     out.gauge("holdfast_voters", "Voting members of the cluster.", voters);

@@ -13,14 +13,13 @@ use holdfast_replica::storage::log::Limits;
 use holdfast_replica::{
     Member, NodeId, Options, Parts, Replica, Role, StartError, Status, SubmitError, Submitted, Timing,
 };
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 use parking_lot::Mutex;
 
 use crate::archive_index::IndexDisk;
 use crate::block_store::{BlockDisk, SimStore, StoreKind};
 use crate::coverage::Fault;
 use crate::disk::{DiskFaults, Machine, SimDisk};
+use crate::executor;
 use crate::host::SimHost;
 use crate::log_file::{LOG, LogOnDisk};
 use crate::memory_disk::Crash;
@@ -220,7 +219,7 @@ impl Cluster {
         world.trace(&[id, number], || format!("n{id} starts as p{number}"));
         let started = process.spawn(Replica::<SimHost>::start_on(options, parts));
         let (cluster, of) = (self.clone(), process);
-        drop(SimRuntime::spawn(async move {
+        drop(executor::spawn(async move {
             match started.await {
                 Ok(Some(started)) => cluster.started(place, &of, started).await,
                 Ok(None) => {}
@@ -430,7 +429,7 @@ impl Cluster {
             return Err(SubmitError::Stopped("the member is down".to_owned()));
         };
         let submitted = process.spawn(async move { replica.submit(&mut requests, time_limit).await });
-        match SimRuntime::timeout(time_limit + Duration::from_secs(1), submitted).await {
+        match executor::timeout(time_limit + Duration::from_secs(1), submitted).await {
             Ok(Ok(Some(submitted))) => submitted,
             _ => Err(SubmitError::OutcomeUnknown),
         }
@@ -449,7 +448,7 @@ impl Cluster {
     {
         let (process, replica) = self.replica(place)?;
         let task = process.spawn(work(replica));
-        SimRuntime::timeout(time_limit, task).await.ok()?.ok()?
+        executor::timeout(time_limit, task).await.ok()?.ok()?
     }
 
     /// Polls every member's role and the cluster's membership until the simulation ends, and counts the changes.

@@ -10,13 +10,12 @@ use bytes::Bytes;
 use holdfast_api::{Cursor, Epoch, ErrorCode, Problem};
 use holdfast_model::Seq;
 use holdfast_node::feed::{Feed, Filter, Format, Reader, SubscribeOptions};
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 use tokio::sync::mpsc;
 
 use crate::client::ClientContext;
 use crate::cluster::FEED;
 use crate::coverage::Fault;
+use crate::executor;
 use crate::feed_text;
 use crate::host::SimHost;
 use crate::world::World;
@@ -95,7 +94,7 @@ impl Consumer {
                 self.processed = self.checkpoint;
                 return;
             }
-            match SimRuntime::timeout(RECEIVE_TIMEOUT, chunks.recv()).await {
+            match executor::timeout(RECEIVE_TIMEOUT, chunks.recv()).await {
                 Ok(Some(Ok(chunk))) => {
                     if let Some(problem) = self.take(place, format, &chunk) {
                         return self.refused(place, &problem).await;
@@ -185,7 +184,7 @@ impl Consumer {
     async fn must_be_refused(&self, place: usize, cursor: Cursor, code: ErrorCode) {
         let Some((_, mut chunks)) = self.begin(place, cursor.clone()) else { return };
         let world = &self.context.world;
-        match SimRuntime::timeout(RECEIVE_TIMEOUT, chunks.recv()).await {
+        match executor::timeout(RECEIVE_TIMEOUT, chunks.recv()).await {
             Ok(Some(Err(problem))) if problem.code == code => {
                 world.cover(|coverage| coverage.feed(code.as_str()));
             }

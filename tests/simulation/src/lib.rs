@@ -1,7 +1,7 @@
 //! Deterministic simulation of a whole Holdfast cluster, in one thread and virtual time, with seeded network and disk faults.
 //!
 //! The members run the production consensus, log, snapshots, ledger, archive and model. The layers below them are simulated: tasks and
-//! clocks (`process`, `runtime`), storage (`disk`, `block_store`, `archive_index`) and messages (`network`). `nemesis` injects faults,
+//! clocks (`executor`, `process`, `runtime`), storage (`disk`, `block_store`, `archive_index`) and messages (`network`). `nemesis` injects faults,
 //! `client`, `returning_client` and `consumer` generate load, and `oracle` checks the results. A seed determines every step of a run.
 
 mod archive_index;
@@ -11,6 +11,7 @@ mod cluster;
 mod consumer;
 mod coverage;
 mod disk;
+mod executor;
 mod feed_text;
 mod host;
 mod log_file;
@@ -26,12 +27,14 @@ mod returning_client;
 mod run;
 mod runtime;
 mod storefront;
+mod watch;
 mod workload;
 mod world;
 
 pub use coverage::{Coverage, Fault};
 pub use many::{Plan, Summary, run_many};
 pub use run::{Outcome, run};
+pub use runtime::Simulated;
 pub use world::Finding;
 
 /// With the system allocator, a simulation spends a sixth of its time allocating. This applies to every binary that links the crate.

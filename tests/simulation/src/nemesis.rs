@@ -9,13 +9,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use holdfast_replica::{NodeId, Replica};
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 
 use crate::block_store::{BlockDisk, StoreFaults, StoreKind};
 use crate::cluster::{Cluster, HOUR_MS, ProcessStatus};
 use crate::coverage::Fault;
 use crate::disk::DiskFaults;
+use crate::executor;
 use crate::host::SimHost;
 use crate::memory_disk::Crash;
 use crate::network::{LinkQuality, Net};
@@ -221,7 +220,7 @@ impl Nemesis {
 
     /// Runs `what` after a delay.
     fn later(&self, after: Duration, what: impl FnOnce() + Send + 'static) {
-        drop(SimRuntime::spawn(async move {
+        drop(executor::spawn(async move {
             World::sleep(after).await;
             what();
         }));
@@ -390,7 +389,7 @@ impl Nemesis {
         let me = self.cluster.id(leader);
         let others: Vec<NodeId> = self.cluster.ids().into_iter().filter(|id| *id != me).collect();
         let (to, cluster, world) = (self.world.pick(&others), self.cluster.clone(), self.world.clone());
-        drop(SimRuntime::spawn(async move {
+        drop(executor::spawn(async move {
             let transfer = move |replica: Replica<SimHost>| async move {
                 replica.transfer_leadership(to, ADMIN_TIMEOUT).await
             };

@@ -12,11 +12,11 @@ use holdfast_replica::host::network::{Channel, Network};
 use holdfast_replica::transport::message::{Envelope, PeerRequest, PeerResponse};
 use holdfast_replica::{NodeId, Replica};
 use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 use parking_lot::Mutex;
 use tokio::sync::oneshot;
 
 use crate::coverage::Fault;
+use crate::executor;
 use crate::host::SimHost;
 use crate::oracle::Oracle;
 use crate::process::{Process, sim_nanos};
@@ -305,7 +305,7 @@ impl SimNetwork {
                     drop(net.deliver(me, listener, request));
                 }
             };
-            drop(SimRuntime::spawn(again));
+            drop(executor::spawn(again));
         }
         let response = response.await.map_err(|_| io::Error::from(io::ErrorKind::ConnectionReset))?;
         if net.carry(to, self.me, Message::Response).await {

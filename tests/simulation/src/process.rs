@@ -11,9 +11,9 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::{SimInstant, SimRuntime};
 use parking_lot::Mutex;
+
+use crate::executor;
 
 /// The initial reading of every process clock, in nanoseconds. It is one day, so that subtracting a duration cannot underflow.
 const EPOCH_NANOS: u64 = 86_400 * 1_000_000_000;
@@ -86,13 +86,13 @@ impl Process {
     pub fn spawn<T: Send + 'static>(
         self: &Arc<Self>,
         future: impl Future<Output = T> + Send + 'static,
-    ) -> openraft_rt_sim::SimJoinHandle<Option<T>> {
+    ) -> executor::JoinHandle<Option<T>> {
         let mut inner = self.inner.lock();
         let key = inner.next_task;
         inner.next_task += 1;
         drop(inner);
         let task = Task { process: self.clone(), key, future: Some(Box::pin(future)), is_known: false };
-        SimRuntime::spawn(task)
+        executor::spawn(task)
     }
 
     /// The panic message, if one of its tasks has panicked.
@@ -101,7 +101,7 @@ impl Process {
     }
 
     /// Runs `work` with this as the current process, and records a panic before propagating it.
-    fn within<R>(self: &Arc<Self>, work: impl FnOnce() -> R) -> R {
+    pub fn within<R>(self: &Arc<Self>, work: impl FnOnce() -> R) -> R {
         let before = CURRENT.replace(Some(self.clone()));
         let done = catch_unwind(AssertUnwindSafe(work));
         CURRENT.set(before);
@@ -132,7 +132,7 @@ pub fn panic_message(panic: &(dyn Any + Send)) -> String {
 
 /// The virtual time since the start of the simulation, in nanoseconds.
 pub fn sim_nanos() -> u64 {
-    SimInstant::try_now().map_or(0, |now| u64::try_from(now.elapsed_since_start().as_nanos()).unwrap_or(0))
+    executor::now_nanos()
 }
 
 /// The reading of the current process's monotonic clock, in nanoseconds.

@@ -7,13 +7,12 @@ use std::time::{Duration, Instant};
 use holdfast_model::{Digest, Record, Seq};
 use holdfast_replica::NodeId;
 use holdfast_replica::storage::log::Limits;
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::SimRuntime;
 
 use crate::client::{self, ClientContext};
 use crate::cluster::{Cluster, Sizes, TIMING};
 use crate::consumer;
 use crate::coverage::{CLUSTERS, Coverage};
+use crate::executor;
 use crate::nemesis::{Nemesis, operate};
 use crate::network::Net;
 use crate::oracle::Oracle;
@@ -65,9 +64,7 @@ impl Outcome {
 pub fn run(seed: u64, is_shown: bool) -> Outcome {
     let began = Instant::now();
     let world = World::new(seed, is_shown);
-    let mut runtime = SimRuntime::with_seed(seed);
-    let virtual_time = runtime.block_on(simulate(seed, world.clone()));
-    drop(runtime);
+    let virtual_time = executor::block_on(seed, simulate(seed, world.clone()));
     Outcome {
         seed,
         finding: world.finding(),
@@ -115,8 +112,8 @@ async fn simulate(seed: u64, world: World) -> Duration {
     for place in 0..cluster.len() {
         cluster.start(place);
     }
-    drop(SimRuntime::spawn(cluster.clone().watch()));
-    drop(SimRuntime::spawn(operate(cluster.clone())));
+    drop(executor::spawn(cluster.clone().watch()));
+    drop(executor::spawn(operate(cluster.clone())));
     let context = ClientContext {
         world: world.clone(),
         cluster: cluster.clone(),
@@ -127,13 +124,13 @@ async fn simulate(seed: u64, world: World) -> Duration {
     };
     if await_write(&context, "founded").await {
         retention::configure(&context).await;
-        drop(SimRuntime::spawn(returning_client::run(context.clone(), !has_shelves)));
+        drop(executor::spawn(returning_client::run(context.clone(), !has_shelves)));
         let (callers, think_micros) = world.draw(|rng| (rng.u64(2..6), rng.u64(60_000..600_000)));
         for number in 0..callers {
-            drop(SimRuntime::spawn(client::run(context.clone(), number, think_micros)));
+            drop(executor::spawn(client::run(context.clone(), number, think_micros)));
         }
         for store in [None, Some("S1"), Some("S3")] {
-            drop(SimRuntime::spawn(consumer::run(context.clone(), store)));
+            drop(executor::spawn(consumer::run(context.clone(), store)));
         }
         let mut nemesis = Nemesis::new(world.clone(), cluster, net, oracle);
         let fault_phase_nanos = world.draw(|rng| rng.u64(8..30)) * 1_000_000_000;

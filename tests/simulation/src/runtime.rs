@@ -1,4 +1,4 @@
-//! The async runtime of simulated members. It wraps openraft's simulated runtime, so that each task belongs to a process and uses that
+//! The async runtime of simulated members. It wraps `executor`, so that each task belongs to a process and uses that
 //! process's clock.
 
 use std::future::Future;
@@ -9,13 +9,17 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::{Elapsed, SimJoinError, SimJoinHandle, SimRuntime, SimSleep, SimTimeout};
+use openraft_rt_tokio::{TokioMpsc, TokioMutex, TokioOneshot};
+use rand::SeedableRng;
+use rand::rngs::SmallRng;
 
+use crate::executor::{self, JoinError, JoinHandle, Sleep, TimedOut, Timeout};
 use crate::process::{Process, global_nanos, local_nanos};
+use crate::watch::OrderedWatch;
 
 /// The `AsyncRuntime` implementation for simulated processes.
 #[derive(Debug)]
-pub struct Simulated(SimRuntime);
+pub struct Simulated;
 
 /// A reading of a process's monotonic clock, in nanoseconds.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -65,17 +69,25 @@ impl openraft_rt::Instant for Instant {
     fn now() -> Self {
         Self(local_nanos())
     }
+
+    fn checked_add(&self, duration: Duration) -> Option<Self> {
+        self.0.checked_add(duration.as_nanos().try_into().ok()?).map(Self)
+    }
+
+    fn checked_sub(&self, duration: Duration) -> Option<Self> {
+        self.0.checked_sub(duration.as_nanos().try_into().ok()?).map(Self)
+    }
 }
 
 /// A join handle that reports cancellation if the task's process was killed.
-pub struct Joined<T>(SimJoinHandle<Option<T>>);
+pub struct Joined<T>(JoinHandle<Option<T>>);
 
 impl<T> Future for Joined<T> {
-    type Output = Result<T, SimJoinError>;
+    type Output = Result<T, JoinError>;
 
     fn poll(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Self::Output> {
         let joined = Pin::new(&mut self.get_mut().0).poll(cx);
-        joined.map(|joined| joined.and_then(|done| done.ok_or(SimJoinError::Cancelled)))
+        joined.map(|joined| joined.and_then(|done| done.ok_or(JoinError::Cancelled)))
     }
 }
 
@@ -85,17 +97,17 @@ fn until(deadline: Instant) -> Duration {
 }
 
 impl AsyncRuntime for Simulated {
-    type JoinError = SimJoinError;
+    type JoinError = JoinError;
     type JoinHandle<T: Send + 'static> = Joined<T>;
-    type Sleep = SimSleep;
+    type Sleep = Sleep;
     type Instant = Instant;
-    type TimeoutError = Elapsed;
-    type Timeout<R, T: Future<Output = R> + Send> = SimTimeout<T>;
-    type ThreadLocalRng = <SimRuntime as AsyncRuntime>::ThreadLocalRng;
-    type Mpsc = <SimRuntime as AsyncRuntime>::Mpsc;
-    type Watch = <SimRuntime as AsyncRuntime>::Watch;
-    type Oneshot = <SimRuntime as AsyncRuntime>::Oneshot;
-    type Mutex<T: Send + 'static> = <SimRuntime as AsyncRuntime>::Mutex<T>;
+    type TimeoutError = TimedOut;
+    type Timeout<R, T: Future<Output = R> + Send> = Timeout<T>;
+    type ThreadLocalRng = SmallRng;
+    type Mpsc = TokioMpsc;
+    type Watch = OrderedWatch;
+    type Oneshot = TokioOneshot;
+    type Mutex<T: Send + 'static> = TokioMutex<T>;
 
     fn spawn<T>(future: T) -> Joined<T::Output>
     where
@@ -106,36 +118,36 @@ impl AsyncRuntime for Simulated {
         Joined(process.spawn(future))
     }
 
-    fn sleep(duration: Duration) -> SimSleep {
-        SimRuntime::sleep(Duration::from_nanos(global_nanos(nanos(duration))))
+    fn sleep(duration: Duration) -> Sleep {
+        executor::sleep(Duration::from_nanos(global_nanos(nanos(duration))))
     }
 
-    fn sleep_until(deadline: Instant) -> SimSleep {
-        SimRuntime::sleep(until(deadline))
+    fn sleep_until(deadline: Instant) -> Sleep {
+        executor::sleep(until(deadline))
     }
 
-    fn timeout<R, F: Future<Output = R> + Send>(duration: Duration, future: F) -> SimTimeout<F> {
-        SimRuntime::timeout(Duration::from_nanos(global_nanos(nanos(duration))), future)
+    fn timeout<R, F: Future<Output = R> + Send>(duration: Duration, future: F) -> Timeout<F> {
+        executor::timeout(Duration::from_nanos(global_nanos(nanos(duration))), future)
     }
 
-    fn timeout_at<R, F: Future<Output = R> + Send>(deadline: Instant, future: F) -> SimTimeout<F> {
-        SimRuntime::timeout(until(deadline), future)
+    fn timeout_at<R, F: Future<Output = R> + Send>(deadline: Instant, future: F) -> Timeout<F> {
+        executor::timeout(until(deadline), future)
     }
 
-    fn is_panic(error: &SimJoinError) -> bool {
-        SimRuntime::is_panic(error)
+    fn is_panic(error: &JoinError) -> bool {
+        *error == JoinError::Panicked
     }
 
     fn thread_rng() -> Self::ThreadLocalRng {
-        SimRuntime::thread_rng()
+        SmallRng::seed_from_u64(executor::random())
     }
 
-    fn new(threads: usize) -> Self {
-        Self(SimRuntime::new(threads))
+    fn new(_threads: usize) -> Self {
+        Self
     }
 
     fn block_on<F: Future<Output = T>, T>(&mut self, future: F) -> T {
-        self.0.block_on(future)
+        Process::new(0, 0).within(|| executor::block_on(0, future))
     }
 
     async fn spawn_blocking<F, T>(work: F) -> io::Result<T>

@@ -6,11 +6,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use fastrand::Rng;
-use openraft_rt::AsyncRuntime;
-use openraft_rt_sim::{SimRuntime, SimSleep};
 use parking_lot::Mutex;
 
 use crate::coverage::{Coverage, Fault};
+use crate::executor;
 use crate::process::sim_nanos;
 
 /// A check that failed.
@@ -72,8 +71,8 @@ impl World {
     }
 
     /// Sleeps in virtual time, without any process's clock drift.
-    pub fn sleep(duration: Duration) -> SimSleep {
-        SimRuntime::sleep(duration)
+    pub fn sleep(duration: Duration) -> executor::Sleep {
+        executor::sleep(duration)
     }
 
     /// Adds an event to the trace. `numbers` identify it and go into the hash. `what` describes it, and is evaluated only if the trace

@@ -20,7 +20,10 @@ an operator must decide whether to recover: acknowledged writes that never reach
   3. On its machine:  holdfast recover --id ID --dir DIR --peer HOST:PORT --http HOST:PORT
      This prints what would happen. Add --accept-data-loss to proceed: the survivor becomes the only member of a
      new cluster, with a new ID and a new epoch.
-  4. Start the survivor, and add new nodes with empty data directories: holdfast cluster add.";
+  4. Start the survivor, and add new nodes with empty data directories: holdfast cluster add.
+
+If one log entry crashes every node, stop them all, choose one that has logged the entry's index, and add
+--discard-from INDEX in step 3.";
 
 /// Arguments of `holdfast recover`.
 #[derive(Debug, Args)]
@@ -37,6 +40,12 @@ pub struct Recover {
     /// The node's address for clients in the new cluster, as host:port
     #[arg(long, requires = "id")]
     http: Option<String>,
+    /// Discard this log entry, which crashes every node, and all later ones
+    #[arg(long, requires = "id", value_name = "INDEX")]
+    discard_from: Option<u64>,
+    /// Print the index of each log entry before applying it, to find one that hangs or exhausts memory
+    #[arg(long, requires = "id")]
+    print_entries: bool,
     /// Perform the recovery, losing any writes that this node never received. Without it, only prints what would happen
     #[arg(long, requires = "id")]
     accept_data_loss: bool,
@@ -53,8 +62,14 @@ impl Recover {
         };
         let mut args: Vec<OsString> =
             vec!["recover".into(), "--id".into(), id.to_string().into(), "--dir".into(), dir.into()];
-        for (flag, value) in [("--peer", &self.peer), ("--http", &self.http)] {
+        let discard_from = self.discard_from.map(|index| index.to_string());
+        for (flag, value) in
+            [("--peer", &self.peer), ("--http", &self.http), ("--discard-from", &discard_from)]
+        {
             args.extend(value.iter().flat_map(|value| [flag.into(), value.into()]));
+        }
+        if self.print_entries {
+            args.push("--print-entries".into());
         }
         if self.accept_data_loss {
             args.push("--accept-data-loss".into());

@@ -271,7 +271,10 @@ impl Writer<'_> {
             self.place.remove(&name).await?;
             return Err(Failure::Check(format!("{name} failed verification and was removed")).into());
         }
-        confirm(self.client, &node, self.out).await;
+        // An inconsistent backup is kept for its earlier points, but must not silence the alerts.
+        if verdict == Verdict::Good {
+            confirm(self.client, &node, self.out).await;
+        }
         let (seq, seconds) = (head.number("seq").unwrap_or_default(), begun.elapsed().as_secs_f64());
         let text = format!("created {name}, up to record {seq}: {size} bytes in {seconds:.1} s");
         report_event(

@@ -29,6 +29,7 @@ pub async fn check(
     let files = place.files(names).await?;
     let (code, said) = run_node_captured(verify_args(&files.paths, options)).await?;
     if code == 0 {
+        said.lines().filter(|line| line.starts_with("warning: ")).for_each(|line| out.note(line));
         return Ok(Verdict::Good);
     }
     let names: Vec<String> = names.iter().map(ToString::to_string).collect();

@@ -35,15 +35,28 @@ pub async fn status(client: &Client, out: &Output) -> CliResult {
     if !out.is_json() {
         check_access(client, &nodes)?;
     }
-    let low = join_all(nodes.iter().map(|node| is_low_on_disk(client, node))).await;
-    let values = nodes.iter().zip(&low).map(|((endpoint, status), is_low)| match status {
-        Ok(status) => json!({"endpoint": endpoint, "status": status, "storageLow": is_low}),
+    let conditions =
+        join_all(nodes.iter().map(async |node| conditions(client, node).await.unwrap_or_default())).await;
+    let values = nodes.iter().zip(&conditions).map(|((endpoint, status), conditions)| match status {
+        Ok(status) => json!({
+            "endpoint": endpoint,
+            "status": status,
+            "storageLow": conditions.storage_low,
+            "snapshotCheckFailed": conditions.snapshot_check_failed,
+        }),
         Err(error) => json!({"endpoint": endpoint, "error": error.to_string()}),
     });
     let value = json!({"leader": leader(&nodes), "nodes": values.collect::<Vec<Value>>()});
     out.print(&value, |_| status_table(&nodes))?;
-    for ((endpoint, status), is_low) in nodes.iter().zip(low) {
-        if let (Ok(Status { node_id, .. }), Some(true)) = (status, is_low) {
+    for ((endpoint, status), conditions) in nodes.iter().zip(conditions) {
+        let Ok(Status { node_id, .. }) = status else { continue };
+        if conditions.snapshot_check_failed == Some(true) {
+            out.line(&format!(
+                "Node {node_id} ({endpoint}) wrote a snapshot that failed its check. Its log grows until one passes: run \
+                 `holdfast cluster snapshot {endpoint}` to try again and see the cause."
+            ))?;
+        }
+        if conditions.storage_low == Some(true) {
             out.line(&format!(
                 "Node {node_id} ({endpoint}) is low on disk space. As the leader, it refuses new rows, holds and orders."
             ))?;
@@ -53,12 +66,23 @@ pub async fn status(client: &Client, out: &Output) -> CliResult {
     check(nodes)
 }
 
-/// Reads from a node's metrics whether it is low on disk space. Returns `None` if they cannot be read from here.
-async fn is_low_on_disk(client: &Client, (endpoint, status): &NodeResponse<Status>) -> Option<bool> {
+/// The conditions that a node reports in its metrics. Each is `None` if it is unknown.
+#[derive(Default)]
+struct Conditions {
+    storage_low: Option<bool>,
+    snapshot_check_failed: Option<bool>,
+}
+
+/// Returns `None` if the node's metrics cannot be read from here.
+async fn conditions(client: &Client, (endpoint, status): &NodeResponse<Status>) -> Option<Conditions> {
     status.as_ref().ok()?;
     let metrics = client.of([endpoint]).ok()?.relay(&Relay::get("/metrics", METRICS_TIMEOUT)).await.ok()?;
-    let mut lines = str::from_utf8(&metrics.body).ok()?.lines();
-    lines.find_map(|line| line.strip_prefix("holdfast_storage_low ")).map(|value| value != "0")
+    let text = str::from_utf8(&metrics.body).ok()?;
+    let flag = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(|value| value != "0");
+    Some(Conditions {
+        storage_low: flag("holdfast_storage_low "),
+        snapshot_check_failed: flag("holdfast_snapshot_check_failed "),
+    })
 }
 
 /// Returns the leader reported by the node with the highest term, because a partitioned node may still report an old leader.

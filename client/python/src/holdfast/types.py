@@ -394,7 +394,7 @@ request may have taken effect.
 - `subscriptions_full`: The cluster has reached its limit of subscriptions.
 - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it.
 - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named.
-- `backup_failed`: The node cannot produce a backup at the moment.
+- `backup_failed`: The node cannot produce a backup or a snapshot at the moment.
 - `storage_low`: Free disk space is below the required minimum.
 - `api_keys_full`: The cluster has reached its limit of API keys.
 - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied.

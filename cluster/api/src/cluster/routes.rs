@@ -179,7 +179,7 @@ pub(crate) mod openapi {
                 ClusterRoute::TakeSnapshot => document
                     .operation(route, "takeSnapshot", "Take a snapshot on this node")
                     .answers::<SnapshotTaken>(200, "The snapshot.")
-                    .refuses(&[Code::NoLeader, Code::OutcomeUnknown, Code::Stopped]),
+                    .refuses(&[Code::BackupFailed, Code::NoLeader, Code::OutcomeUnknown, Code::Stopped]),
                 ClusterRoute::Backup => document
                     .operation(route, "backup", "Download a backup of this node")
                     .query::<String>(

@@ -193,7 +193,7 @@ codes! {
     DeadLettersFull = "dead_letters_full", 503, "The dead-letter queue is full";
     /// The node cannot produce an incremental backup on top of the base backup that the request named.
     BackupBase = "backup_base", 409, "The base backup cannot be continued";
-    /// The node cannot produce a backup at the moment.
+    /// The node cannot produce a backup or a snapshot at the moment.
     BackupFailed = "backup_failed", 503, "The backup is temporarily unavailable";
     /// Free disk space is below the required minimum.
     StorageLow = "storage_low", 503, "Disk space is low";

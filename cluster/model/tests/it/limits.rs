@@ -347,3 +347,26 @@ fn a_plain_row_takes_at_most_150_bytes_also_when_the_last_row_has_a_low_stock_le
     println!("{plain} bytes per row, {with_level} when the last row has a low-stock level");
     assert!(plain <= 150 && with_level <= 150, "{plain} and {with_level} bytes per row");
 }
+
+#[test]
+fn checking_a_snapshot_takes_less_than_a_third_of_the_memory_of_loading_it() {
+    let (mut live, rows) = (Inventory::new(), 0..50_000);
+    apply(&mut live, 1, rows.clone().map(|row| create(row % 100, row / 100, 1)));
+    apply(&mut live, 2, rows.map(|row| reserve(row + 1, vec![line(row % 100, row / 100, 1)], None)));
+    let frozen = live.freeze();
+    let check = allocation_counter::measure(|| frozen.check_snapshot(frozen.chunks()).unwrap()).bytes_max;
+    let load = allocation_counter::measure(|| drop(Inventory::restore(frozen.chunks()).unwrap())).bytes_max;
+    assert!(3 * check < load, "the check took {check} bytes, and the load {load}");
+}
+
+#[test]
+fn a_snapshot_with_a_missing_or_repeated_chunk_fails_its_check() {
+    let frozen = large().freeze();
+    let whole: Vec<Vec<u8>> = frozen.chunks().collect();
+    for place in 0..whole.len() {
+        for (upto, from) in [(place, place + 1), (place + 1, place)] {
+            let chunks = whole[..upto].iter().chain(&whole[from..]).cloned();
+            assert!(frozen.check_snapshot(chunks).is_err(), "chunks ..{upto} and {from}..");
+        }
+    }
+}

@@ -268,7 +268,10 @@ proptest! {
         prop_assert!(Inventory::restore(missing.map(|(_, bytes)| bytes.clone())).is_err());
         let byte = byte.index(chunks[chunk].len());
         chunks[chunk][byte] ^= flip;
-        if let Ok(restored) = Inventory::restore(chunks.into_iter()) {
+        let checked = live.freeze().check_snapshot(chunks.iter().cloned());
+        let restored = Inventory::restore(chunks.into_iter());
+        prop_assert_eq!(checked.is_ok(), restored.is_ok());
+        if let Ok(restored) = restored {
             prop_assert_eq!(restored.digest(), live.digest());
         }
     }

@@ -15,7 +15,8 @@ pub(super) fn apply_prefix(inventory: &Inventory, entry: &Entry, seq: Seq) -> Op
     let (commands, lookup) = entry.requests.split_at(entry.requests.len() - usize::from(has_lookup));
     let (before, lengths) = (inventory.freeze(), prefix_lengths(commands));
     let with = |length: usize| {
-        let mut inventory = Inventory::restore(before.chunks()).expect("a state that was just frozen");
+        let mut inventory =
+            Inventory::restore(before.chunks()).expect("the caller has checked that it loads");
         let requests = [&commands[..length], lookup].concat();
         inventory.apply_unasked(&Entry { stamp: entry.stamp, utc_offset_ms: entry.utc_offset_ms, requests });
         Some(inventory).filter(|inventory| inventory.last_seq() <= seq)

@@ -10,7 +10,7 @@ use holdfast_model::{ArchiveBounds, ClusterTime, Frozen, Seq, UtcMillis};
 
 use super::chain::Chain;
 use super::staging::Staging;
-use super::state::{Target, at_utc};
+use super::state::{Target, at_utc, check_restorable};
 use crate::host::file_disk::FileDisk;
 use crate::storage::LEDGER_DIR;
 use crate::storage::archive::{Archive, block};
@@ -18,7 +18,7 @@ use crate::storage::block_log::BlockLog;
 use crate::storage::identity::Identity;
 use crate::storage::ledger::Ledger;
 use crate::storage::snapshot::{SnapshotHead, Snapshots};
-use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer};
+use crate::types::{ClusterId, LogIdRecord, Member, MembershipRecord, Peer, stranded_units_warning};
 
 /// Blocks are written in batches of about this many bytes, each followed by an fsync.
 const FILL_BYTES: usize = 8 << 20;
@@ -40,14 +40,16 @@ pub struct Restored {
     pub stocktakes: Vec<holdfast_model::StocktakeView>,
     /// The number of archived records that the restored state retains, but that were trimmed before the full backup was taken.
     pub trimmed_archived_records: u64,
+    /// Known faults of the restored state, each with its remedy.
+    pub warnings: Vec<String>,
 }
 
 /// Creates a data directory `into/node-ID` for each of `members`, all with the state at `target`. `random` generates the
 /// cluster ID and the incarnation ID of each directory.
 ///
 /// # Errors
-/// Fails with a one-line message if the chain does not cover the target, or if a directory already exists or cannot be written.
-/// A failed restore leaves no data directory behind.
+/// Fails with a one-line message if the chain does not cover the target, if its state would not load, or if a directory already
+/// exists or cannot be written. A failed restore leaves no data directory behind.
 pub fn restore(
     chain: &Chain,
     target: Target,
@@ -74,6 +76,7 @@ pub fn restore(
         peers: peers.clone(),
     };
     let frozen = state.inventory.freeze();
+    check_restorable(&frozen).map_err(io::Error::other)?;
     let head = SnapshotHead { last: Some(last), membership, seq: frozen.last_seq(), digest: frozen.digest() };
     let (mut staging, mut trimmed_archived_records) = (Staging::lock(into)?, 0);
     for peer in peers.values() {
@@ -96,6 +99,7 @@ pub fn restore(
         api_keys,
         stocktakes: state.inventory.stocktakes(None).cloned().collect(),
         trimmed_archived_records,
+        warnings: stranded_units_warning(&frozen).into_iter().map(str::to_owned).collect(),
     })
 }
 

@@ -5,7 +5,8 @@ use std::io;
 use std::iter;
 
 use holdfast_model::{
-    Command, Entry, Frozen, Inventory, Replay, Request, Seq, StocktakeAction, UtcMillis, codec,
+    Command, Entry, Frozen, Inventory, Replay, Request, STRANDED_UNITS, Seq, StocktakeAction, UtcMillis,
+    codec,
 };
 
 use super::archive_check::ArchiveChecksum;
@@ -15,6 +16,8 @@ use super::invalid_backup;
 use super::partial_entry::apply_prefix;
 use super::record::{self, Item};
 use crate::storage::ledger::Ledger;
+use crate::storage::snapshot::check_loadable;
+use crate::types::{catch_panic, stranded_units_warning};
 
 /// The point in time to restore to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -48,6 +51,20 @@ pub struct Checked {
     pub archived_records: u64,
     /// A description of each inconsistency that verification found. Empty if the chain is consistent.
     pub violations: Vec<String>,
+    /// Known faults of the state that do not prevent a restore, each with its remedy.
+    pub warnings: Vec<String>,
+}
+
+/// An entry of a backup that made `apply` panic.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "log entry {index} crashes the state machine ({panic}): restore the state before it with `--seq {seq}`"
+)]
+struct CrashingEntry {
+    index: u64,
+    /// The last ledger record before the entry.
+    seq: Seq,
+    panic: String,
 }
 
 /// An inventory rebuilt from a snapshot and the log.
@@ -77,6 +94,14 @@ fn posts_stocktake(request: &Request) -> bool {
     matches!(request.command.plain(), Command::Stocktake { action: StocktakeAction::Post(_), .. })
 }
 
+/// Fails if a member could not start from a snapshot of `state`.
+pub(super) fn check_restorable(state: &Frozen) -> Result<(), String> {
+    check_loadable(state).map_err(|cause| {
+        let seq = state.last_seq();
+        format!("no node could load the state at record {seq} ({cause}): restore an earlier point with --seq or --time")
+    })
+}
+
 fn invalid_target(text: String) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidInput, text)
 }
@@ -98,11 +123,17 @@ impl Chain {
             ),
             Target::Time(at) => (&move |inventory, entry| time_of(inventory, entry) > at, &|_| false),
         };
-        let stopped = self.replay_log(start, &mut state, u64::MAX, is_late, is_over)?;
-        match (target, stopped) {
+        let stopped = self.replay_log(start, &mut state, u64::MAX, is_late, is_over);
+        let crash = stopped.as_ref().err().and_then(|error| error.get_ref()?.downcast_ref::<CrashingEntry>());
+        if let Some(crash) = crash.filter(|crash| target == Target::Seq(crash.seq)) {
+            drop(state);
+            return self.state_before(start, crash.index);
+        }
+        match (target, stopped?) {
             (Target::Seq(seq), Some(StopPoint { index, entry })) if state.inventory.last_seq() > seq => {
-                let mut state = self.load(start)?;
-                self.replay_log(start, &mut state, index, &|_, _| false, &|_| false)?;
+                drop(state);
+                let mut state = self.state_before(start, index)?;
+                check_restorable(&state.inventory.freeze()).map_err(invalid_target)?;
                 if let Some(inventory) = apply_prefix(&state.inventory, &entry, seq) {
                     (state.inventory, state.index) = (inventory, index);
                 }
@@ -115,6 +146,13 @@ impl Chain {
             (_, Some(_)) => Ok(state),
             (_, None) => self.check_reached(start, target, &state).map(|()| state),
         }
+    }
+
+    /// Rebuilds the state just before the entry `index`, from the snapshot in the chain's file number `start`.
+    fn state_before(&self, start: usize, index: u64) -> io::Result<RebuiltState> {
+        let mut state = self.load(start)?;
+        self.replay_log(start, &mut state, index, &|_, _| false, &|_| false)?;
+        Ok(state)
     }
 
     /// Loads the last snapshot at or before the restore target. Returns the position of its file in the chain, and the loaded state.
@@ -223,7 +261,9 @@ impl Chain {
                 if is_late(&state.inventory, &entry) {
                     return Ok(Some(StopPoint { index, entry }));
                 }
-                state.apply(&entry);
+                let seq = state.inventory.last_seq();
+                catch_panic(|| state.apply(&entry))
+                    .map_err(|panic| io::Error::other(CrashingEntry { index, seq, panic }))?;
                 if is_over(&state.inventory) {
                     return Ok(Some(StopPoint { index, entry }));
                 }
@@ -252,6 +292,7 @@ impl Chain {
         let state = last.ok_or_else(|| invalid_target("no backup is given".to_owned()))?;
         let (frozen, at) = (state.inventory.freeze(), at_utc(&state.inventory));
         let audit = self.audit(&frozen, &mut violations)?;
+        violations.extend(check_restorable(&frozen).err());
         let archive = frozen.archive_bounds();
         Ok(Checked {
             end: self.end(),
@@ -263,6 +304,7 @@ impl Chain {
             records: audit.movements,
             archived_records: archive.last.next().0.saturating_sub(archive.start.0),
             violations,
+            warnings: stranded_units_warning(&frozen).into_iter().map(str::to_owned).collect(),
         })
     }
 
@@ -304,7 +346,8 @@ impl Chain {
                 audit
             }
         };
-        let told = audit.violations.iter().map(|one| format!("invariant {}: {}", one.invariant, one.detail));
+        let failures = audit.violations.iter().filter(|one| one.invariant != STRANDED_UNITS);
+        let told = failures.map(|one| format!("invariant {}: {}", one.invariant, one.detail));
         violations.extend(told);
         Ok(audit)
     }

@@ -26,9 +26,8 @@ impl Host for ProductionHost {
 /// Runs `start` on a single-threaded runtime, so that no two of the tasks that it spawns ever run in parallel. That is the caller's
 /// runtime if it is single-threaded, and otherwise a new one that lives as long as the caller's.
 ///
-/// The pinned openraft needs this. Its replication task checks that the member still leads and then reads the commit index, with no
-/// await in between. If the Raft core ran in that gap, a request could carry a later term's commit index under the old term, and a
-/// follower would commit an entry that was overwritten.
+/// The proposer and `commit_notice` batch their work by yielding to the other Raft tasks, which has that effect only on a shared
+/// thread. It is also the only kind of interleaving that the simulation tests.
 ///
 /// # Errors
 /// Fails if the thread or its runtime cannot be created, or if `start` panics on that thread.

@@ -314,6 +314,9 @@ pub(super) fn is_voter<H: Host>(node: &RaftNode<H>, id: NodeId) -> bool {
 }
 
 async fn change<H: Host>(node: &RaftNode<H>, change: ChangeMembers<NodeId, Peer>) -> Result<(), AdminError> {
+    if !node.service.has_committed_in_term().await {
+        return Err(not_leading(node));
+    }
     match node.raft.change_membership(change, false).await {
         Ok(_) => Ok(()),
         Err(RaftError::Fatal(error)) => Err(AdminError::Stopped(error.to_string())),

@@ -2,6 +2,7 @@
 
 pub mod bootstrap;
 pub mod change;
+mod discarded_entries;
 pub mod discovery;
 pub mod force_new_cluster;
 pub mod handover;

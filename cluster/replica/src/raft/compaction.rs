@@ -24,7 +24,9 @@ pub async fn compaction_loop<H: Host>(node: Arc<RaftNode<H>>, min_log_bytes: u64
         H::Runtime::sleep(POLL_INTERVAL).await;
         node.service.drop_stale_incoming().await;
         let newest = node.files.snapshots.newest();
-        let outgrown = newest.map_or(0, |file| file.size_bytes).max(min_log_bytes);
+        // A snapshot that failed its check is repeated no sooner than one that passed.
+        let failed_bytes = node.files.snapshots.failed_check().map_or(0, |failure| failure.size_bytes);
+        let outgrown = newest.map_or(0, |file| file.size_bytes).max(failed_bytes).max(min_log_bytes);
         if node.state.log_bytes_since_snapshot() > outgrown && node.raft.trigger().snapshot().await.is_err() {
             return;
         }

@@ -8,7 +8,6 @@ pub mod cluster_clock;
 pub mod compaction;
 pub mod consistency_check;
 pub mod gap_repair;
-mod heartbeat;
 mod node;
 pub mod peer_service;
 pub mod proposal_queue;

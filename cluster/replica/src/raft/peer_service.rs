@@ -9,17 +9,13 @@ use std::time::Duration;
 use bytes::Bytes;
 use holdfast_model::{MODEL_VERSION, Seq, codec};
 use openraft::alias::{EntryOf, InstantOf};
-use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, TransferLeaderRequest, VoteRequest, VoteResponse,
-};
+use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderRequest, VoteRequest, VoteResponse};
 use openraft::{ChangeMembers, EntryPayload, Instant, Raft};
 use parking_lot::Mutex;
 
 use crate::host::Host;
 use crate::host::disk::Disk;
 use crate::raft::cluster_clock::Clock;
-
-use crate::raft::heartbeat;
 use crate::raft::read_index::ReadRounds;
 use crate::raft::state_machine::{Machine, snapshot_of};
 use crate::storage::applied_state::State;
@@ -201,15 +197,10 @@ impl<H: Host> Service<H> {
             entries: append.entries.into_iter().map(entry::<H>).collect::<Result<_, _>>()?,
             leader_commit: append.commit.map(LogIdRecord::log_id::<H>),
         };
-        let response =
-            heartbeat::append_entries::<H>(&self.0.raft, request).await.map_err(|_| Refused::Stopped)?;
-        Ok(match response {
-            AppendEntriesResponse::Success => AppendResponse::Success,
-            AppendEntriesResponse::PartialSuccess(upto) => {
-                AppendResponse::Partial(upto.as_ref().map(LogIdRecord::of::<H>))
-            }
-            AppendEntriesResponse::Conflict => AppendResponse::Conflict,
-            AppendEntriesResponse::HigherVote(vote) => AppendResponse::HigherVote(VoteRecord::of::<H>(&vote)),
+        Ok(match self.0.raft.append_entries(request).await.map_err(|_| Refused::Stopped)? {
+            Ok(_) => AppendResponse::Success,
+            Err(AppendError::Conflict { .. }) => AppendResponse::Conflict,
+            Err(AppendError::HigherVote(vote)) => AppendResponse::HigherVote(VoteRecord::of::<H>(&vote)),
         })
     }
 
@@ -219,7 +210,14 @@ impl<H: Host> Service<H> {
         }
         let mut request =
             VoteRequest::<Types<H>>::new(ask.vote.vote::<H>(), ask.last.map(LogIdRecord::log_id::<H>));
-        request.leadership_transfer = ask.leadership_transfer;
+        if ask.leadership_transfer {
+            // The message does not name the leader that authorized the transfer. Its successor campaigns in the next term and a
+            // term has one leader, so the terms show whether it is the one that this member follows.
+            let own = self.0.raft.with_raft_state(|state| VoteRecord::of::<H>(state.vote_ref()));
+            let own = own.await.map_err(|_| Refused::Stopped)?;
+            let is_from_own_leader = own.committed && ask.vote.term.checked_sub(1) == Some(own.term);
+            request.leadership_transfer_from = is_from_own_leader.then(|| own.vote::<H>());
+        }
         let response: Result<VoteResponse<Types<H>>, _> =
             if is_real { self.0.raft.vote(request).await } else { self.0.raft.pre_vote(request).await };
         let response = response.map_err(|_| Refused::Stopped)?;
@@ -289,10 +287,9 @@ impl<H: Host> Service<H> {
     ) -> Result<VoteRecord, Refused> {
         let read_head = move || incoming.head().map(|head| (incoming, head.last));
         let (incoming, last) = self.0.disk.run(read_head).await.map_err(invalid)?;
-        // The pinned openraft mishandles a snapshot that ends inside the log: it acknowledges one that ends at a committed entry
-        // before the log is durable, and may apply later entries before it installs any other. An empty append after the
-        // snapshot's last entry avoids both. It either succeeds once the log is durable that far, or truncates the log before
-        // that entry. The truncation must precede `finish`, because a member cannot start if its log contradicts its snapshot.
+        // A member cannot start if its log contradicts its snapshot, so conflicting entries must be truncated before `finish`
+        // makes the snapshot durable. An empty append after the snapshot's last entry does that. If it succeeds instead, the log
+        // is durable that far and the snapshot is not needed.
         let check = Append { vote, prev: last, entries: Vec::new(), commit: last };
         let vote_without_install = match self.append(check).await? {
             AppendResponse::Success => Some(vote),
@@ -338,7 +335,7 @@ impl<H: Host> Service<H> {
     /// Fails if openraft rejects the change, for example because another membership change is in progress.
     pub async fn admit(&self, peer: Peer, voter: bool) -> Result<PeerResponse, Refused> {
         let raft = &self.0.raft;
-        if !raft.is_leader() {
+        if !raft.is_leader() || !self.has_committed_in_term().await {
             return Ok(PeerResponse::NotLeader(self.leader()));
         }
         let id = peer.member.id;
@@ -352,6 +349,16 @@ impl<H: Host> Service<H> {
             raft.change_membership(change, false).await.map_err(invalid)?;
         }
         Ok(PeerResponse::Admitted)
+    }
+
+    /// Waits for at most one lease until an entry of the current term is committed. Before that, a new leader must not change the
+    /// membership, and openraft refuses to.
+    pub async fn has_committed_in_term(&self) -> bool {
+        let lease = Duration::from_millis(self.0.raft.config().election_timeout_max);
+        let is_committed = |metrics: &openraft::RaftMetrics<Types<H>>| {
+            metrics.cluster_committed.is_some_and(|id| LogIdRecord::of::<H>(&id).term == metrics.current_term)
+        };
+        self.0.raft.wait(Some(lease)).metrics(is_committed, "the term's first commit").await.is_ok()
     }
 
     fn has_caught_up(&self, id: NodeId) -> bool {

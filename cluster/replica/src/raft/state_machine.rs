@@ -16,8 +16,8 @@ use crate::raft::cluster_clock::Clock;
 use crate::storage::applied_state::{At, State};
 
 use crate::storage::log::Log;
-use crate::storage::snapshot::{SnapshotFile, SnapshotHead, Snapshots};
-use crate::types::{LogIdRecord, MembershipRecord, Types, is_heavy};
+use crate::storage::snapshot::{FailedCheck, SnapshotFile, SnapshotHead, Snapshots};
+use crate::types::{LogIdRecord, MembershipRecord, Types, catch_panic, crashing_entry, is_heavy};
 use openraft::alias::InstantOf;
 
 /// Adapts this member's applied state to openraft's state machine interface.
@@ -55,14 +55,18 @@ impl<H: Host> Machine<H> {
                 let entry = match made {
                     Some(entry) => entry,
                     None => codec::decode_fast(&proposal.bytes)
-                        .map_err(|error| unsupported_entry(&error.to_string()))?,
+                        .map_err(|error| unsupported_entry(last.index, &error.to_string()))?,
                 };
                 if let Some(version) = unsupported_model_version(&entry) {
-                    return Err(unsupported_entry(&format!("model version {version}")));
+                    return Err(unsupported_entry(last.index, &format!("model version {version}")));
                 }
                 #[cfg(feature = "planted-bugs")]
                 let entry = self.stamped_anew(entry);
-                let applied = self.state.apply(last, &entry, (proposal.bytes.len(), has_responder));
+                let apply = || self.state.apply(last, &entry, (proposal.bytes.len(), has_responder));
+                // The simulator must see a panic as one, because it expects members to stop on errors.
+                let applied = if self.state.is_observed() { Ok(apply()) } else { catch_panic(apply) };
+                let applied =
+                    applied.map_err(|panic| io::Error::other(crashing_entry(last.index, &panic)))?;
                 let applied = applied.map_err(io::Error::other)?;
                 self.clock.observe(entry.stamp, is_own);
                 if let Some(before) = applied.trim_before {
@@ -87,9 +91,9 @@ impl<H: Host> Machine<H> {
 }
 
 /// Builds the error that stops this member at an entry written by a newer release. Continuing would make its state diverge.
-fn unsupported_entry(what: &str) -> io::Error {
+fn unsupported_entry(index: u64, what: &str) -> io::Error {
     io::Error::other(format!(
-        "the log has an entry that this release does not know ({what}): start a later release"
+        "the log has an entry that this release does not know (entry {index}: {what}): start a later release"
     ))
 }
 
@@ -199,8 +203,15 @@ impl<H: Host> RaftSnapshotBuilder<Types<H>> for Builder<H> {
         // snapshot, so there would be no fallback.
         self.disk.run(move || state.flush()).await.map_err(io::Error::other)?;
         self.log.flush().await?;
-        let file = self.disk.run_in_background(move || snapshots.write(head, &frozen)).await?;
-        snapshot_of::<H>(file)
+        let nothing = SnapshotHead { last: None, ..head.clone() };
+        match self.disk.run_in_background(move || snapshots.write(head, &frozen)).await {
+            Err(error) if FailedCheck::is_cause_of(&error) => {
+                tracing::error!(%error, "a snapshot failed its check; the log is not compacted until one passes");
+                // An error would stop the member. openraft ignores a result that is not newer than its current snapshot.
+                snapshot_of::<H>(SnapshotFile { name: String::new(), head: nothing, size_bytes: 0 })
+            }
+            written => snapshot_of::<H>(written?),
+        }
     }
 }
 

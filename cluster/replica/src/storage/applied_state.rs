@@ -129,6 +129,11 @@ impl State {
         }
     }
 
+    /// Whether a test observes this state.
+    pub fn is_observed(&self) -> bool {
+        self.observer.is_some()
+    }
+
     /// Runs `look` on the state under the read lock.
     pub fn look<T>(&self, look: impl FnOnce(&At) -> T) -> T {
         look(&self.at.read())

@@ -24,6 +24,9 @@ use crate::host::Host;
 /// The ledger's subdirectory of the data directory.
 pub(crate) const LEDGER_DIR: &str = "ledger";
 
+/// The file in the data directory that gets one line for each run of `recover`.
+pub const RECOVERIES_FILE: &str = "recoveries.log";
+
 /// The subdirectory of the archive's blocks.
 pub(crate) const ARCHIVE_DIR: &str = "archive";
 

@@ -9,7 +9,6 @@ use openraft::type_config::TypeConfigExt;
 use tempfile::TempDir;
 
 use super::{entry, inventory};
-use crate::force_new_cluster;
 use crate::host::ProductionHost;
 use crate::host::file_disk::FileDisk;
 use crate::storage::LEDGER_DIR;
@@ -17,6 +16,7 @@ use crate::storage::identity::Identity;
 use crate::storage::ledger::Ledger;
 use crate::storage::log::Log;
 use crate::types::{ClusterId, LogIdRecord, Member, Proposal, StartError, Types, VoteRecord};
+use crate::{ReplayOptions, force_new_cluster};
 
 fn logged((index, entry): (u64, Entry)) -> EntryOf<Types<ProductionHost>> {
     let proposal = Proposal { bytes: codec::encode(&entry).into(), entry: None };
@@ -51,7 +51,7 @@ async fn survivor(in_log: u64, in_ledger: u64) -> TempDir {
 
 pub(super) fn recover(dir: &TempDir) -> Result<String, StartError> {
     let (peer, http) = ("127.0.0.1:1".to_owned(), "127.0.0.1:2".to_owned());
-    force_new_cluster(dir.path(), &Member { id: 1, peer, http })
+    force_new_cluster(dir.path(), &Member { id: 1, peer, http }, ReplayOptions::default())
 }
 
 #[tokio::test]

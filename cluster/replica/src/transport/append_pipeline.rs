@@ -11,7 +11,7 @@ use futures_util::stream::{Stream, StreamExt, unfold};
 use openraft::alias::{EntryOf, InstantOf, LogIdOf};
 use openraft::base::BoxStream;
 use openraft::errors::RPCError;
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use openraft::{EntryPayload, Instant as _};
 use tokio::task::unconstrained;
 
@@ -30,7 +30,7 @@ const APPEND_BYTES: usize = 4 << 20;
 const MAX_DOUBLINGS: u32 = 3;
 
 /// The result of one append request, as openraft expects it.
-pub type AppendOutcome<H> = Result<StreamAppendResult<Types<H>>, RPCError<Types<H>>>;
+pub type AppendOutcome<H> = Result<AppendResult<Types<H>>, RPCError<Types<H>>>;
 
 /// The append pipeline to one member.
 #[derive(Clone)]
@@ -82,7 +82,7 @@ impl<H: Host> AppendPipeline<H> {
         let consecutive_timeouts = self.consecutive_timeouts.load(Ordering::Relaxed);
         let timeout = self.timeout.saturating_mul((1 << consecutive_timeouts) * (1 + ahead));
         let sent = InstantOf::<Types<H>>::now();
-        let answer = self.exchange(append, timeout).await;
+        let answer = self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await;
         if let Ok(PeerResponse::Append(answer)) = &answer {
             let follows = !matches!(answer, AppendResponse::HigherVote(_));
             self.peers.followers().note(self.to.member.id, sent, follows);
@@ -101,39 +101,16 @@ impl<H: Host> AppendPipeline<H> {
                 Ok(Ok(upto.map(LogIdRecord::log_id::<H>)))
             }
             (Ok(PeerResponse::Append(AppendResponse::Conflict)), Some(prev)) => {
-                Ok(Err(StreamAppendError::Conflict(prev)))
+                Ok(Err(AppendError::Conflict { log_id: prev, hint: None }))
             }
             (Ok(PeerResponse::Append(AppendResponse::HigherVote(vote))), _) => {
-                Ok(Err(StreamAppendError::HigherVote(vote.vote::<H>())))
+                Ok(Err(AppendError::HigherVote(vote.vote::<H>())))
             }
             (Ok(_), _) => Err(unreachable(&CallError::InvalidResponse).into()),
             (Err(error), _) => Err(unreachable(&error).into()),
         };
         let is_whole = !is_cut && matches!(&outcome, Ok(Ok(upto)) if *upto == last);
         (outcome, !is_whole)
-    }
-
-    /// Makes the RPC, and fails it if a heartbeat showed meanwhile that the peer has lost entries. The peer may have responded
-    /// before the loss, and the pinned openraft would raise its match index again and count entries that it no longer has.
-    async fn exchange(&self, append: Append, timeout: Duration) -> Result<PeerResponse, CallError> {
-        let (followers, id) = (self.peers.followers(), self.to.member.id);
-        let reversions = followers.reversions(id);
-        let response =
-            self.peers.call_peer(&self.to, self.channel, PeerRequest::Append(append), timeout).await?;
-        match (self.channel, &response) {
-            // A heartbeat follows the peer's match index, so a conflict means that its log has become shorter.
-            (Channel::Control, PeerResponse::Append(AppendResponse::Conflict)) => {
-                followers.note_reversion(id);
-            }
-            (
-                Channel::Entries,
-                PeerResponse::Append(AppendResponse::Success | AppendResponse::Partial(_)),
-            ) if followers.reversions(id) != reversions => {
-                return Err(io::Error::other("it lost log entries while the request was in flight").into());
-            }
-            _ => {}
-        }
-        Ok(response)
     }
 }
 

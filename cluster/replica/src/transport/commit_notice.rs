@@ -17,23 +17,10 @@ use crate::types::{Types, is_heavy};
 /// each step takes a yield or two. On an idle runtime all the yields take a few microseconds.
 const MAX_YIELDS: u32 = 16;
 
-/// Filters openraft's requests down to those that need to be sent. `is_cut(index)` says whether the entry after `index` has been
-/// purged from the log.
-pub fn to_send<H, S>(
-    input: S,
-    is_cut: impl Fn(u64) -> bool + Send + 'static,
-) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>
-where
-    H: Host,
-    S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + Unpin + 'static,
-{
-    coalesce_commits::<H, _>(within_log::<H, S>(input, is_cut))
-}
-
 /// Drops an `AppendEntries` request without entries if another request, which also carries the commit index, follows immediately.
 /// After entries that are slow to apply, the empty request is sent at once, so that the peer can start applying them. To openraft,
 /// a dropped request looks like one with a late response: the response to the later request covers both.
-fn coalesce_commits<H, S>(
+pub fn coalesce_commits<H, S>(
     input: S,
 ) -> Pin<Box<impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + 'static>>
 where
@@ -54,27 +41,6 @@ where
         };
         Some((request, (input, is_heavy)))
     }))
-}
-
-/// Ends the stream after the first empty request whose next entry has been purged (`is_cut`), since no later request can carry
-/// entries. This happens when a peer was sent a snapshot while a request to it was outstanding. openraft then knows where to
-/// resume, but checks that only when this stream ends or reaches the end of the log.
-fn within_log<H, S>(
-    input: S,
-    is_cut: impl Fn(u64) -> bool + Send + 'static,
-) -> impl Stream<Item = AppendEntriesRequest<Types<H>>> + Send + Unpin + 'static
-where
-    H: Host,
-    S: Stream<Item = AppendEntriesRequest<Types<H>>> + Send + Unpin + 'static,
-{
-    input.scan(false, move |is_over, request| {
-        let next = (!*is_over).then(|| {
-            let after = request.prev_log_id.as_ref().map_or(0, openraft::LogId::index);
-            *is_over = request.entries.is_empty() && is_cut(after);
-            request
-        });
-        std::future::ready(next)
-    })
 }
 
 /// Returns the next item if it arrives within `MAX_YIELDS` yields.
@@ -163,20 +129,5 @@ mod tests {
         let mut sent =
             coalesce_commits::<ProductionHost, _>(Box::pin(iter([request(7, 7, 0)]).chain(pending())));
         assert_eq!(sent.next().await.as_ref().map(summary), Some((7, 7, 0)));
-    }
-
-    #[tokio::test]
-    async fn the_stream_ends_when_the_next_entry_has_been_purged() {
-        let requests = [request(3, 1, 2), request(5, 5, 0), request(5, 9, 0), request(5, 9, 4)];
-        let sent = async |purged: u64| {
-            let requests = to_send::<ProductionHost, _>(iter(requests.clone()), move |after| after < purged);
-            requests.map(|request| summary(&request)).collect::<Vec<_>>().await
-        };
-        assert_eq!(sent(9).await, [(3, 1, 2), (5, 5, 0)]);
-        assert_eq!(
-            sent(5).await,
-            [(3, 1, 2), (5, 9, 4)],
-            "the entries after the last purged one are still sent"
-        );
     }
 }

@@ -1,11 +1,8 @@
 //! Tracks each follower's latest acknowledgement by the time at which the request was sent. `read_index` uses this to confirm
 //! leadership with a quorum before a linearizable read.
 //!
-//! openraft tracks the same thing, but credits one response to every request that ends at the same entry, including later ones. A
-//! leader whose process was paused can have buffered responses from before another leader was elected, and those must not confirm
-//! a read.
-//!
-//! It also counts the heartbeats that found a follower's log shortened, so that `append_pipeline` can discard older responses.
+//! openraft tracks the same thing, but `heartbeat` may give it a late response in place of a newer one. That response can be from
+//! before another leader was elected, and must not confirm a read.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,8 +17,6 @@ use crate::types::{NodeId, Types};
 pub struct FollowerAcks<H: Host> {
     acks: Mutex<BTreeMap<NodeId, Ack<H>>>,
     changed: Notify,
-    /// How many heartbeats each follower has rejected because it lacked an entry that it had acknowledged.
-    reversions: Mutex<BTreeMap<NodeId, u64>>,
 }
 
 /// A member's response to an append request or heartbeat.
@@ -35,7 +30,7 @@ struct Ack<H: Host> {
 
 impl<H: Host> Default for FollowerAcks<H> {
     fn default() -> Self {
-        Self { acks: Mutex::default(), changed: Notify::new(), reversions: Mutex::default() }
+        Self { acks: Mutex::default(), changed: Notify::new() }
     }
 }
 
@@ -48,16 +43,6 @@ impl<H: Host> FollowerAcks<H> {
             drop(acks);
             self.changed.notify_waiters();
         }
-    }
-
-    /// Records that `member` has lost entries that it had acknowledged.
-    pub fn note_reversion(&self, member: NodeId) {
-        *self.reversions.lock().entry(member).or_default() += 1;
-    }
-
-    /// Returns how many times [`Self::note_reversion`] has been called for `member`.
-    pub fn reversions(&self, member: NodeId) -> u64 {
-        self.reversions.lock().get(&member).copied().unwrap_or(0)
     }
 
     /// Confirms that `me` is still the leader: waits until a majority of each voter set, counting `me`, has acknowledged a request

@@ -1,6 +1,6 @@
-//! Sends heartbeats to one peer, for `peer_client`. openraft cancels a heartbeat after one heartbeat interval, so it would never
-//! hear from a peer whose round trip is longer, and an idle leader would lose its lease. Here a slow heartbeat finishes in the
-//! background, and its response stands in for that of the next slow one.
+//! Sends heartbeats to one peer, for `peer_client`. openraft sends no heartbeat while the previous one is in flight, so a single lost
+//! message or a long round trip could cost an idle leader its lease. Here a slow heartbeat finishes in the background, and its
+//! response stands in for that of the next slow one.
 //!
 //! That extends openraft's idea of its lease by at most the append timeout. Linearizable reads are not affected: they
 //! rely on `follower_acks`, which records when each acknowledged request was really sent.
@@ -12,7 +12,7 @@ use std::time::Duration;
 use futures_util::stream::{self, StreamExt};
 use openraft::AsyncRuntime;
 use openraft::alias::LogIdOf;
-use openraft::raft::{AppendEntriesRequest, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use parking_lot::Mutex;
 
 use crate::host::{Host, Moment, detach};
@@ -23,12 +23,12 @@ use crate::types::Types;
 /// The heartbeats to one peer.
 pub struct Heartbeats<H: Host>(Arc<Mutex<Option<LateResponse<H>>>>);
 
-/// A response that arrived after openraft had stopped waiting for it.
+/// A response that arrived after its time limit.
 struct LateResponse<H: Host> {
     sent: Moment<H>,
     /// The log position that the heartbeat asked the peer to confirm.
     prev: Option<LogIdOf<Types<H>>>,
-    result: StreamAppendResult<Types<H>>,
+    result: AppendResult<Types<H>>,
 }
 
 impl<H: Host> Default for Heartbeats<H> {
@@ -59,7 +59,7 @@ impl<H: Host> Heartbeats<H> {
         });
         let late = self.0.lock().take().filter(|late| {
             // openraft applies a conflict to the position in the current heartbeat.
-            let is_conflict = matches!(late.result, Err(StreamAppendError::Conflict(_)));
+            let is_conflict = matches!(late.result, Err(AppendError::Conflict { .. }));
             late.sent.elapsed() <= max_age && (!is_conflict || late.prev == prev)
         });
         let timed_out = || unreachable(&CallError::Io(io::ErrorKind::TimedOut.into())).into();

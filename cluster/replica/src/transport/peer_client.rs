@@ -16,8 +16,8 @@ use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, TransferLeaderRequest,
-    TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, SnapshotResponse, TransferLeaderRequest, TransferLeaderResponse, VoteRequest,
+    VoteResponse,
 };
 use openraft::{AsyncRuntime, OptionalSend};
 use parking_lot::Mutex;
@@ -27,7 +27,6 @@ use crate::host::disk::Disk;
 use crate::host::network::{Channel, Network};
 use crate::storage::applied_state::State;
 use crate::storage::identity::Identity;
-use crate::storage::log::Log;
 use crate::storage::snapshot::{SnapshotFile, Snapshots};
 use crate::transport::append_pipeline::{AppendOutcome, AppendPipeline};
 use crate::transport::commit_notice;
@@ -59,7 +58,6 @@ pub struct Inner<H: Host> {
     pub me: Peer,
     pub state: Arc<State>,
     pub snapshots: Arc<Snapshots<H::Disk>>,
-    pub log: Log<H>,
     pub stop: Arc<Stop>,
     /// The initial timeout for an append RPC.
     pub append_timeout: Duration,
@@ -349,9 +347,9 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
         &mut self,
         request: AppendEntriesRequest<Types<H>>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<Types<H>>, RPCError<Types<H>>> {
+    ) -> AppendOutcome<H> {
         let outcome = self.stream_append(stream::iter([request]), option).await?.next().await;
-        Ok(outcome.ok_or_else(|| unreachable(&CallError::InvalidResponse))??.into())
+        outcome.ok_or_else(|| unreachable(&CallError::InvalidResponse))?
     }
 
     fn stream_append<'s, S>(
@@ -362,8 +360,6 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
     where
         S: Stream<Item = AppendEntriesRequest<Types<H>>> + OptionalSend + Unpin + 'static,
     {
-        let log = self.peers.0.log.clone();
-        let is_cut = move |after| log.last_purged().is_some_and(|purged| after < purged.index);
         let timeout = self.peers.0.append_timeout;
         let (peers, to, consecutive_timeouts) =
             (self.peers.clone(), self.to.clone(), self.consecutive_timeouts.clone());
@@ -373,7 +369,7 @@ impl<H: Host> RaftNetworkV2<Types<H>> for Link<H> {
             let outcomes = input.then(move |request| heartbeats.send(pipeline.clone(), request, time_limit));
             return Box::pin(ready(Ok(outcomes.boxed())));
         }
-        Box::pin(ready(Ok(pipeline.send(commit_notice::to_send::<H, S>(input, is_cut)))))
+        Box::pin(ready(Ok(pipeline.send(commit_notice::coalesce_commits::<H, S>(input)))))
     }
 
     async fn vote(
@@ -482,7 +478,7 @@ fn vote_ask<H: Host>(request: &VoteRequest<Types<H>>) -> VoteRequestRecord {
     VoteRequestRecord {
         vote: VoteRecord::of::<H>(&request.vote),
         last: request.last_log_id.as_ref().map(LogIdRecord::of::<H>),
-        leadership_transfer: request.leadership_transfer,
+        leadership_transfer: request.leadership_transfer_from.is_some(),
     }
 }
 

@@ -78,6 +78,9 @@ pub enum AdminError {
     /// The member cannot be removed yet, because other members are still fetching ledger records of which it may have the only copy.
     #[error("{0}")]
     LedgerNeeded(String),
+    /// The snapshot would not load and was discarded.
+    #[error("{0}")]
+    SnapshotCheck(String),
     /// The operation was started and may or may not take effect.
     #[error("the outcome is not known")]
     OutcomeUnknown,

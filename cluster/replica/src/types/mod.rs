@@ -2,6 +2,7 @@
 
 mod blob;
 mod error;
+mod model_faults;
 mod options;
 mod records;
 mod status;
@@ -9,6 +10,7 @@ mod stop;
 
 pub use self::blob::Blob;
 pub use self::error::{AdminError, ArchiveError, LedgerError, ReadError, StartError, SubmitError, Submitted};
+pub(crate) use self::model_faults::{catch_panic, crashing_entry, stranded_units_warning};
 pub use self::options::{Member, NodeId, Options, Timing};
 pub use self::records::{
     CachedEntry, Cause, ClusterId, LogIdRecord, MAX_MEMBERS, MembershipRecord, PayloadRecord, Peer, Proposal,

@@ -32,7 +32,9 @@ impl<H: Host> RaftTypeConfig for Types<H> {
     type Term = u64;
     type LeaderId = leader_id_std::LeaderId<u64, NodeId>;
     type Vote = openraft::impls::Vote<Self::LeaderId>;
-    type Payload = EntryPayload<Proposal, NodeId, Peer>;
+    type Membership = openraft::Membership<NodeId, Peer>;
+    type MembershipEdit = openraft::ChangeMembers<NodeId, Peer>;
+    type Payload = EntryPayload<Proposal, Self::Membership>;
     type Entry = openraft::Entry<<Self::LeaderId as RaftLeaderId>::Committed, Self::Payload>;
     type AsyncRuntime = H::Runtime;
     type Responder<T>
@@ -104,7 +106,7 @@ pub struct Proposal {
 const HEAVY_BYTES: usize = 4 << 10;
 
 /// Whether an entry is large enough to be slow to apply.
-pub fn is_heavy(payload: &EntryPayload<Proposal, NodeId, Peer>) -> bool {
+pub fn is_heavy(payload: &EntryPayload<Proposal, openraft::Membership<NodeId, Peer>>) -> bool {
     matches!(payload, EntryPayload::Normal(proposal) if proposal.bytes.len() >= HEAVY_BYTES)
 }
 

@@ -38,6 +38,7 @@ struct Inner {
     held: Option<VecDeque<Job>>,
     /// Whether `Disk::run` is blocked.
     is_stalled: bool,
+    run_delay: Option<Duration>,
 }
 
 /// A callback that receives the name of each file about to be created.
@@ -144,6 +145,11 @@ impl MemoryDisk {
     /// Blocks or unblocks work submitted through [`Disk::run`], such as log reads. The disk job queues keep running.
     pub fn stall(&self, is_stalled: bool) {
         self.0.lock().is_stalled = is_stalled;
+    }
+
+    /// Delays the blocking jobs that start from now on. Jobs that have started keep their delay.
+    pub fn delay_runs(&self, delay: Option<Duration>) {
+        self.0.lock().run_delay = delay;
     }
 
     /// Returns a file's contents, including unsynced bytes.
@@ -333,6 +339,10 @@ impl Disk for MemoryDisk {
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> T {
+        let delay = self.0.lock().run_delay;
+        if let Some(delay) = delay {
+            tokio::time::sleep(delay).await;
+        }
         while self.0.lock().is_stalled {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }

@@ -2,4 +2,5 @@
 
 #[cfg(feature = "planted-bugs")]
 mod planted;
+mod runtime;
 mod seeds;

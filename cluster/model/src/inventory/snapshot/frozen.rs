@@ -448,14 +448,13 @@ impl Frozen {
     pub(crate) fn recomputed(&self) -> Sums {
         let live = self.rows.iter().filter(|row| !row.removed);
         let digests = live.map(|row| row.digest(rows::names(row, &self.stores, &self.items)));
-        self.recomputed_with(digests.fold(0, u128::wrapping_add))
+        self.recomputed_with(Sums { stock: digests.fold(0, u128::wrapping_add), ..Sums::default() })
     }
 
-    /// Like [`Self::recomputed`], given the sum of the digests of the rows.
-    pub(super) fn recomputed_with(&self, rows_digest: u128) -> Sums {
+    /// Like [`Self::recomputed`], given the `sums` of the rows and of any records that this copy lacks.
+    pub(super) fn recomputed_with(&self, mut sums: Sums) -> Sums {
         let add = |sum: &mut u128, digest: u128| *sum = sum.wrapping_add(digest);
         let names = |row: u32| rows::names(self.rows.get(row), &self.stores, &self.items);
-        let mut sums = Sums { stock: rows_digest, ..Sums::default() };
         for hold in self.holds() {
             add(&mut sums.holds, hold.digest(names));
         }

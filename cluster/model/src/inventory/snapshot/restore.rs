@@ -1,20 +1,23 @@
 //! Rebuilds a live state from snapshot chunks, and verifies its record counts and its digest.
 //!
-//! A replica calls it to load a snapshot from disk or from a peer.
+//! A replica calls it to load a snapshot from disk or from a peer. Every rule about what a snapshot may contain belongs in
+//! [`Restorer::read`] or [`check_digest`], which `check` runs too.
 
 use std::sync::Arc;
 
-use super::frozen::{Chunk, Counts, Header};
+use super::frozen::{Chunk, Counts, Frozen, Header};
+use super::large_tables::{FullTables, LargeTables};
 use super::piece::{Piece, PieceReader, RowHashes};
-use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::ArchiveTail;
+use crate::inventory::tables::digest::Sums;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::row_extras::RowExtra;
-use crate::inventory::tables::rows::{self, Row, RowsBuilder};
+use crate::inventory::tables::rows::{self, Row};
+use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::MODEL_VERSION;
 use crate::{GroupView, HoldId, HoldKind, ItemId, StoreId};
@@ -46,23 +49,12 @@ impl Inventory {
     ///
     /// # Errors
     /// As [`Self::restore`].
-    pub fn assemble(
-        mut pieces: impl Iterator<Item = Result<Piece, RestoreError>>,
-    ) -> Result<Self, RestoreError> {
-        let Some(Piece { chunk: Chunk::Header(header), .. }) = pieces.next().transpose()? else {
-            return Err(corrupt("it does not begin with a header"));
-        };
-        if header.clock.model_version > MODEL_VERSION {
-            return Err(RestoreError::Unknown(format!("model version {}", header.clock.model_version)));
-        }
-        let mut loading = Restorer::new(&header);
-        for piece in pieces {
-            loading.load_piece(piece?)?;
-        }
+    pub fn assemble(pieces: impl Iterator<Item = Result<Piece, RestoreError>>) -> Result<Self, RestoreError> {
+        let (header, loading) = Restorer::read(pieces, FullTables::default())?;
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::SnapshotForgetsKeys) {
             let mut forgetful = loading.finish(&header)?;
-            forgetful.keys = DedupTable::default();
+            forgetful.keys = crate::inventory::dedup::DedupTable::default();
             return Ok(forgetful);
         }
         loading.finish(&header)
@@ -74,21 +66,38 @@ fn corrupt(what: &str) -> RestoreError {
 }
 
 /// A partly restored state, and the number of records loaded so far.
-struct Restorer {
-    /// The state without its rows, which `finish` adds.
-    inventory: Inventory,
-    rows: RowsBuilder,
-    /// The sum of the digests of `rows`, computed from the decoded records.
-    rows_digest: u128,
+pub(super) struct Restorer<T> {
+    /// The state without its rows, and without whatever else `tables` does not put into it.
+    pub inventory: Inventory,
+    pub tables: T,
+    /// The sum of the digests of the rows, computed from the decoded records.
+    pub rows_digest: u128,
     counts: Counts,
 }
 
-impl Restorer {
-    fn new(header: &Header) -> Self {
+impl<T: LargeTables> Restorer<T> {
+    /// Validates and loads every record of a snapshot.
+    pub fn read(
+        mut pieces: impl Iterator<Item = Result<Piece, RestoreError>>,
+        tables: T,
+    ) -> Result<(Box<Header>, Self), RestoreError> {
+        let Some(Piece { chunk: Chunk::Header(header), .. }) = pieces.next().transpose()? else {
+            return Err(corrupt("it does not begin with a header"));
+        };
+        if header.clock.model_version > MODEL_VERSION {
+            return Err(RestoreError::Unknown(format!("model version {}", header.clock.model_version)));
+        }
         let (clock, config, sums) = (header.clock.clone(), header.config.clone(), header.sums);
         let mut inventory = Inventory { clock, config, sums, ..Inventory::new() };
         inventory.holds.advance_to(inventory.clock.now);
-        Self { inventory, rows: RowsBuilder::default(), rows_digest: 0, counts: Counts::default() }
+        let mut loading = Self { inventory, tables, rows_digest: 0, counts: Counts::default() };
+        for piece in pieces {
+            loading.load_piece(piece?)?;
+        }
+        if loading.counts != header.counts {
+            return Err(corrupt("its record counts do not match its header"));
+        }
+        Ok((header, loading))
     }
 
     fn load_piece(&mut self, Piece { chunk, hashes }: Piece) -> RestoreResult {
@@ -113,17 +122,24 @@ impl Restorer {
             }
             Chunk::Keys(mut keys) => {
                 self.counts.keys += keys.len() as u64;
-                keys.drain(..).try_for_each(|key| load_record(&mut self.inventory.keys, key))
+                check(
+                    keys.drain(..).all(|key| self.tables.add_key(&mut self.inventory, key)),
+                    "a dedup record",
+                )
             }
             Chunk::Events(mut events) => {
                 self.counts.events += events.len() as u64;
-                events.drain(..).try_for_each(|event| load_record(&mut self.inventory.events, event))
+                check(
+                    events.drain(..).all(|event| self.tables.add_event(&mut self.inventory, event)),
+                    "a dedup record",
+                )
             }
             Chunk::ApiKeys(mut keys) => keys.drain(..).try_for_each(|key| self.load_api_key(key)),
             Chunk::RowTimes(rows) => rows.into_iter().try_for_each(|(row, times)| {
                 check(
-                    u64::from(row) < self.rows.slot_count()
-                        && self.inventory.timeline.restore_row(row, times),
+                    u64::from(row) < self.counts.rows
+                        && times != RowTimes::default()
+                        && self.tables.add_row_times(&mut self.inventory, row, times),
                     "a row's timeline record",
                 )
             }),
@@ -145,16 +161,12 @@ impl Restorer {
                 Ok(())
             }),
             Chunk::OrderDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
-                let orders = &mut self.inventory.orders;
-                let ix = orders.find(id).ok_or_else(|| invalid("an order's detail"))?;
-                orders.change(ix, |order| order.detail = Some(Box::new(detail)));
-                Ok(())
+                let set = |order: &mut Order| order.detail = Some(Box::new(detail));
+                check(self.tables.complete_order(&mut self.inventory, id, set), "an order's detail")
             }),
             Chunk::TransferDetails(details) => details.into_iter().try_for_each(|(id, detail)| {
-                let transfers = &mut self.inventory.transfers;
-                let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's detail"))?;
-                transfers.change(ix, |transfer| transfer.detail = Some(Box::new(detail)));
-                Ok(())
+                let set = |transfer: &mut Transfer| transfer.detail = Some(Box::new(detail));
+                check(self.tables.complete_transfer(&mut self.inventory, id, set), "a transfer's detail")
             }),
             Chunk::SubscriptionSignals(filters) => filters.into_iter().try_for_each(|(id, signals)| {
                 let subscriptions = &mut self.inventory.subscriptions;
@@ -174,20 +186,19 @@ impl Restorer {
                 Ok(())
             }),
             Chunk::OrderExtensions(extensions) => extensions.into_iter().try_for_each(|(id, extension)| {
-                let orders = &mut self.inventory.orders;
-                let ix = orders.find(id).ok_or_else(|| invalid("an order's extension"))?;
-                orders.change(ix, |order| order.extension = Some(Box::new(extension)));
-                Ok(())
+                let set = |order: &mut Order| order.extension = Some(Box::new(extension));
+                check(self.tables.complete_order(&mut self.inventory, id, set), "an order's extension")
             }),
             Chunk::TransferExtensions(extensions) => {
                 extensions.into_iter().try_for_each(|(id, extension)| {
-                    let transfers = &mut self.inventory.transfers;
-                    let ix = transfers.find(id).ok_or_else(|| invalid("a transfer's extension"))?;
-                    transfers.change(ix, |transfer| {
+                    let set = |transfer: &mut Transfer| {
                         let detail = transfer.detail.get_or_insert_default();
                         (detail.blocked, detail.excess) = extension;
-                    });
-                    Ok(())
+                    };
+                    check(
+                        self.tables.complete_transfer(&mut self.inventory, id, set),
+                        "a transfer's extension",
+                    )
                 })
             }
             Chunk::LetterTimes(times) => times.into_iter().try_for_each(|(id, at_utc)| {
@@ -213,9 +224,10 @@ impl Restorer {
             }
             Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| {
                 let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
-                check(self.inventory.catalog.slot(id).is_none(), "a catalog entry")?;
-                self.inventory.catalog.set(id, entry.as_ref().ok());
-                Ok(())
+                check(
+                    self.tables.add_catalog_entry(&mut self.inventory, id, entry.as_ref().ok()),
+                    "a catalog entry",
+                )
             }),
             Chunk::Stocktakes(records) => records
                 .into_iter()
@@ -233,16 +245,15 @@ impl Restorer {
     }
 
     fn load_extra(&mut self, row: u32, extra: RowExtra) -> RestoreResult {
-        check(u64::from(row) < self.rows.slot_count(), "a row's additional fields")?;
+        check(u64::from(row) < self.counts.rows, "a row's additional fields")?;
         self.inventory.extras.set(row, extra);
         Ok(())
     }
 
     fn load_kind(&mut self, hold: HoldId, kind: HoldKind) -> RestoreResult {
-        let holds = &mut self.inventory.holds;
-        let ix = holds.find(hold).filter(|&ix| holds.get(ix).kind == HoldKind::Reservation);
-        holds.change(ix.ok_or_else(|| invalid("a hold's kind"))?, |hold| hold.kind = kind);
-        Ok(())
+        let is_unset =
+            self.tables.hold(&self.inventory, hold).is_some_and(|hold| hold.kind == HoldKind::Reservation);
+        check(is_unset && self.tables.complete_hold(&mut self.inventory, hold, kind), "a hold's kind")
     }
 
     fn load_store(&mut self, store: &StoreId) -> RestoreResult {
@@ -265,26 +276,24 @@ impl Restorer {
         self.rows_digest = self.rows_digest.wrapping_add(hashes.digest);
         self.counts.rows += rows.len() as u64;
         for (row, hash) in rows.into_iter().zip(hashes.keys) {
-            self.rows.push(hash, row);
+            self.tables.add_row(hash, row);
         }
         Ok(())
     }
 
     fn load_hold(&mut self, hold: Hold) -> RestoreResult {
-        let rows = self.rows.slot_count();
+        let rows = self.counts.rows;
         let whole = hold.lines.iter().all(|line| line.is_consistent() && u64::from(line.row) < rows);
-        check(whole && self.inventory.holds.find(hold.id).is_none(), "a hold")?;
-        self.inventory.holds.insert(hold);
+        check(whole && self.tables.add_hold(&mut self.inventory, hold), "a hold")?;
         self.counts.holds += 1;
         Ok(())
     }
 
     fn load_transfer(&mut self, transfer: Transfer) -> RestoreResult {
-        let rows = self.rows.slot_count();
+        let rows = self.counts.rows;
         let known = [transfer.from, transfer.to].iter().all(|&row| u64::from(row) < rows);
-        let is_new = self.inventory.transfers.find(transfer.id).is_none();
-        check(known && is_new && transfer.is_consistent(), "a transfer")?;
-        self.inventory.transfers.insert(transfer);
+        let is_valid = known && transfer.is_consistent();
+        check(is_valid && self.tables.add_transfer(&mut self.inventory, transfer), "a transfer")?;
         self.counts.transfers += 1;
         Ok(())
     }
@@ -300,10 +309,9 @@ impl Restorer {
     /// order.
     fn load_order(&mut self, order: Order) -> RestoreResult {
         let at = &mut self.inventory;
-        let hold = at.holds.find(order.hold).map(|ix| at.holds.get(ix));
-        let has_hold = hold.is_some_and(|hold| hold.order == Some(order.id) && hold.is_retained_by_order());
-        check(has_hold && at.orders.find(order.id).is_none(), "an order")?;
-        at.orders.insert(order);
+        let has_hold =
+            self.tables.hold(at, order.hold).is_some_and(|hold| hold.retained_by == Some(order.id));
+        check(has_hold && self.tables.add_order(at, order), "an order")?;
         self.counts.orders += 1;
         Ok(())
     }
@@ -333,18 +341,14 @@ impl Restorer {
         self.inventory.api_keys.insert(key);
         Ok(())
     }
+}
 
+impl Restorer<FullTables> {
     fn finish(mut self, header: &Header) -> Result<Inventory, RestoreError> {
-        if self.counts != header.counts {
-            return Err(corrupt("its record counts do not match its header"));
-        }
-        self.inventory.rows = self.rows.finish().ok_or_else(|| invalid("a row"))?;
+        self.inventory.rows = self.tables.rows.finish().ok_or_else(|| invalid("a row"))?;
         let frozen = self.inventory.freeze();
-        if !frozen.explains(frozen.recomputed_with(self.rows_digest))
-            || frozen.digest().config != header.config_digest
-        {
-            return Err(corrupt("its records do not match its digest"));
-        }
+        let recomputed = frozen.recomputed_with(Sums { stock: self.rows_digest, ..Sums::default() });
+        check_digest(&frozen, recomputed, header)?;
         let open: Vec<u32> = self.inventory.orders.open_after(0).map(|(_, ix)| ix).collect();
         open.into_iter().for_each(|ix| self.inventory.index_claims(ix));
         // If a burst of holds is about to expire, index it now, while no request is waiting.
@@ -353,13 +357,15 @@ impl Restorer {
     }
 }
 
-fn load_record(table: &mut DedupTable, record: DedupRecord) -> RestoreResult {
-    check(table.find(record.id).is_none(), "a dedup record")?;
-    table.push(record);
+/// Compares the digest in the `header` of a snapshot of `state` with the sums that were `recomputed` from its records.
+pub(super) fn check_digest(state: &Frozen, recomputed: Sums, header: &Header) -> RestoreResult {
+    if !state.explains(recomputed) || state.digest().config != header.config_digest {
+        return Err(corrupt("its records do not match its digest"));
+    }
     Ok(())
 }
 
-fn check(possible: bool, what: &str) -> RestoreResult {
+pub(super) fn check(possible: bool, what: &str) -> RestoreResult {
     if possible { Ok(()) } else { Err(invalid(what)) }
 }
 

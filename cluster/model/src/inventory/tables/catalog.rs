@@ -30,6 +30,11 @@ pub struct CatalogEntry {
 }
 
 impl CatalogEntry {
+    /// The entry of `id`, which is deleted if there is no `item`.
+    pub fn new(id: &ItemId, item: Option<&CatalogItem>) -> Self {
+        item.map_or_else(|| Self { text: id.as_str().into(), components: None }, Self::of)
+    }
+
     fn of(item: &CatalogItem) -> Self {
         let mut text = format!("{}\n{}", item.item, item.name.as_ref().map_or("", ItemName::as_str));
         text.extend(item.codes.iter().map(|(code, qty)| format!("\n{code}\t{}", qty.get())));
@@ -134,8 +139,7 @@ impl Catalog {
 
     /// Stores the entry of `id`, or deletes it. The caller has checked that no other item has its codes.
     pub fn set(&mut self, id: &ItemId, item: Option<&CatalogItem>) {
-        let deleted = || CatalogEntry { text: id.as_str().into(), components: None };
-        let entry = item.map_or_else(deleted, CatalogEntry::of);
+        let entry = CatalogEntry::new(id, item);
         let ix = if let Some(ix) = self.slot(id) {
             self.remove_from_indexes(ix);
             *self.entries.get_mut(ix) = entry;

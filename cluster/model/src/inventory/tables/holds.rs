@@ -155,6 +155,18 @@ impl Hold {
         self.order.is_some() && self.ended_by != Some(EndedBy::Replacement)
     }
 
+    /// The part of a hold's digest that covers its kind.
+    #[inline]
+    pub fn kind_digest(id: HoldId, kind: HoldKind) -> u128 {
+        match kind {
+            HoldKind::Reservation => 0,
+            HoldKind::Committed | HoldKind::Block => DigestInput::new()
+                .wide(id.uuid().as_u128())
+                .numbers(&[kind as u64])
+                .hash(DigestKind::HoldDetail),
+        }
+    }
+
     /// The hold's contribution to the digest: one hash for the hold and one for each line.
     pub fn digest(&self, names: impl Fn(u32) -> RowNames) -> u128 {
         let id = self.id.uuid().as_u128();
@@ -169,12 +181,7 @@ impl Hold {
             .optional(self.deadline().map(|deadline| deadline.0))
             .numbers(&[self.content, self.made_seq, self.last_seq, ended_by, self.ended_at.0])
             .hash(DigestKind::Hold);
-        let head = match self.kind {
-            HoldKind::Reservation => head,
-            kind @ (HoldKind::Committed | HoldKind::Block) => head.wrapping_add(
-                DigestInput::new().wide(id).numbers(&[kind as u64]).hash(DigestKind::HoldDetail),
-            ),
-        };
+        let head = head.wrapping_add(Self::kind_digest(self.id, self.kind));
         (0_u64..).zip(self.lines.iter()).fold(head, |sum, (place, line)| {
             let row = names(line.row);
             let numbers = [place, line.requested, line.granted, line.reserved, line.confirmed, line.released];

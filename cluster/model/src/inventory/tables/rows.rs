@@ -383,10 +383,6 @@ impl RowsBuilder {
         self.live += 1;
     }
 
-    pub fn slot_count(&self) -> u64 {
-        self.rows.len() as u64
-    }
-
     /// Returns the table, or `None` if two rows have the same key.
     pub fn finish(self) -> Option<Rows> {
         let rows = self.rows;

@@ -38,7 +38,7 @@ pub struct RowTimes {
 }
 
 impl RowTimes {
-    fn digest(&self, names: RowNames) -> u128 {
+    pub fn digest(&self, names: RowNames) -> u128 {
         digest_unless_default(DigestKind::RowTimes, self, (names.store, names.item))
     }
 }

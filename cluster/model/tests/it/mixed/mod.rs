@@ -50,7 +50,9 @@ pub fn keyless(command: Command) -> Request {
 }
 
 pub fn copy(inventory: &Inventory) -> Inventory {
-    let copy = Inventory::restore(inventory.freeze().chunks()).expect("a complete snapshot can be restored");
+    let frozen = inventory.freeze();
+    frozen.check_snapshot(frozen.chunks()).expect("a complete snapshot passes its check");
+    let copy = Inventory::restore(frozen.chunks()).expect("a complete snapshot can be restored");
     assert_eq!(copy.digest(), inventory.digest());
     copy
 }

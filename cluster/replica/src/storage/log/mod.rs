@@ -101,6 +101,12 @@ impl<H: Host> Log<H> {
         self.memory().lock().purged
     }
 
+    /// Returns the ID of the last entry, even if it has been purged.
+    #[must_use]
+    pub fn last_id(&self) -> Option<LogIdRecord> {
+        self.memory().lock().last()
+    }
+
     /// Returns the total size of all segment files, in bytes.
     #[must_use]
     pub fn size_bytes(&self) -> u64 {

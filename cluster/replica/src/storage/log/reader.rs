@@ -160,19 +160,17 @@ impl<H: Host> RaftLogReader<Types<H>> for Log<H> {
         start: u64,
         end: u64,
     ) -> Result<Vec<EntryOf<Types<H>>>, io::Error> {
-        let read = self.read(start, end).await;
-        // The pinned openraft can purge entries that an abandoned replication stream is still reading, and stops the member if
-        // that read fails. A segment that was deleted meanwhile is not a disk error, so treat its entries like any purged ones.
-        let is_purged = start < self.memory().lock().first_index();
-        match read {
-            Err(error) if is_purged && error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
-            read => read,
-        }
+        self.read(start, end).await
     }
 
     async fn read_vote(&mut self) -> Result<Option<VoteOf<Types<H>>>, io::Error> {
         let memory = self.memory().lock();
         memory.check()?;
+        #[cfg(feature = "planted-bugs")]
+        if holdfast_model::planted::is(holdfast_model::planted::Bug::LeaseForgotten) {
+            // At start-up, openraft renews the lease only of a committed vote.
+            return Ok(memory.vote.map(|vote| VoteRecord { committed: false, ..vote }.vote::<H>()));
+        }
         Ok(memory.vote.map(VoteRecord::vote::<H>))
     }
 }

@@ -1,5 +1,5 @@
 //! Snapshot files, which the Raft state machine writes and installs, the transport sends, and backups read. A snapshot is
-//! written under a temporary name and verified whenever it is loaded. The newest two are retained.
+//! written under a temporary name, read back, and verified whenever it is loaded. The newest two are retained.
 //!
 //! ```text
 //! record { magic, head } | record of each chunk of the state | record { count }
@@ -9,8 +9,10 @@
 
 mod incoming;
 mod partial;
+mod read_back;
 mod records;
 mod restore;
+mod starting_point;
 
 use std::io;
 use std::sync::Arc;
@@ -22,12 +24,14 @@ use serde::{Deserialize, Serialize};
 
 pub use self::incoming::Incoming;
 use self::partial::PartialFile;
+pub use self::read_back::{FailedCheck, check_loadable};
 pub use self::records::Chunks;
 use self::records::put;
 use crate::host::disk::{Disk, DiskFile};
 use crate::types::{LogIdRecord, MembershipRecord};
 
 const PREFIX: &str = "snapshot-";
+const QUARANTINE_PREFIX: &str = "damaged-";
 const MAGIC: &str = "holdfast snapshot";
 
 /// The number of snapshots retained. The Raft log is kept back to the older snapshot, so nothing is lost if the newest is corrupt.
@@ -69,6 +73,7 @@ pub struct Snapshots<D: Disk> {
     loaded: Mutex<Option<(SnapshotFile, Inventory)>>,
     /// Counts the transfers started, so that each gets its own temporary file name.
     received: AtomicU64,
+    failed_check: Mutex<Option<Arc<FailedCheck>>>,
 }
 
 /// Builds the error for an intact snapshot that an incompatible release wrote. Such a file is not quarantined.
@@ -83,6 +88,13 @@ fn corrupt(name: &str, what: impl std::fmt::Display) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("snapshot {name} is damaged: {what}"))
 }
 
+fn check_head(name: &str, head: &SnapshotHead, digest: Digest, seq: Seq) -> io::Result<()> {
+    if digest != head.digest || seq != head.seq {
+        return Err(corrupt(name, "its state does not match the digest and sequence number in its header"));
+    }
+    Ok(())
+}
+
 impl<D: Disk> Snapshots<D> {
     /// Opens the snapshots in a directory and deletes temporary files left by interrupted writes.
     ///
@@ -94,7 +106,7 @@ impl<D: Disk> Snapshots<D> {
             disk.remove(name)?;
         }
         let (files, loaded) = (Mutex::default(), Mutex::default());
-        Ok(Self { disk, files, loaded, received: AtomicU64::new(0) })
+        Ok(Self { disk, files, loaded, received: AtomicU64::new(0), failed_check: Mutex::default() })
     }
 
     /// Loads the newest intact snapshot, if there is one. Corrupt snapshots are quarantined under a `damaged-` name.
@@ -125,7 +137,7 @@ impl<D: Disk> Snapshots<D> {
     }
 
     fn quarantine(&self, name: &str, error: &io::Error) -> io::Result<()> {
-        let aside = format!("damaged-{name}");
+        let aside = format!("{QUARANTINE_PREFIX}{name}");
         tracing::warn!(file = %name, %aside, %error, "a snapshot is damaged; an older one or the log is used");
         self.disk.rename(name, &aside)?;
         self.disk.sync_dir()
@@ -163,12 +175,7 @@ impl<D: Disk> Snapshots<D> {
             RestoreError::Broken(_) => corrupt(name, error),
             RestoreError::Unknown(_) => unsupported(name, error),
         })?;
-        if inventory.digest() != head.digest || inventory.last_seq() != head.seq {
-            return Err(corrupt(
-                name,
-                "its state does not match the digest and sequence number in its header",
-            ));
-        }
+        check_head(name, &head, inventory.digest(), inventory.last_seq())?;
         Ok((head, inventory))
     }
 
@@ -230,10 +237,10 @@ impl<D: Disk> Snapshots<D> {
         }
     }
 
-    /// Writes a snapshot durably and deletes all but the newest two.
+    /// Writes a snapshot durably, checks that it would load, and deletes all but the newest two.
     ///
     /// # Errors
-    /// Returns any I/O error.
+    /// Returns any I/O error, or a [`FailedCheck`], after which the retained snapshots are unchanged.
     pub fn write(&self, head: SnapshotHead, state: &Frozen) -> io::Result<SnapshotFile> {
         let name = name_of(&head);
         let mut partial = PartialFile::create(&self.disk, &name)?;
@@ -254,21 +261,29 @@ impl<D: Disk> Snapshots<D> {
         put(&codec::encode(&count), &mut buffer);
         partial.append(&buffer)?;
         let size_bytes = partial.sync()?;
-        self.publish(SnapshotFile { name, head, size_bytes }, partial)
+        let file = SnapshotFile { name, head, size_bytes };
+        self.read_back(partial.name(), &file, state)?;
+        self.publish(file, partial)
     }
 
     /// Gives a finished file its final name and deletes the snapshots that are no longer retained.
     fn publish(&self, file: SnapshotFile, partial: PartialFile<D>) -> io::Result<SnapshotFile> {
         partial.persist(&file.name)?;
+        *self.failed_check.lock() = None;
         self.note(file.clone());
+        self.retain_newest(RETAINED_SNAPSHOTS)?;
+        Ok(file)
+    }
+
+    /// Deletes all but the newest `count` snapshots.
+    pub(crate) fn retain_newest(&self, count: usize) -> io::Result<()> {
         let old: Vec<SnapshotFile> = {
             let mut files = self.files.lock();
-            let surplus = files.len().saturating_sub(RETAINED_SNAPSHOTS);
+            let surplus = files.len().saturating_sub(count);
             files.drain(..surplus).collect()
         };
         // Delete outside the lock: removing a large file is slow, and other tasks read the list concurrently.
-        old.iter().try_for_each(|old| self.disk.remove(&old.name))?;
-        Ok(file)
+        old.iter().try_for_each(|old| self.disk.remove(&old.name))
     }
 
     /// Adds a snapshot that exists on disk to the list of retained snapshots.

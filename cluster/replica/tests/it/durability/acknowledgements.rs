@@ -1,5 +1,5 @@
-//! Tests when a follower may acknowledge a request, and which acknowledgements a leader counts. Each test covers a guard against a
-//! bug in the pinned openraft. Time is virtual.
+//! Tests when a follower may acknowledge a request, and which acknowledgements a leader counts. Each test covers behaviour that Holdfast
+//! needs from openraft, and that earlier versions of it lacked. Time is virtual.
 
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -8,9 +8,11 @@ use bytes::Bytes;
 use holdfast_model::codec;
 use holdfast_replica::Replica;
 use holdfast_replica::host::network::Channel;
+use holdfast_replica::storage::log::Limits;
 use holdfast_replica::storage::snapshot::{SnapshotHead, Snapshots};
 use holdfast_replica::transport::message::{
     Append, AppendResponse, EntryRecord, Envelope, PeerRequest, PeerResponse, ProbeResponse, Refused,
+    VoteRequestRecord,
 };
 use holdfast_replica::types::{Blob, LogIdRecord, PayloadRecord, Peer, VoteRecord};
 use tokio::time::{sleep, timeout};
@@ -234,7 +236,7 @@ fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index
         let new = (old + 1) % 3;
         let (leader_id, follower_id) = (cluster.members[new].me().id, cluster.members[(old + 2) % 3].me().id);
         let stale_index = Arc::new(OnceLock::<u64>::new());
-        let (delayed, mut has_matched) = (stale_index.clone(), false);
+        let (delayed, mut probes) = (stale_index.clone(), 0);
         cluster.network().interceptor = Some(Box::new(move |channel: Channel, envelope: Envelope| {
             let is_scripted = envelope.from.member.id == leader_id && envelope.to == follower_id;
             let append = match envelope.ask {
@@ -250,11 +252,16 @@ fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index
                 };
                 return Some((Duration::ZERO, response));
             }
-            if let Some(last) = append.entries.last()
-                && std::mem::replace(&mut has_matched, true)
-            {
-                delayed.set(last.log_id.index).unwrap();
-                return Some((Duration::from_millis(260), success));
+            if let Some(last) = append.entries.last() {
+                probes += 1;
+                // The first probe is at the end of the log. Its conflict starts the search.
+                if probes == 1 {
+                    return Some((Duration::ZERO, PeerResponse::Append(AppendResponse::Conflict)));
+                }
+                if probes == 3 {
+                    delayed.set(last.log_id.index).unwrap();
+                    return Some((Duration::from_millis(260), success));
+                }
             }
             Some((Duration::ZERO, success))
         }));
@@ -272,7 +279,82 @@ fn a_response_from_before_a_follower_lost_its_log_does_not_raise_its_match_index
         let transfer = cluster.members[old].transfer_leadership(Some(leader_id), LONG_TIMEOUT);
         let (transferred, match_indexes) = tokio::join!(transfer, watch);
         transferred.unwrap();
-        let stale_index = *stale_index.get().expect("the leader sent a second request");
+        let stale_index = *stale_index.get().expect("the leader sent three probes");
         assert!(!match_indexes.contains(&Some(stale_index)), "match indexes: {match_indexes:?}");
+    });
+}
+
+/// A heartbeat conflict makes the leader abandon a replication stream that is reading from disk. Deleting those entries would fail
+/// the read and stop the leader, or leave the stream sending empty requests forever.
+#[test]
+fn a_purge_waits_for_the_read_of_an_abandoned_replication_stream() {
+    run_in_virtual_time(async {
+        let log_limits = Limits { segment_bytes: 500, cache_bytes: 0 };
+        let network = NetworkState { log_limits, ..NetworkState::default() };
+        let mut cluster = Cluster::start(&Default::default(), 0, network).await;
+        cluster.write(1).await;
+        settle(&cluster).await;
+        let index = cluster.leader().await;
+        let (leader, follower) = (cluster.members[index].clone(), cluster.members[(index + 1) % 3].clone());
+        let (follower_id, matched) = (follower.me().id, follower.status().last_log_index);
+        cluster.network().partitioned = [member(follower_id).peer].into();
+        for _ in 0..20 {
+            cluster.write(1).await;
+        }
+        sleep(TIMING.lease()).await;
+        cluster.disks[index].delay_runs(Some(Duration::from_secs(10)));
+        sleep(TIMING.lease()).await;
+        cluster.disks[index].delay_runs(None);
+
+        let mut conflict = Some((Duration::ZERO, PeerResponse::Append(AppendResponse::Conflict)));
+        cluster.network().interceptor = Some(Box::new(move |channel, envelope| {
+            let is_heartbeat = channel == Channel::Control && matches!(envelope.ask, PeerRequest::Append(_));
+            conflict.take_if(|_| is_heartbeat && envelope.to == follower_id)
+        }));
+        cluster.network().partitioned.clear();
+        for _ in 0..2 {
+            cluster.write(1).await;
+            leader.snapshot(LONG_TIMEOUT).await.unwrap();
+        }
+        sleep(Duration::from_secs(2)).await;
+        assert!(leader.status().purged_index <= matched, "entries were purged during a read");
+
+        wait_until("the log is purged", || leader.status().purged_index > matched).await;
+        cluster.write(1).await;
+        wait_until("the follower has caught up", || follower.applied_seq().0 == cluster.rows).await;
+        assert!(leader.leads());
+    });
+}
+
+#[test]
+fn only_a_transfer_from_the_followed_leader_overrides_its_lease() {
+    run_in_virtual_time(async {
+        let leader = ScriptedLeader::start(&Default::default()).await;
+        for (terms_ahead, leadership_transfer, expected) in
+            [(1, false, false), (0, true, false), (2, true, false), (1, true, true)]
+        {
+            let vote = VoteRecord { term: leader.vote.term + terms_ahead, node: 3, committed: false };
+            let request = VoteRequestRecord { vote, last: Some(leader.base), leadership_transfer };
+            let response = leader.send(PeerRequest::Vote(request.clone())).await;
+            assert!(
+                matches!(response, Some(PeerResponse::Vote { granted, .. }) if granted == expected),
+                "{request:?}: {response:?}"
+            );
+        }
+    });
+}
+
+#[test]
+fn a_membership_change_waits_for_a_new_leaders_first_commit() {
+    run_in_virtual_time(async {
+        let mut cluster = Cluster::start(&Default::default(), 0, NetworkState::default()).await;
+        cluster.write(1).await;
+        settle(&cluster).await;
+        let index = cluster.leader().await;
+        let (old, new) = (&cluster.members[index], &cluster.members[(index + 1) % 3]);
+        cluster.network().entries_response_delay = TIMING.lease() / 2;
+        old.transfer_leadership(Some(new.me().id), LONG_TIMEOUT).await.unwrap();
+        assert!(new.status().applied_index < new.status().last_log_index);
+        new.remove_member(old.me().id, LONG_TIMEOUT).await.unwrap();
     });
 }

@@ -21,10 +21,10 @@ use super::wired::run_in_virtual_time;
 use super::{CRASHES, Crash, InMemory, MemoryDisk, NoNetwork, create, partial_files};
 
 /// Long enough for an election and for background work to finish.
-const TIMEOUT: Duration = Duration::from_secs(5);
+pub const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Long enough for the member to compact its log, or to give up on fetching missing ledger records.
-const HOUSEKEEPING: Duration = Duration::from_millis(700);
+pub const HOUSEKEEPING: Duration = Duration::from_millis(700);
 
 /// The number of stock rows created before each snapshot, and after the last one.
 const ROWS: [u64; 4] = [3, 2, 2, 2];
@@ -48,7 +48,7 @@ fn options() -> Options {
     }
 }
 
-async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>, StartError> {
+pub async fn start(disk: &MemoryDisk, ledger_dir: &Path) -> Result<Replica<InMemory>, StartError> {
     let last = AtomicU64::new(0);
     let parts = Parts {
         disk: disk.clone(),

@@ -12,6 +12,7 @@ mod identity;
 mod member;
 mod reads;
 mod restart;
+mod snapshot_check;
 mod snapshots;
 mod transfer;
 mod wired;

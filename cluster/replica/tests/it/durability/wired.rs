@@ -74,6 +74,8 @@ pub struct NetworkState {
     pub entries_response_delay: Duration,
     /// Whether members start without a read lease, so that a quorum must confirm every linearizable read.
     pub disables_read_lease: bool,
+    /// The segment and cache sizes with which members open their logs.
+    pub log_limits: Limits,
     /// The address of a member whose process is paused, and the time at which it resumes.
     pub paused: Option<(String, Instant)>,
     /// The number of messages sent on the bulk channel (snapshots and ledger blocks) since the test last reset this counter.
@@ -203,7 +205,7 @@ async fn start(
         ledger: Arc::new(DirLocation::new(&dir.join(format!("ledger-{id}")))),
         archive: Arc::new(DirLocation::new(&dir.join(format!("archive-{id}")))),
         archive_index: Arc::new(LsmIndex::open(&dir.join(format!("archive-index-{id}"))).unwrap()),
-        log_limits: Limits::default(),
+        log_limits: network.lock().unwrap().log_limits,
         snapshot_part_bytes: 1 << 20,
         network: WiredNetwork { me: me.peer.clone(), network: network.clone() },
         wall: Arc::new(|| UtcMillis(0)),

@@ -144,18 +144,3 @@ async fn a_reader_sees_entries_appended_through_another_handle() {
     let read = reader.try_get_log_entries(0..).await.unwrap();
     assert_eq!(LogIdRecord::of::<InMemory>(&read[0].log_id), super::id(1, 0));
 }
-
-#[tokio::test]
-async fn a_replication_read_that_a_purge_overtakes_is_empty() {
-    let disk = MemoryDisk::default();
-    let mut log = opened::<InMemory>(&disk, SMALL).await;
-    append(&mut log, entries::<InMemory>(1, 0..30)).await.unwrap();
-    let mut reader = log.get_log_reader().await;
-    disk.stall(true);
-    let purge = async {
-        log.purge(log_id::<InMemory>(1, 25)).await.unwrap();
-        disk.stall(false);
-    };
-    let (read, ()) = tokio::join!(reader.limited_get_log_entries(0, 5), purge);
-    assert!(read.unwrap().is_empty());
-}

@@ -4,6 +4,7 @@ pub mod abuse;
 pub mod archive;
 pub mod corruption;
 pub mod crash_loop;
+pub mod crashing_entry;
 pub mod deadlines;
 pub mod disk_quota;
 pub mod feed;
