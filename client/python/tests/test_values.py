@@ -55,13 +55,25 @@ def test_datetimes_work_in_bodies_and_filters(connect: Any, store: str) -> None:
         client.sale(store, "A", {"qty": 1, "occurredAt": datetime.now()})
 
 
-def test_empty_lists_are_present(connect: Any, store: str) -> None:
+def test_a_datetime_beyond_the_range_of_utc_is_clamped(connect: Any, store: str) -> None:
+    client = connect()
+    for sent, read in [
+        ("9999-12-31T23:59:59-05:00", "9999-12-31T23:59:59.999Z"),
+        ("0001-01-01T00:00:00+01:00", "0001-01-01T00:00:00.000Z"),
+    ]:
+        for due in (sent, datetime.fromisoformat(sent)):
+            transfer = client.transfer({"toStoreId": store, "itemId": "A", "qty": 1, "expectedAt": due})
+            assert datetime.fromisoformat(transfer["expectedAt"]) == datetime.fromisoformat(read)
+
+
+def test_absent_lists_read_as_empty(connect: Any, store: str) -> None:
     client = connect()
     seq = client.row(store, "A")["lastSeq"]
     placed = client.place_order(one_unit(store))
     [outcome] = client.batch([{"op": "placeOrder", **one_unit(store)}])
     for order in (placed, outcome["body"], next(client.orders(store_id=store))):
         assert order["refunds"] == order["fulfillments"] == order["returns"] == []
+        assert "fulfillments" not in order
     assert client.store_status(store)["silences"] == []
     assert (
         client.availability({"itemIds": ["A"], "storeIds": [store]})["items"][0]["stores"][0]["incoming"]

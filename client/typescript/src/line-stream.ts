@@ -115,7 +115,9 @@ export class LineStream<Line> {
       const text = this.#lines[this.#position++];
       if (text === undefined) {
         const chunk = this.#decoder.decode(await this.#read(), { stream: true });
-        this.#lines = (this.#partial + chunk).split("\n");
+        // Only the new chunk is searched, or a long line would take quadratic time.
+        this.#lines = chunk.split("\n");
+        this.#lines[0] = this.#partial + (this.#lines[0] ?? "");
         this.#partial = this.#lines.pop() ?? "";
         this.#position = 0;
       } else if (text.trim() !== "") {

@@ -13,8 +13,8 @@ use crate::transport::exchange::{cause, tls_advice};
 use crate::transport::pool::Transport;
 
 /// The maximum length of one JSON line, in bytes. The longest lines are order events with 10,000 lines, and snapshot rows with
-/// their open transfers, of which this admits about 250,000.
-const MAX_LINE_BYTES: usize = 32 << 20;
+/// their open transfers, of which this admits about 4 million.
+const MAX_LINE_BYTES: usize = 512 << 20;
 
 /// The result of opening a stream.
 pub enum OpenResult {

@@ -9,8 +9,8 @@ from holdfast import types
 from holdfast._core.responses import with_empty_lists
 from holdfast.errors import InvalidRequestError
 
-# Admits an order event with 10,000 lines, and a snapshot row with about 250,000 open transfers.
-_MAX_LINE_BYTES = 32 << 20
+# Admits an order event with 10,000 lines, and a snapshot row with about 4 million open transfers.
+_MAX_LINE_BYTES = 512 << 20
 _CURSOR = re.compile(r"(?:([0-9A-Za-z]+)\.)?([0-9]{1,20})")
 
 

@@ -21,6 +21,14 @@ def id_text(value: str | UUID, name: str = "") -> str:
     return f"{_PREFIXES.get(name, '')}{value}" if isinstance(value, UUID) else value
 
 
+def _nearest_utc(value: datetime) -> datetime:
+    try:
+        return value.astimezone(UTC)
+    except OverflowError:
+        # The offset takes the time beyond the years 1 to 9999. The cluster would clamp it too.
+        return (datetime.min if value.year == 1 else datetime.max).replace(tzinfo=UTC)
+
+
 def to_wire(value: object, name: str = "") -> object:
     """Copies the value of the field `name`, with strings for the values that JSON has no type for."""
     if isinstance(value, dict):
@@ -33,5 +41,5 @@ def to_wire(value: object, name: str = "") -> object:
     if isinstance(value, datetime):
         if value.utcoffset() is None:
             raise InvalidRequestError(f"the datetime {value} has no time zone; set tzinfo, such as UTC")
-        return value.astimezone(UTC).isoformat().replace("+00:00", "Z")
+        return _nearest_utc(value).isoformat().replace("+00:00", "Z")
     return value.isoformat() if isinstance(value, date) else value

@@ -123,6 +123,14 @@ class ClusterTest {
   }
 
   @Test
+  void anInstantOutsideTheYears1To9999IsClamped() {
+    var delivery = CLIENT.transfer(NewTransfer.builder().toStoreId(store).itemId(ITEM).qty(3).expectedAt(Instant.MAX).build());
+    assertEquals("9999-12-31T23:59:59.999Z", delivery.expectedAt());
+    var change = TransferChange.builder().expectedAt(Instant.MIN).build();
+    assertEquals("0001-01-01T00:00:00.000Z", CLIENT.changeTransfer(delivery.transferId(), change).expectedAt());
+  }
+
+  @Test
   void aNullDateMakesADeliveryUndated() {
     var delivery = NewTransfer.builder().toStoreId(store).itemId(ITEM).qty(3).expectedAt(Instant.now().plusSeconds(3600)).build();
     String id = CLIENT.transfer(delivery).transferId();

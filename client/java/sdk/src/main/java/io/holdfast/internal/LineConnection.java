@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 
 /** One response of newline-delimited JSON. It reads one chunk ahead, so a slow consumer applies backpressure. */
 final class LineConnection implements Flow.Subscriber<List<ByteBuffer>> {
-  /** Admits an order event with 10,000 lines, and a snapshot row with about 250,000 open transfers. */
-  private static final int MAX_LINE_BYTES = 32 << 20;
+  /** Admits an order event with 10,000 lines, and a snapshot row with about 4 million open transfers. */
+  private static final int MAX_LINE_BYTES = 512 << 20;
   private static final long POLL_MS = 100;
 
   volatile HttpResponse.ResponseInfo head;

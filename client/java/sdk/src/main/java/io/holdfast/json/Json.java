@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import io.holdfast.error.InvalidRequestException;
 import java.io.IOException;
 import java.time.Instant;
@@ -15,7 +15,7 @@ import java.util.stream.StreamSupport;
 /** The SDK's JSON codec, which is independent of the application's Jackson settings. */
 public final class Json {
   static final ObjectMapper MAPPER =
-      new ObjectMapper().registerModule(new SimpleModule().addSerializer(Instant.class, ToStringSerializer.instance));
+      new ObjectMapper().registerModule(new SimpleModule().addSerializer(Instant.class, new InstantSerializer()));
 
   private Json() {}
 
@@ -38,5 +38,22 @@ public final class Json {
 
   public static <T> List<T> list(JsonNode array, Function<JsonNode, T> decoder) {
     return StreamSupport.stream(array.spliterator(), false).map(decoder).toList();
+  }
+
+  /** Writes the nearest time that RFC 3339 can express in UTC. */
+  private static final class InstantSerializer extends ToStringSerializerBase {
+    private static final long serialVersionUID = 1;
+    private static final Instant FIRST = Instant.parse("0000-01-01T00:00:00Z");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+
+    InstantSerializer() {
+      super(Instant.class);
+    }
+
+    @Override
+    public String valueToString(Object value) {
+      var time = (Instant) value;
+      return (time.isBefore(FIRST) ? FIRST : time.isAfter(LAST) ? LAST : time).toString();
+    }
   }
 }
