@@ -7,7 +7,7 @@ import pytest
 from test_package import PROJECT, run
 
 
-@pytest.fixture(params=["6adace1"])
+@pytest.fixture(params=["6adace1", "0bb03c7"])
 def record(request: pytest.FixtureRequest) -> Path:
     return PROJECT.parent.parent / "tests" / "fixtures" / request.param
 

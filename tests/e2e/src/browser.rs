@@ -216,3 +216,21 @@ impl Drop for Browser {
         let _ = self.driver.wait();
     }
 }
+
+/// A script that simulates a barcode scan. The page recognises a scanner by its typing speed, which WebDriver cannot reach under load.
+#[must_use]
+pub fn scan_script(code: &str) -> String {
+    format!(
+        "const keys = [...{}, 'Enter'].map((key) => new KeyboardEvent('keydown', {{key, bubbles: true, cancelable: true}}));
+        for (const event of keys) {{
+            if (!document.activeElement.dispatchEvent(event)) continue;
+            const field = document.activeElement;
+            if (event.key === 'Enter') field.form?.requestSubmit();
+            else if (typeof field.selectionStart === 'number') {{
+                field.setRangeText(event.key, field.selectionStart, field.selectionEnd, 'end');
+                field.dispatchEvent(new Event('input', {{bubbles: true}}));
+            }}
+        }}",
+        json!(code)
+    )
+}

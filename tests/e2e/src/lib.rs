@@ -44,7 +44,7 @@ pub use agent::Agent;
 pub use axe::axe_findings;
 pub use barcode_video::{camera_showing, ean13};
 pub use broker::{Broker, KafkaMock, NatsServer, Published, RabbitMqServer};
-pub use browser::Browser;
+pub use browser::{Browser, scan_script};
 pub use bucket::Bucket;
 pub use caller::Caller;
 pub use certificates::Certificates;

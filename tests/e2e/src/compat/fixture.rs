@@ -5,16 +5,19 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use holdfast_model::SHOP_FLOOR_VERSION;
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use tempfile::TempDir;
 
+use super::faults::{self, Fault};
 use super::history::History;
-use super::read_json;
-use crate::{ADMIN_KEY, Cli, Cluster, Http, Sync, eventually};
+use super::recording::Recording;
+use super::{agent, phone, read_json};
+use crate::{ADMIN_KEY, Agent, Cluster, Http, Sync, eventually};
 
-const ARCHIVE: &str = "data.tar.gz";
-const EXPECTED: &str = "expected.json";
+pub(super) const ARCHIVE: &str = "data.tar.gz";
+pub(super) const EXPECTED: &str = "expected.json";
 
 /// The id of the store whose requests are sent before the snapshot. Its data is in the snapshot, the full backup and the sync
 /// service's copy of the stock.
@@ -125,19 +128,27 @@ pub async fn wait_for_view(sync: &Http, node: &Http) {
     .await;
 }
 
-/// Records a fixture with the programs in `bin`, and writes it into the directory `out`.
+/// Records the fixtures of the programs in `bin`, and writes them into the directory `out`.
 ///
 /// # Panics
 /// When a program does not behave as the history expects.
 pub async fn record(bin: &Path, out: &Path) {
-    let work = work_dir();
-    let help = Command::new(bin.join("holdfast-node")).arg("--help").output().expect("the node runs");
-    let authenticated = String::from_utf8_lossy(&help.stdout).contains("--admin-key-file");
-    let mut cluster = prepare_cluster(work.path(), authenticated);
-    cluster.nodes[0].run_program(Some(bin.join("holdfast-node")));
-    cluster.start_node(0);
-    let node = cluster.leader_http().await;
-    let cli = Cli::new(bin, &cluster, work.path());
+    let model_version = record_cluster(bin, out).await;
+    if model_version >= SHOP_FLOOR_VERSION {
+        agent::record(bin, out).await;
+        phone::record(bin, out).await;
+    }
+    if model_version == SHOP_FLOOR_VERSION {
+        for fault in [Fault::StrandedUnits, Fault::FarDate, Fault::ZeroPayment] {
+            faults::record(fault, bin, out).await;
+        }
+    }
+}
+
+/// Records the main fixture, and returns the model version with which the release starts a cluster.
+async fn record_cluster(bin: &Path, out: &Path) -> u32 {
+    let mut recording = Recording::start(bin).await;
+    let node = recording.node.clone();
     let mut history = History::new(node.clone()).await;
     history.widen_windows().await;
     if history.has_archive() {
@@ -145,32 +156,35 @@ pub async fn record(bin: &Path, out: &Path) {
     }
 
     // The sync service stops before the first subscription exists, so it never posts to a webhook.
-    let mut sync = prepare_sync(work.path(), &cluster, authenticated);
-    sync.run_from(bin);
-    sync.run();
-    sync.ready().await;
+    let mut sync = recording.start_sync().await;
     history.trade(SNAPSHOT_STORE).await;
-    let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node).await;
+    let mut events = History::store_events();
+    if history.has_shop_floor() {
+        events.as_array_mut().expect("a list of events").extend(history.document_events().await);
+    }
+    let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node, events).await;
     assert_eq!(sync.stop().await, 0);
     history.administer(2).await;
     compact_log(&node).await;
     let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
-    cli.json(&["backup", "full.backup"]).await;
+    recording.cli.json(&["backup", "full.backup"]).await;
 
     if history.has_archive() {
         history.archive_again().await;
     }
-    if authenticated {
+    if recording.authenticated {
         history.api_keys().await;
     }
     history.trade(TAIL_STORE).await;
+    if history.has_shop_floor() {
+        report_through_an_agent(&recording, history.document_events().await).await;
+    }
     history.administer(3).await;
     history.read_ledger_from(3);
-    cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
+    recording.cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
     let status = node.get("/cluster").await.expect(200).body;
     assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
     let mut expected = json!({
-        "authenticated": authenticated,
         "snapshotIndex": snapshot_index,
         "appliedIndex": status["appliedIndex"],
         "modelVersion": status["modelVersion"],
@@ -181,27 +195,37 @@ pub async fn record(bin: &Path, out: &Path) {
     if history.has_archive() {
         expected["archive"] = history.archive_bounds().await;
     }
-    // The node is killed, because a clean shutdown might take a snapshot, and the fixture needs log entries after the last snapshot.
-    cluster.nodes[0].kill().await;
-    let copied =
-        Command::new("cp").arg("-a").arg(&cluster.nodes[0].dir).arg(work.path().join("node")).status();
-    assert!(copied.expect("cp runs").success(), "the data directory cannot be copied");
+    recording.kill_and_keep_node().await;
 
-    cluster.start_node(0);
-    compact_log(&cluster.leader_http().await).await;
-    cli.json(&["backup", "final.backup"]).await;
+    recording.restart_node().await;
+    compact_log(&node).await;
+    recording.cli.json(&["backup", "final.backup"]).await;
     let mut backups = Vec::new();
     for chain in BACKUP_CHAINS {
-        backups.push(cli.json(&[&["backup", "verify"], chain].concat()).await);
+        backups.push(recording.cli.json(&[&["backup", "verify"], chain].concat()).await);
     }
     expected["backups"] = json!(backups);
     // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
     record_retries(&node, &history, &mut expected).await;
 
-    std::fs::rename(&sync.dir, work.path().join("sync")).expect("the view moves");
-    let options = ["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "node", "sync"];
-    tar(work.path(), "-czf", &out.join(ARCHIVE), &[&options[..], &BACKUP_CHAINS.concat()].concat());
-    std::fs::write(out.join(EXPECTED), lines_of_json(&expected, 0) + "\n").expect("the record is written");
+    recording.keep(&sync.dir, "sync");
+    recording.write(out, &[&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat(), expected);
+    history.model_version
+}
+
+/// Puts store events into the log tail. A sync service would also post to the webhooks that exist by then.
+async fn report_through_an_agent(recording: &Recording<'_>, events: Vec<Value>) {
+    let mut process = prepare_agent(recording.dir(), &recording.cluster, TAIL_STORE, &[]);
+    process.run_from(recording.bin);
+    let till = agent::start(&mut process).await;
+    till.post(&format!("/stores/{TAIL_STORE}/events"), json!(events)).await.expect(200);
+    agent::wait_for_delivery(&till).await;
+    assert_eq!(process.stop().await, 0);
+    recording
+        .node
+        .send(Method::DELETE, &format!("/stores/{TAIL_STORE}/heartbeat"), &[], None)
+        .await
+        .expect(200);
 }
 
 /// Retries every recorded request. Stores in `expected` the responses, the new audit result, and any reads that changed as a result.
@@ -221,7 +245,10 @@ async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
 }
 
 /// Compacts the log up to the applied index, so that a restart or a backup must use a snapshot.
-async fn compact_log(node: &Http) {
+///
+/// # Panics
+/// When the node does not compact it.
+pub async fn compact_log(node: &Http) {
     let index = async |name: &str| node.get("/cluster").await.body[name].as_u64().expect("an index");
     let applied = index("appliedIndex").await;
     node.post("/cluster/snapshot", json!({})).await.expect(200);
@@ -233,9 +260,9 @@ async fn compact_log(node: &Http) {
         .await;
 }
 
-async fn record_view(sync: &Http, node: &Http) -> Value {
+async fn record_view(sync: &Http, node: &Http, events: Value) -> Value {
     let path = format!("/stores/{SNAPSHOT_STORE}/events");
-    let request = json!({"method": "POST", "path": path, "body": History::store_events()});
+    let request = json!({"method": "POST", "path": path, "body": events});
     sync.post(&path, request["body"].clone()).await.expect(200);
     let response = retry(sync, &request).await;
     wait_for_view(sync, node).await;
@@ -243,13 +270,13 @@ async fn record_view(sync: &Http, node: &Http) -> Value {
     json!({"rows": rows, "retry": {"request": request, "response": response}})
 }
 
-fn work_dir() -> TempDir {
+pub(super) fn work_dir() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-fixture-").expect("a temporary directory");
     std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).expect("the key is written");
     dir
 }
 
-/// Returns the flags for a node or a sync service. Log files are kept out of the data directories, so that local paths do not end up
+/// Returns the flags for a node or a service. Log files are kept out of the data directories, so that local paths do not end up
 /// in the fixture.
 fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
     let flag = |name: &str, path: PathBuf| format!("{name}={}", path.display());
@@ -257,19 +284,25 @@ fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
     key.into_iter().chain([flag("--log-dir", work.join("logs"))]).collect()
 }
 
-fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
+pub(super) fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
     let flags = flags(work, "--admin-key-file", authenticated);
     let mut cluster = Cluster::prepare(1, &Vec::from_iter(flags.iter().map(String::as_str)));
     cluster.nodes[0].use_key(ADMIN_KEY);
     cluster
 }
 
-fn prepare_sync(work: &Path, cluster: &Cluster, authenticated: bool) -> Sync {
+pub(super) fn prepare_sync(work: &Path, cluster: &Cluster, authenticated: bool) -> Sync {
     let flags = flags(work, "--api-key-file", authenticated);
     Sync::prepare(cluster, &Vec::from_iter(flags.iter().map(String::as_str)))
 }
 
-fn tar(dir: &Path, mode: &str, archive: &Path, more: &[impl AsRef<OsStr>]) {
+pub(super) fn prepare_agent(work: &Path, cluster: &Cluster, store: &str, more: &[&str]) -> Agent {
+    let flags = flags(work, "--api-key-file", true);
+    let flags = flags.iter().map(String::as_str).chain(more.iter().copied());
+    Agent::prepare(&cluster.endpoints(), store, &Vec::from_iter(flags))
+}
+
+pub(super) fn tar(dir: &Path, mode: &str, archive: &Path, more: &[impl AsRef<OsStr>]) {
     let status = Command::new("tar").arg("-C").arg(dir).arg(mode).arg(archive).args(more).status();
     assert!(status.expect("tar runs").success(), "tar {mode} {}", archive.display());
 }
@@ -291,22 +324,6 @@ fn without_clock(value: Value) -> Value {
         }
         other => other,
     }
-}
-
-/// Formats JSON with one record per line, which keeps the file both small and searchable.
-fn lines_of_json(value: &Value, depth: usize) -> String {
-    let (open, members, close): (_, Vec<String>, _) = match value {
-        Value::Array(items) if !items.is_empty() => ('[', items.iter().map(Value::to_string).collect(), ']'),
-        Value::Object(fields)
-            if depth < 2 || fields.contains_key("next") || fields.contains_key("/orders") =>
-        {
-            let field = |(name, value)| format!("{}: {}", json!(name), lines_of_json(value, depth + 1));
-            ('{', fields.iter().map(field).collect(), '}')
-        }
-        _ => return value.to_string(),
-    };
-    let indent = " ".repeat(depth);
-    format!("{open}\n{indent} {}\n{indent}{close}", members.join(&format!(",\n{indent} ")))
 }
 
 /// Corrects a known bug in recorded responses. Releases up to model version 2 report the stock of a retired (discontinued) row as

@@ -5,13 +5,15 @@
 mod archive;
 mod facts;
 mod fulfillment;
+mod order_changes;
+mod shop_floor;
 mod supply;
 mod version_6_defects;
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
-use holdfast_model::{ARCHIVE_VERSION, UtcMillis};
+use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION, UtcMillis};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -26,7 +28,7 @@ const LONG_TTL_SECONDS: u64 = 365 * 24 * 60 * 60;
 pub struct History {
     node: Http,
     /// The version of the state machine's rules with which the release starts a new cluster.
-    model_version: u32,
+    pub model_version: u32,
     /// The id of the store to which requests are currently sent.
     store: String,
     last_id: u64,
@@ -37,7 +39,7 @@ pub struct History {
 }
 
 /// Returns the time `minutes` ago, in RFC 3339 format.
-fn minutes_ago(minutes: i64) -> String {
+pub fn minutes_ago(minutes: i64) -> String {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("it is after 1970");
     rfc3339(UtcMillis(i64::try_from(now.as_millis()).expect("the time fits") - minutes * 60_000))
 }
@@ -62,7 +64,17 @@ impl History {
             let lists = ["/groups", "/transfers", "/holds?kind=BLOCK", "/orders?status=AWAITING_FULFILLMENT"];
             history.reads.extend(lists.map(str::to_owned));
         }
+        if history.has_shop_floor() {
+            let lists =
+                ["/catalog", "/stocktakes", "/heartbeats", "/oversold", "/orders?status=READY_TO_PICK"];
+            history.reads.extend(lists.map(str::to_owned));
+        }
         history
+    }
+
+    /// Whether the release has model version 7.
+    pub const fn has_shop_floor(&self) -> bool {
+        self.model_version >= SHOP_FLOOR_VERSION
     }
 
     /// Whether the release has model version 6. Versions 3 to 5 were released together with it.
@@ -92,6 +104,10 @@ impl History {
             self.deferred_order().await;
             self.orders_in_other_states().await;
             self.atomic_batches().await;
+        }
+        if self.has_shop_floor() {
+            self.order_changes().await;
+            self.shop_floor().await;
         }
         if self.model_version == 6 {
             self.version_6_defects().await;
@@ -151,7 +167,7 @@ impl History {
     async fn set_windows(&self, window_ms: u64) {
         let body = json!({"keyWindowMs": window_ms, "endedWindowMs": window_ms, "eventWindowMs": window_ms,
             "maxTtlMs": 10 * YEAR_MS});
-        self.node.send(Method::PUT, "/config", &[], Some(body)).await.expect(200);
+        self.node.send(Method::PUT, "/config?acceptDataLoss=true", &[], Some(body)).await.expect(200);
     }
 
     /// Raises the model version, then creates and revokes API keys.
@@ -408,6 +424,11 @@ impl History {
     async fn keyed(&mut self, method: Method, path: &str, body: Value) -> Value {
         let key = self.id("K");
         self.write(method, path, Some(&key), body).await
+    }
+
+    /// Posts to an action of the resource at `path`, with an idempotency key.
+    async fn act(&mut self, path: &str, action: &str, body: Value) -> Value {
+        self.keyed(Method::POST, &format!("{path}/{action}"), body).await
     }
 
     async fn refused(&mut self, path: &str, body: Value, code: &str) {

@@ -2,11 +2,15 @@
 //!
 //! `holdfast-record` writes the records under `tests/fixtures`; the `compatibility` test reads them.
 
+pub mod agent;
+pub mod faults;
 pub mod fixture;
 mod help;
 mod history;
 pub mod json;
 pub mod openapi;
+pub mod phone;
+mod recording;
 mod scripts;
 pub mod surface;
 
@@ -16,6 +20,10 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::{Http, binary, eventually};
+
+/// The clock of a device while its pending work is recorded: the start of the year 2100. A cluster refuses events and tallies that are
+/// too old, but takes a time in the future as now, so the record does not expire.
+const OFFLINE_CLOCK_MS: i64 = 4_102_444_800_000;
 
 /// The directory that holds the programs of this build.
 #[must_use]
@@ -71,4 +79,46 @@ pub async fn archive_everything(leader: &Http) {
 /// Sets how much memory completed holds, orders and other records may use before the oldest move to the on-disk archive.
 pub async fn set_recent_history(leader: &Http, bytes: &Value) {
     leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
+}
+
+/// Sends every request on stock, holds, transfers and orders that the cluster's model version has, in the new store `store`.
+pub async fn trade(leader: &Http, store: &str) {
+    let mut history = history::History::new(leader.clone()).await;
+    history.widen_windows().await;
+    history.trade(store).await;
+}
+
+/// The balances of the store S1, by item.
+pub async fn balances(node: &Http) -> Value {
+    balances_in(&node.get("/inventory/S1/items").await.expect(200).body)
+}
+
+fn balances_in(page: &Value) -> Value {
+    let balances = |row| select(row, &["onHand", "reserved", "incoming"]);
+    let rows = page["rows"].as_array().expect("rows").iter();
+    rows.map(|row| (row["itemId"].as_str().expect("an id"), balances(row))).collect()
+}
+
+/// What a device's work has left in the cluster, without the parts that depend on when and in which order it was delivered.
+///
+/// # Panics
+/// When the node does not respond.
+pub async fn delivered_state(node: &Http) -> Value {
+    let mut state = json!({"balances": balances(node).await});
+    for (path, list, fields) in [
+        ("/movements?after=0", "movements", &["kind", "storeId", "itemId", "eventId", "actor"][..]),
+        ("/dead-letters", "deadLetters", &["deadLetterId"]),
+        ("/stocktakes", "stocktakes", &["stocktakeId", "reference", "tallies"]),
+    ] {
+        let page = node.get(path).await.expect(200).body;
+        let mut records =
+            Vec::from_iter(page[list].as_array().expect(list).iter().map(|record| select(record, fields)));
+        records.sort_by_key(Value::to_string);
+        state[list] = json!(records);
+    }
+    state
+}
+
+fn select(record: &Value, fields: &[&str]) -> Value {
+    fields.iter().filter_map(|field| Some((*field, record.get(field)?.clone()))).collect()
 }

@@ -10,7 +10,7 @@ use tempfile::TempDir;
 use super::help::{CommandLines, config_keys};
 use super::{openapi, read_json, scripts};
 use crate::node::own_address;
-use crate::{Cli, Cluster, Http, OrderService, Sync};
+use crate::{Agent, Cli, Cluster, Http, OrderService, Sync, eventually};
 
 const SERVICES: [&str; 3] = ["node", "order", "sync"];
 const FACTS: &str = "surface.txt";
@@ -37,8 +37,7 @@ impl Surface {
         let mut commands = CommandLines::default();
         commands.add(bin, &["holdfast"]);
         let mut facts = scripts::facts(scripts_dir);
-        // Releases 0.1 and 0.2 have no agent.
-        let agent = bin.join("holdfast-agent").exists().then_some("agent");
+        let agent = has_agent(bin).then_some("agent");
         for program in SERVICES.into_iter().chain(agent).map(|service| format!("holdfast-{service}")) {
             commands.add(bin, &[&program]);
             let keys = config_keys(&bin.join(&program), work.path());
@@ -133,6 +132,49 @@ impl Surface {
         let codes = openapi::values_of(&self.documents["node"], "ErrorCode");
         assert!(!codes.is_empty(), "the node's OpenAPI document lists no error codes");
         self.facts.extend(codes.iter().map(|code| format!("error-code {code}")));
+        if has_agent(bin) {
+            self.add_agent(bin, &cluster, work).await;
+        }
+    }
+
+    /// Adds the agent's metrics and the fields of its responses. It has no OpenAPI document.
+    async fn add_agent(&mut self, bin: &Path, cluster: &Cluster, work: &Path) {
+        let entry = json!({"op": "putCatalogItem", "itemId": "A", "name": "Pen", "codes": [{"code": "PEN"}]});
+        cluster.http(0).post("/batch", json!({"commands": [entry]})).await.expect(200);
+        let sources = work.join("sources.toml");
+        std::fs::create_dir(work.join("export")).expect("a folder");
+        std::fs::write(&sources, "[[source]]\nname = 'till'\nfolder = 'export'\n").expect("a file");
+        let mut agent =
+            Agent::prepare(&cluster.endpoints(), "S1", &[&format!("--sources={}", sources.display())]);
+        agent.run_from(bin);
+        super::agent::start(&mut agent).await;
+        let http = agent.http();
+        eventually("the agent has the rows and the catalog", || async {
+            http.get("/state/S1/PEN").await.body["lagMs"].as_u64()
+        })
+        .await;
+        for path in
+            ["/livez", "/readyz", "/status", "/state/S1", "/state/S1/A", "/catalog?code=PEN", "/catalog/A"]
+        {
+            add_fields(
+                &mut self.facts,
+                &format!("agent GET {path} "),
+                &http.get(path).await.expect(200).body,
+            );
+        }
+        // The sale takes a reserved unit, so its result has a warning.
+        let sale = json!({"eventId": "e1", "type": "SALE", "itemId": "A", "qty": 10, "occurredAt": "2100-01-01T00:00:00Z"});
+        for (path, body, status) in [
+            ("/availability", json!({"itemIds": ["A"], "storeIds": ["S1"]}), 200),
+            ("/stores/S1/events", json!([sale, {"eventId": "invalid"}]), 207),
+        ] {
+            add_fields(
+                &mut self.facts,
+                &format!("agent POST {path} "),
+                &http.post(path, body).await.expect(status).body,
+            );
+        }
+        self.add_metrics("agent", &http).await;
     }
 
     /// Adds the output of the commands whose JSON is not a response of the HTTP API.
@@ -157,9 +199,18 @@ impl Surface {
 
     async fn add_service(&mut self, service: &'static str, http: &Http) {
         self.documents.insert(service, http.get("/openapi.json").await.expect(200).body);
+        self.add_metrics(service, http).await;
+    }
+
+    async fn add_metrics(&mut self, service: &str, http: &Http) {
         let metrics = http.get("/metrics").await.expect(200).text;
         self.facts.extend(metric_facts(&metrics).map(|fact| format!("metric {service} {fact}")));
     }
+}
+
+/// Releases 0.1 and 0.2 have no agent.
+fn has_agent(bin: &Path) -> bool {
+    bin.join("holdfast-agent").exists()
 }
 
 fn add_fields(facts: &mut BTreeSet<String>, path: &str, value: &Value) {

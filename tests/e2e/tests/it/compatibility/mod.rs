@@ -1,7 +1,10 @@
 //! Checks that this build is compatible with the stored data and the public interfaces of earlier releases.
 //! `tests/fixtures/README.md` describes the fixtures.
 
+mod devices;
+mod faults;
 mod stored_data;
+mod unclamped_retries;
 
 // This SDK program is a frozen fixture, so later lints and deprecations must not force an edit.
 #[rustfmt::skip]
@@ -12,6 +15,10 @@ mod sdk_program_42a3f96;
 #[allow(deprecated)]
 #[path = "../../../../fixtures/6adace1/sdk_program.rs"]
 mod sdk_program_6adace1;
+
+#[allow(deprecated)]
+#[path = "../../../../fixtures/0bb03c7/sdk_program.rs"]
+mod sdk_program_0bb03c7;
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -28,7 +35,7 @@ fn fixture_dir(commit: &str) -> PathBuf {
 async fn the_public_interface_has_no_breaking_change_since_any_release() {
     let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts");
     let current = Surface::capture(&current_bin(), &scripts).await;
-    for release in ["42a3f96", "6adace1"] {
+    for release in ["42a3f96", "6adace1", "0bb03c7"] {
         let changes = current.breaking_changes(&Surface::read(&fixture_dir(release)));
         assert!(
             changes.is_empty(),
@@ -46,6 +53,11 @@ async fn a_program_written_against_the_sdk_of_42a3f96_runs_unchanged() {
 #[tokio::test]
 async fn a_program_written_against_the_sdk_of_6adace1_runs_unchanged() {
     run_on_a_new_cluster(sdk_program_6adace1::run).await;
+}
+
+#[tokio::test]
+async fn a_program_written_against_the_sdk_of_0bb03c7_runs_unchanged() {
+    run_on_a_new_cluster(sdk_program_0bb03c7::run).await;
 }
 
 async fn run_on_a_new_cluster(program: impl AsyncFnOnce(Vec<String>, &str) -> Result<(), Box<dyn Error>>) {

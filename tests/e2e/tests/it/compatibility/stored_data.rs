@@ -40,6 +40,7 @@ releases! {
     written_by_9c8d1cd = "9c8d1cd",
     written_by_42a3f96 = "42a3f96",
     written_by_6adace1 = "6adace1",
+    written_by_0bb03c7 = "0bb03c7",
 }
 
 async fn data_directory(commit: &str) {
@@ -54,11 +55,7 @@ async fn data_directory(commit: &str) {
     let retried = fixture.state_after_retries();
     check_retries(&node, expected).await;
     check_state(&node, &retried).await;
-    assert_eq!(
-        node.get("/cluster").await.body["modelVersion"],
-        expected["modelVersion"],
-        "a retry changed the model version"
-    );
+    check_model_version(&node, expected).await;
 
     raise_model_version(&fixture, &cluster).await;
     check_retries(&node, expected).await;
@@ -126,7 +123,7 @@ async fn sync_view(commit: &str) {
 }
 
 /// Starts the only node of `cluster` on a directory of the fixture.
-async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, Http) {
+pub async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, Http) {
     std::fs::rename(fixture.dir().join(dir), &cluster.nodes[0].dir).expect("the directory moves into place");
     cluster.start_node(0);
     let node = cluster.leader_http().await;
@@ -135,7 +132,12 @@ async fn start(fixture: &Fixture, mut cluster: Cluster, dir: &str) -> (Cluster, 
     (cluster, node)
 }
 
-async fn check_state(node: &Http, expected: &Value) {
+pub async fn check_model_version(node: &Http, expected: &Value) {
+    let version = &node.get("/cluster").await.expect(200).body["modelVersion"];
+    assert_eq!(*version, expected["modelVersion"], "the model version changed without an operator");
+}
+
+pub async fn check_state(node: &Http, expected: &Value) {
     let paths = expected["contents"].as_object().expect("responses by path").keys();
     assert_contains("the contents", &expected["contents"], &read_all(node, paths).await);
     // The leader advances the clock, which changes the `config` and `total` digests, so the comparison skips those two.
@@ -150,7 +152,7 @@ async fn check_archive(node: &Http, expected: &Value) {
     assert_contains("the archive", &bounds, &node.get("/archive").await.expect(200).body);
 }
 
-async fn check_retries(node: &Http, expected: &Value) {
+pub async fn check_retries(node: &Http, expected: &Value) {
     for recorded in expected["retries"].as_array().expect("a list of retries") {
         check_retry(node, recorded).await;
     }
@@ -161,7 +163,7 @@ async fn check_retry(http: &Http, recorded: &Value) {
     assert_contains(&format!("the retry of {request}"), &recorded["response"], &retry(http, request).await);
 }
 
-async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
+pub async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
     Cli::new(&current_bin(), cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
     assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], MODEL_VERSION);
 }

@@ -1,5 +1,6 @@
 //! A page object that drives the dashboard's store view on a phone-sized screen.
 
+pub use holdfast_e2e::scan_script;
 use holdfast_e2e::{Browser, Cluster, Http};
 use serde_json::{Value, json};
 
@@ -21,23 +22,6 @@ pub fn element(selector: &str) -> String {
 
 pub fn line(store: &str, item: &str, qty: u64) -> Value {
     json!({"storeId": store, "itemId": item, "qty": qty})
-}
-
-/// A script that simulates a barcode scan. The page recognises a scanner by its typing speed, which WebDriver cannot reach under load.
-pub fn scan_script(code: &str) -> String {
-    format!(
-        "const keys = [...{}, 'Enter'].map((key) => new KeyboardEvent('keydown', {{key, bubbles: true, cancelable: true}}));
-        for (const event of keys) {{
-            if (!document.activeElement.dispatchEvent(event)) continue;
-            const field = document.activeElement;
-            if (event.key === 'Enter') field.form?.requestSubmit();
-            else if (typeof field.selectionStart === 'number') {{
-                field.setRangeText(event.key, field.selectionStart, field.selectionEnd, 'end');
-                field.dispatchEvent(new Event('input', {{bubbles: true}}));
-            }}
-        }}",
-        json!(code)
-    )
 }
 
 impl StorePage {
