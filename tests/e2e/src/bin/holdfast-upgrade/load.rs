@@ -7,10 +7,12 @@ use futures_util::future::join_all;
 use holdfast_api::time::rfc3339;
 use holdfast_e2e::{Http, eventually};
 use holdfast_model::UtcMillis;
+use reqwest::Method;
 use serde_json::{Value, json};
 use uuid::Uuid;
 
 use crate::shop::Shop;
+use crate::shop_floor::ShopFloor;
 
 /// Concurrent customers that call the nodes directly.
 const CUSTOMERS: usize = 4;
@@ -48,6 +50,8 @@ pub struct Load {
     sync: Http,
     /// The client that places deferred orders (paid now, fulfilled later). `None` if the old release does not support them.
     shop: Option<Shop>,
+    /// `None` if the old release does not have model version 7.
+    floor: Option<ShopFloor>,
     sold_directly: Shelf,
     ordered: Shelf,
     reported: Shelf,
@@ -61,12 +65,19 @@ pub struct Load {
 
 impl Load {
     /// Creates the rows.
-    pub async fn new(nodes: Vec<Http>, order: Http, sync: Http, shop: Option<Shop>) -> Self {
+    pub async fn new(
+        nodes: Vec<Http>,
+        order: Http,
+        sync: Http,
+        shop: Option<Shop>,
+        floor: Option<ShopFloor>,
+    ) -> Self {
         let load = Self {
             nodes,
             order,
             sync,
             shop,
+            floor,
             sold_directly: Shelf::new("DIRECT"),
             ordered: Shelf::new("ORDERED"),
             reported: Shelf::new("REPORTED"),
@@ -96,6 +107,7 @@ impl Load {
             repeat(done, async || self.order().await),
             repeat(done, async || self.report().await),
             join_all(self.shop.iter().map(|shop| repeat(done, async || shop.round().await))),
+            join_all(self.floor.iter().map(|floor| repeat(done, async || floor.round().await))),
         );
     }
 
@@ -109,13 +121,18 @@ impl Load {
         if let Some(shop) = &self.shop {
             shop.check(node).await;
         }
+        if let Some(floor) = &self.floor {
+            floor.check(node).await;
+        }
     }
 
     pub fn summary(&self) -> String {
         let (purchases, orders, events) = (self.purchases.get(), self.orders.get(), self.events.get());
         let deferred = self.shop.as_ref().map_or(0, Shop::orders);
+        let floor = self.floor.as_ref().map_or(0, ShopFloor::rounds);
         format!(
-            "{purchases} purchases, {orders} paid orders, {deferred} deferred orders, {events} store events"
+            "{purchases} purchases, {orders} paid orders, {deferred} deferred orders, {events} store events, \
+             {floor} rounds of version-7 work"
         )
     }
 
@@ -202,9 +219,19 @@ async fn repeat(done: &Cell<bool>, work: impl AsyncFn()) {
 
 /// Sends an idempotent write, failing over between `servers`. It retries only after errors that the API documents as retryable.
 pub async fn post(servers: &[Http], path: &str, body: Value) -> Value {
+    post_with(servers, path, &[], body).await
+}
+
+/// Like [`post`], for a write that needs an idempotency key to be retried.
+pub async fn post_once(servers: &[Http], path: &str, body: Value) -> Value {
+    post_with(servers, path, &[("Idempotency-Key", &Uuid::now_v7().to_string())], body).await
+}
+
+async fn post_with(servers: &[Http], path: &str, headers: &[(&str, &str)], body: Value) -> Value {
     let mut servers = servers.iter().cycle();
     eventually(&format!("a response to POST {path}"), || {
-        let request = servers.next().expect("there is a server").post(path, body.clone());
+        let request =
+            servers.next().expect("there is a server").send(Method::POST, path, headers, Some(body.clone()));
         async move {
             let response = request.await;
             let is_retry = |result: &Value| result["status"] == "RETRY";

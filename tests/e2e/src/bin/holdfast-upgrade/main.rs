@@ -1,6 +1,7 @@
 //! A rolling upgrade from the released programs to this build, under load. `scripts/soak upgrade` runs it.
 //!
-//! Only the nodes are replaced. The CLI and the order and sync services stay those of the release throughout.
+//! Only the nodes are replaced. The CLI, the services and the agent stay those of the release throughout. A second cluster is then
+//! upgraded under the clients of this build.
 
 mod archived;
 mod deferred;
@@ -10,13 +11,16 @@ mod release;
 mod released_cli;
 mod rollout;
 mod shop;
+mod shop_floor;
 
 use std::panic::AssertUnwindSafe;
-use std::path::PathBuf;
+use std::path::Path;
 use std::process::ExitCode;
 use std::time::Instant;
 
 use futures_util::FutureExt;
+use holdfast_e2e::compat::faults::transfer_from_a_removed_row;
+use holdfast_e2e::compat::{current_bin, trade};
 use holdfast_model::MODEL_VERSION;
 use serde_json::json;
 
@@ -28,11 +32,11 @@ use crate::rollout::{Build, CatchUp, Rollout};
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {
     let Some(Ok(released)) = std::env::args_os().nth(1).map(std::path::absolute) else {
-        eprintln!("usage: holdfast-upgrade DIR, where DIR holds the four released programs");
+        eprintln!("usage: holdfast-upgrade DIR, where DIR holds the released programs");
         return ExitCode::from(2);
     };
     let started = Instant::now();
-    let result = AssertUnwindSafe(upgrade(released)).catch_unwind().await;
+    let result = AssertUnwindSafe(upgrade(&released)).catch_unwind().await;
     let seconds = started.elapsed().as_secs();
     if let Ok(summary) = result {
         println!("upgrade: PASSED in {seconds} s: {summary}");
@@ -43,9 +47,9 @@ async fn main() -> ExitCode {
     }
 }
 
-async fn upgrade(released: PathBuf) -> String {
+async fn upgrade(released: &Path) -> String {
     step("every program is the released one");
-    let mut rollout = Rollout::start(&released).await;
+    let mut rollout = Rollout::start(released, released).await;
     let release = rollout.release;
     println!("the release supports model version {}, and this build {MODEL_VERSION}", release.model_version);
     rollout.exercise().await;
@@ -79,6 +83,16 @@ async fn upgrade(released: PathBuf) -> String {
     } else {
         deferred.expect_refusal(&leader).await;
     }
+    let mut harmful_cancel = None;
+    if release.has_shop_floor() {
+        step("an upgraded leader refuses the cancellation that would corrupt the released nodes");
+        leader
+            .post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 0}))
+            .await
+            .expect(201);
+        let cancel = harmful_cancel.insert(transfer_from_a_removed_row(&leader, "POP").await);
+        leader.post(cancel, json!({})).await.expect_problem(404, "unknown_item");
+    }
     rollout.exercise().await;
     rollout.expect_model_version(release.model_version).await;
 
@@ -88,12 +102,20 @@ async fn upgrade(released: PathBuf) -> String {
     rollout.expect_model_version(release.model_version).await;
     rollout.restart(2, Build::Current, CatchUp::Log).await;
 
-    step("every node runs this build");
+    step("every node runs this build, and the released clients do not raise the model version");
     rollout.exercise().await;
+    if release.has_shop_floor() {
+        rollout.expect_model_version(release.model_version).await;
+    }
 
     step("the released CLI raises the model version");
     let ledger = EarlierLedger::read(&mut rollout.cluster, release).await;
     rollout.cli.raise_model_version().await;
+    if let Some(cancel) = harmful_cancel {
+        let leader = rollout.cluster.leader_http().await;
+        leader.post(&cancel, json!({})).await.expect(200);
+        assert_eq!(leader.get("/inventory/POP/items/A").await.expect(200).body["onHand"], 5);
+    }
     rollout.exercise().await;
     rollout.expect_model_version(MODEL_VERSION).await;
     rollout.cluster.http(1).post("/keys", json!({"name": "upgraded", "roles": ["sell"]})).await.expect(201);
@@ -120,7 +142,29 @@ async fn upgrade(released: PathBuf) -> String {
     deferred.complete(rollout.cli.released(), &leader).await;
     released_writes.check(&mut rollout.cluster).await;
     ledger.check_migrated(&rollout.cluster).await;
-    rollout.finish().await
+    let summary = rollout.finish().await;
+    drop(rollout);
+    // Requests may raise the cluster of an older release, as far as version 7.
+    if release.has_shop_floor() {
+        upgrade_under_current_clients(released).await;
+    }
+    summary
+}
+
+async fn upgrade_under_current_clients(released: &Path) {
+    step("on a second cluster, the CLI, services and agent of this build do not raise the model version");
+    let mut rollout = Rollout::start(released, &current_bin()).await;
+    for index in 0..3 {
+        rollout.restart(index, Build::Current, CatchUp::Log).await;
+    }
+    rollout.finish().await;
+    rollout.expect_model_version(rollout.release.model_version).await;
+
+    step("no request of the release raises it");
+    trade(&rollout.cluster.leader_http().await, "EVERYTHING").await;
+    rollout.cluster.equal_digests().await;
+    rollout.cluster.audit().await;
+    rollout.expect_model_version(rollout.release.model_version).await;
 }
 
 fn step(text: &str) {

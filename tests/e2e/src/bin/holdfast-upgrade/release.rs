@@ -1,7 +1,7 @@
 //! The capabilities of the release from which the upgrade starts.
 
 use holdfast_e2e::Http;
-use holdfast_model::ARCHIVE_VERSION;
+use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION};
 
 /// The first model version (version of the state machine's rules) that has API keys. Release 42a3f96 supports this version, but starts
 /// new clusters at version 1.
@@ -24,5 +24,10 @@ impl Release {
     /// Whether the release has the archive, deferred orders and a ledger in segment files. All three were released together.
     pub const fn has_archive(self) -> bool {
         self.model_version >= ARCHIVE_VERSION
+    }
+
+    /// Whether the release has the agent, the catalog, reversals and stocktakes.
+    pub const fn has_shop_floor(self) -> bool {
+        self.model_version >= SHOP_FLOOR_VERSION
     }
 }

@@ -1,10 +1,10 @@
-//! Upgrades a three-node cluster one node at a time, while the order service, the sync service and the CLI stay on the old release.
+//! Upgrades a three-node cluster one node at a time, while the same order service, sync service, agent and CLI keep using it.
 
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
 use holdfast_e2e::compat::{set_recent_history, view_rebuilds};
-use holdfast_e2e::{ADMIN_KEY, Cluster, Http, OrderService, Refunder, Sync, eventually};
+use holdfast_e2e::{ADMIN_KEY, Agent, Cluster, Http, OrderService, Refunder, Sync, eventually};
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -12,6 +12,7 @@ use crate::load::Load;
 use crate::release::Release;
 use crate::released_cli::ReleasedCli;
 use crate::shop::Shop;
+use crate::shop_floor::{self, ShopFloor};
 
 /// The maximum number of leadership transfer attempts. A transfer fails while the target lags.
 const TRANSFER_ATTEMPTS: u32 = 50;
@@ -40,6 +41,7 @@ pub struct Rollout {
     pub cli: ReleasedCli,
     order: OrderService,
     sync: Sync,
+    agent: Agent,
     pub cluster: Cluster,
     load: Load,
     released_node: PathBuf,
@@ -47,13 +49,13 @@ pub struct Rollout {
 }
 
 impl Rollout {
-    /// Starts a cluster and its services with the released programs in `bin`.
-    pub async fn start(bin: &Path) -> Self {
+    /// Starts a cluster with the node in the directory `released`, and its clients with the programs in `bin`.
+    pub async fn start(released: &Path, bin: &Path) -> Self {
         let dir = TempDir::with_prefix("holdfast-upgrade-").expect("a temporary directory");
         let key_file = dir.path().join("admin-key");
         std::fs::write(&key_file, ADMIN_KEY).expect("the key is written");
         let key_file = key_file.to_str().expect("a UTF-8 path");
-        let released_node = bin.join("holdfast-node");
+        let released_node = released.join("holdfast-node");
         let mut cluster = Cluster::prepare(3, &["--admin-key-file", key_file]);
         for index in 0..3 {
             cluster.nodes[index].use_key(ADMIN_KEY);
@@ -71,7 +73,7 @@ impl Rollout {
             service.run();
             service.ready().await;
         }
-        let nodes = (0..3).map(|index| cluster.http(index)).collect();
+        let nodes: Vec<Http> = (0..3).map(|index| cluster.http(index)).collect();
         let [order_http, sync_http] = [order.http(), sync.http()].map(|http| http.with_key(Some(ADMIN_KEY)));
         let shop = if release.has_archive() {
             // With a memory limit of 0, each hold or order moves to the on-disk archive as soon as it completes. Both the old and the
@@ -81,9 +83,19 @@ impl Rollout {
         } else {
             None
         };
-        let load = Load::new(nodes, order_http, sync_http, shop).await;
+        let mut agent =
+            Agent::prepare(&cluster.endpoints(), shop_floor::STORE, &["--api-key-file", key_file]);
+        let floor = if release.has_shop_floor() {
+            agent.run_from(bin);
+            agent.run();
+            agent.ready().await;
+            Some(ShopFloor::open(nodes.clone(), agent.http().with_key(Some(ADMIN_KEY))).await)
+        } else {
+            None
+        };
+        let load = Load::new(nodes, order_http, sync_http, shop, floor).await;
         let cli = ReleasedCli::start(bin, &cluster, dir.path());
-        Self { release, cli, order, sync, cluster, load, released_node, _dir: dir }
+        Self { release, cli, order, sync, agent, cluster, load, released_node, _dir: dir }
     }
 
     /// Stops a node and starts it again under load.
@@ -138,8 +150,8 @@ impl Rollout {
         }
     }
 
-    /// Runs the last checks, and returns a summary of the run.
-    pub async fn finish(mut self) -> String {
+    /// Runs the last checks, stops the services, and returns a summary of the run.
+    pub async fn finish(&mut self) -> String {
         self.exercise().await;
         let leader = self.cluster.leader_http().await;
         let (last_seq, version) =
@@ -147,6 +159,9 @@ impl Rollout {
         self.cli.check_watch(last_seq).await;
         assert_eq!(view_rebuilds(&self.sync.http()).await, 1, "the sync view was built more than once");
         assert_eq!((self.order.stop().await, self.sync.stop().await), (0, 0));
+        if self.release.has_shop_floor() {
+            assert_eq!(self.agent.stop().await, 0);
+        }
         let (load, rounds) = (self.load.summary(), self.cli.rounds());
         format!("{load}, {rounds} rounds of CLI commands, {last_seq} ledger records, model version {version}")
     }
