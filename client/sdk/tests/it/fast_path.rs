@@ -5,7 +5,8 @@ use std::time::{Duration, Instant};
 
 use holdfast_sdk::api::{CALLS_PATH, ConfirmHold, ErrorCode, Hold, WireBatch};
 use holdfast_sdk::model::{
-    ClusterTime, Command, HoldDetail, HoldId, HoldStatus, HoldView, Outcome, Refusal, Reply, Seq, codec,
+    ClusterTime, Command, HoldDetail, HoldId, HoldStatus, HoldView, MODEL_VERSION, Outcome, Refusal, Reply,
+    Seq, codec,
 };
 use holdfast_sdk::{Client, Error, Options};
 
@@ -56,7 +57,7 @@ async fn concurrent_calls_share_one_batch_and_each_gets_its_own_result() {
 
     let seen = node.seen();
     let [batch] = &seen[..] else { panic!("expected one request for all calls: {seen:?}") };
-    assert_eq!(batch.path, "/batch?details=true&modelVersion=7");
+    assert_eq!(batch.path, format!("/batch?details=true&modelVersion={MODEL_VERSION}").as_str());
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&batch.body).unwrap();
     let Command::Reserve { hold, .. } = &sent[0].command else { panic!("{sent:?}") };
     assert!(!hold.uuid().is_nil());
@@ -72,7 +73,10 @@ async fn a_refused_batch_falls_back_to_individual_requests() {
         let node = Node::start([trouble, no_calls(), Act::json(&held())]).await;
         client(&[&node.address]).with_coalescing().hold(hold()).await.unwrap();
         let paths: Vec<String> = node.seen().into_iter().map(|request| request.path).collect();
-        assert_eq!(paths, ["/batch?details=true&modelVersion=7", CALLS_PATH, "/holds"]);
+        assert_eq!(
+            paths,
+            [format!("/batch?details=true&modelVersion={MODEL_VERSION}").as_str(), CALLS_PATH, "/holds"]
+        );
     }
 }
 

@@ -3,7 +3,7 @@
 use holdfast_sdk::api::{
     AvailabilityQuery, BatchCommand, CancelOrder, ErrorCode, MAX_BATCH_COMMANDS, NewOrder, WireBatch,
 };
-use holdfast_sdk::model::{Command, HoldId, OrderId, Outcome, Refusal, Reply, Seq, codec};
+use holdfast_sdk::model::{Command, HoldId, MODEL_VERSION, OrderId, Outcome, Refusal, Reply, Seq, codec};
 use holdfast_sdk::{Client, Error, RowQuery};
 use serde_json::{from_value, json};
 
@@ -50,7 +50,10 @@ async fn an_atomic_batch_is_retried_unchanged_and_its_marker_is_hidden() {
     let found = client(&[&node.address]).batch_atomic(vec![create()]).await.unwrap();
     assert_eq!(Vec::from_iter(found.into_iter().map(|reply| reply.result)), [Ok(Outcome::Trimmed(Seq(3)))]);
     let seen = node.seen();
-    assert_eq!((seen[0].path.as_str(), &seen[0].body), ("/batch?details=true&modelVersion=7", &seen[1].body));
+    assert_eq!(
+        (seen[0].path.as_str(), &seen[0].body),
+        (format!("/batch?details=true&modelVersion={MODEL_VERSION}").as_str(), &seen[1].body)
+    );
     let codec::AtMost(sent): WireBatch = codec::decode_fast(&seen[0].body).unwrap();
     assert_eq!(sent[0], keyless(Command::Atomic { commands: 1 }));
     assert!(sent[1].idempotency_key.is_some());
