@@ -60,8 +60,7 @@ impl Inventory {
         bound = self.bind_kits(&step.options, lines, Some(self.hold_of(ix)), false)?;
         let success =
             self.replace_and_record(step, by, ix, request, bound.as_deref().map_or(Ok(merged), merge)?)?;
-        self.end_rerouting_unless(ix, |_| false);
-        Ok(success)
+        Ok(self.with_chosen_sources(ix, success, |_| false))
     }
 
     pub(super) fn replace_sourced(
@@ -82,8 +81,18 @@ impl Inventory {
         }
         let bound = self.source(&step.options, lines, Some(self.hold_of(ix)), false)?;
         let success = self.replace_and_record(step, by, ix, request, merge(&bound)?)?;
-        self.end_rerouting_unless(ix, |rerouting| rerouting.covers(lines));
-        Ok(success)
+        Ok(self.with_chosen_sources(ix, success, |rerouting| rerouting.covers(lines)))
+    }
+
+    /// Completes a replacement. One that keeps the lines but ends the rerouting has changed the order, so it is no replay.
+    fn with_chosen_sources(
+        &mut self,
+        ix: u32,
+        success: Success,
+        still_applies: impl Fn(&Rerouting) -> bool,
+    ) -> Success {
+        let has_ended = self.end_rerouting_unless(ix, still_applies);
+        if has_ended && self.has_version_8() { Success::applied(OutcomeRef::Order(ix)) } else { success }
     }
 
     /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
@@ -115,17 +124,18 @@ impl Inventory {
     }
 
     /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
-    pub(super) fn end_rerouting_unless(&mut self, ix: u32, still_applies: impl Fn(&Rerouting) -> bool) {
-        if self
-            .orders
-            .get(ix)
-            .progress()
-            .rerouting
-            .as_ref()
-            .is_some_and(|rerouting| !still_applies(rerouting))
-        {
+    /// Returns whether the rerouting has ended.
+    pub(super) fn end_rerouting_unless(
+        &mut self,
+        ix: u32,
+        still_applies: impl Fn(&Rerouting) -> bool,
+    ) -> bool {
+        let ends =
+            self.orders.get(ix).progress().rerouting.as_ref().is_some_and(|known| !still_applies(known));
+        if ends {
             self.change_order(ix, |order| order.progress_mut().rerouting = None);
         }
+        ends
     }
 
     /// Refuses a replacement that the order's status does not allow. Returns a result if the request is a retry.

@@ -282,9 +282,13 @@ impl Inventory {
         if sellable >= signed(wanted) { sellable } else { sellable.saturating_add_unsigned(self.due_on(row)) }
     }
 
-    /// Whether a row can reserve `qty` more without its reserved total exceeding `MAX_TOTAL`. Overdue holds do not count.
+    /// Whether a row can reserve `qty` more without a balance exceeding `MAX_TOTAL`. Overdue holds do not count.
     pub(super) fn reserved_total_fits(&mut self, row: u32, qty: u64) -> bool {
-        let total = self.rows.get(row).reserved + qty;
+        let mut total = self.rows.get(row).reserved + qty;
+        // A forced line or a pre-order is not bounded by the backorder limit.
+        if self.has_version_8() && qty > 0 {
+            total = total.max(qty.saturating_add_signed(-self.rows.get(row).available));
+        }
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL
     }
 

@@ -9,6 +9,7 @@ use crate::{
 
 /// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
 pub trait StateReader {
+    fn has_version_8(&self) -> bool;
     fn config(&self) -> &Config;
 
     fn hold(&self, hold: HoldId) -> Option<HoldView>;

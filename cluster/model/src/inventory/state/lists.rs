@@ -372,10 +372,10 @@ impl Inventory {
         only_reserved: bool,
     ) -> impl Fn(&Hold) -> bool + use<'_> {
         let is_wanted = self.row_test(stores, item);
-        // An emptied cart has no line, and is listed only where no line is asked for.
+        // An emptied cart has no open line, and is listed only where no line is asked for.
         let is_unfiltered = stores.is_none() && item.is_none();
         move |hold| {
-            (is_unfiltered && hold.lines.iter().next().is_none())
+            is_unfiltered
                 || hold.lines.iter().any(|line| (!only_reserved || line.reserved > 0) && is_wanted(line.row))
         }
     }

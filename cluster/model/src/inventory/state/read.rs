@@ -392,6 +392,10 @@ impl Inventory {
 }
 
 impl StateReader for Inventory {
+    fn has_version_8(&self) -> bool {
+        Inventory::has_version_8(self)
+    }
+
     fn stocktake(&self, id: crate::StocktakeId) -> Option<crate::StocktakeView> {
         Inventory::stocktake(self, id)
     }

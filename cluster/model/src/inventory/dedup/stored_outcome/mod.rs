@@ -38,6 +38,12 @@ impl StoredOutcome {
             (Ok(Outcome::Row(row)), Command::Reverse(_)) => {
                 Ok(Done::Reversed { row: RowSlot::of(&row.row, state)?, seq: Int::unsigned(reply.seq.0) })
             }
+            // The row that stands in for a kit shows its components' latest movement, which may be newer than a retried event.
+            (Ok(Outcome::Row(row)), _)
+                if state.has_version_8() && ![Seq(0), row.last_seq].contains(&reply.seq) =>
+            {
+                return Some(Self::resolved(reply.seq, reply.seq));
+            }
             (Ok(outcome), _) => Ok(Done::of(outcome, reply.seq)),
             (Err(refusal), plain) => Err(match Refused::by_slot(refusal, command, state) {
                 Some(refused) => refused,
@@ -88,10 +94,9 @@ impl StoredOutcome {
 
     /// Rebuilds the reply for a retry of `command`. Returns `None` if the stored outcome cannot belong to that command.
     pub fn reply(&self, command: &Command, state: &impl StateReader) -> Option<Reply> {
-        let command = command.plain();
         let (result, seq) = match &self.0 {
             Ok(done) => {
-                let (outcome, seq) = done.outcome(command, state)?;
+                let (outcome, seq) = done.outcome(command.plain(), state)?;
                 (Ok(outcome), seq)
             }
             Err(refused) => (Err(refused.refusal(command, state)?), Seq(0)),

@@ -14,7 +14,7 @@ use crate::{
 /// The maximum number of rows that a refusal in the dedup table lists. Further rows are only counted.
 const KEPT_ROWS: usize = 13;
 /// The maximum number of lines with insufficient stock that a refusal in the dedup table lists. Further lines are only counted.
-const KEPT_LINES: usize = 3;
+pub const KEPT_LINES: usize = 3;
 
 /// A signed integer in seven bytes. Totals need 53 bits and a sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

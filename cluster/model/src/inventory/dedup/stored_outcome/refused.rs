@@ -3,11 +3,11 @@
 use serde::{Deserialize, Serialize};
 
 use super::named_rows::{requested, rows_named};
-use super::parts::{FirstLine, Id, Int, Lines, Rest, RowPosition, Rows};
+use super::parts::{FirstLine, Id, Int, KEPT_LINES, Lines, Rest, RowPosition, Rows};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
-    Amount, Command, Currency, GroupId, HoldStatus, Irreversible, OrderAction, OrderPart, OrderStatus,
-    PaymentId, PaymentState, Refusal, RowKey, Setting, ShortLine, Source, TransferStatus,
+    Amount, Command, CommandOptions, Currency, GroupId, HoldStatus, Irreversible, OrderAction, OrderPart,
+    OrderStatus, PaymentId, PaymentState, Refusal, RowKey, Setting, ShortLine, Source, TransferStatus,
 };
 
 /// The compact form in which the dedup table stores a refusal.
@@ -185,6 +185,12 @@ pub enum Refused {
     NotReversible(Irreversible),
     AlreadyReversed,
     PicksChanged(Int),
+    /// `PaymentExists`, or without a state `UnknownPayment`, for the payment at this position of the `charged_back` option.
+    Chargeback(Int, Option<PaymentState>),
+    /// `UnknownGroup` for the group of the `rerouting` option.
+    UnknownReroutingGroup,
+    /// `InsufficientStock` for a row to which a group or a kit has added units.
+    BoundInsufficientStock(FirstLine),
 }
 
 impl Refused {
@@ -197,6 +203,29 @@ impl Refused {
             }
             Refusal::ExceedsHold { hold, lines, .. } if command.hold().is_none() => {
                 Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
+            }
+            Refusal::InsufficientStock { lines, .. } if state.has_version_8() => {
+                let is_bound =
+                    |line: &ShortLine| ![0, line.requested].contains(&requested(command.plain(), &line.row));
+                let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
+                first.flatten().map(Self::BoundInsufficientStock)
+            }
+            _ if state.has_version_8() => Self::of_option(refusal, command.options()),
+            _ => None,
+        }
+    }
+
+    /// Packs the refusals that name something from the command's options.
+    fn of_option(refusal: &Refusal, options: &CommandOptions) -> Option<Self> {
+        let chargeback = |payment: &PaymentId, state| {
+            let position = options.charged_back.iter().position(|named| named == payment)?;
+            Some(Self::Chargeback(Int::unsigned(position as u64), state))
+        };
+        match refusal {
+            Refusal::UnknownPayment { payment, .. } => chargeback(payment, None),
+            Refusal::PaymentExists { payment, state } => chargeback(payment, Some(*state)),
+            Refusal::UnknownGroup { group } => {
+                (options.rerouting.as_ref()?.group == *group).then_some(Self::UnknownReroutingGroup)
             }
             _ => None,
         }
@@ -355,6 +384,7 @@ impl Refused {
     }
 
     pub fn refusal(&self, command: &Command, state: &impl StateReader) -> Option<Refusal> {
+        let (command, options) = (command.plain(), command.options());
         let named = rows_named(command, state);
         let row = || named.first().cloned();
         Some(match self {
@@ -406,6 +436,19 @@ impl Refused {
                 Refusal::RefundNotDue { payment: payment_of(command)?, state: *state }
             }
             Self::TooManyPayments { limit } => Refusal::TooManyPayments { limit: limit.count() },
+            Self::Chargeback(position, state) => {
+                let payment = options.charged_back.get(usize::try_from(position.count()).ok()?)?.clone();
+                match *state {
+                    Some(state) => Refusal::PaymentExists { payment, state },
+                    None => Refusal::UnknownPayment { order: command.order()?, payment },
+                }
+            }
+            Self::UnknownReroutingGroup => {
+                Refusal::UnknownGroup { group: options.rerouting.as_ref()?.group.clone() }
+            }
+            Self::BoundInsufficientStock(line) => {
+                Refusal::InsufficientStock { lines: line.find(state)?, omitted: line.rest.omitted() }
+            }
             Self::NoLines => Refusal::NoLines,
             Self::UnknownGroup { line } => Refusal::UnknownGroup { group: group_of(command, line.count())? },
             Self::GroupSize { got } => Refusal::GroupSize { got: got.count() },
