@@ -2,12 +2,14 @@
 //!
 //! [`naive`] is a reference model, [`sequence`] generates commands for it, and [`invariants`] must hold after every entry. [`chain`],
 //! [`floor`] and [`desk`] simulate physical shelves, and so know the right balance without using any of Holdfast's rules.
+//! [`commands`] draws every command at any model version, and checks what needs no reference model.
 
 #![allow(missing_docs, reason = "only this repository's tests use the crate")]
 
 pub mod chain;
 pub mod chain_adapter;
 pub mod chain_driver;
+pub mod commands;
 pub mod desk;
 pub mod floor;
 pub mod invariants;

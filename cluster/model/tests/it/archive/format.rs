@@ -7,14 +7,14 @@ use holdfast_model::{
     Amount, ArchiveLookup, ArchivedRecord, Checkout, Command, Entry, FulfillmentMode, Goods, Inventory,
     OrderAction, Origin, PaymentOutcome, Refusal, Request, Seq, Source, SourcedLine, UtcMillis, codec,
 };
+use holdfast_oracles::commands::{check_encodings, keyless, parsed};
 use holdfast_oracles::sequence::{hold, order, transfer};
 use proptest::prelude::*;
 
 use super::shop::{
     Shop, confirmed, keyed, lines, one, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
-use crate::mixed::generator::parsed;
-use crate::mixed::{check_encodings, copy, keyless};
+use crate::mixed::copy;
 
 /// The part of `ArchivedRecord::size_bytes` that is not the body.
 const HEADER_BYTES: usize = 80;
@@ -132,7 +132,7 @@ fn entries_with_the_new_commands_survive_both_codecs() {
     let lookup = shop.look_up(&requests);
     assert!(shop.archive.records.iter().all(|record| lookup.found.contains(record)));
     let entry = shop.entry(requests, Some(lookup));
-    check_encodings(&entry, &shop.inventory.apply(&entry));
+    check_encodings(&entry, &shop.inventory.apply(&entry)).unwrap();
 }
 
 /// The body is the last field of a record, and starts with the codec's format byte.

@@ -1,7 +1,7 @@
 //! Tests of the archive, added in model version 6: old records are evicted from memory, and the leader fetches them on demand.
 
 mod format;
-mod leader;
+
 mod rules;
 mod shop;
 mod twin;

@@ -4,14 +4,14 @@ use holdfast_model::{
     ARCHIVE_VERSION, ArchiveId, ArchiveLookup, Command, FULFILLMENT_VERSION, Fetched, HoldId, OrderAction,
     OrderStatus, Outcome, Refusal, Request, Seq, Setting,
 };
+use holdfast_oracles::commands::{keyless, parsed};
 use holdfast_oracles::sequence::{hold, order, transfer};
 use uuid::Builder;
 
 use super::shop::{
     Shop, configure, confirmed, keyed, pay, place, reserve, return_goods, sale, transfer_at_once,
 };
-use crate::mixed::generator::parsed;
-use crate::mixed::{copy, keyless};
+use crate::mixed::copy;
 
 const MINUTE_MS: u64 = 60_000;
 

@@ -5,11 +5,8 @@ use holdfast_model::{
     Event, HoldId, Inventory, Key, Line, OrderAction, OrderId, PaymentOutcome, Quantity, Reply, Request,
     ReturnRequest, Setting, UtcMillis, fingerprint,
 };
+use holdfast_oracles::commands::{Archive, keyless, parsed};
 use holdfast_oracles::sequence::{hold, order, transfer};
-
-use super::leader::Archive;
-use crate::mixed::generator::parsed;
-use crate::mixed::keyless;
 
 pub const OPENING: i64 = 10_000;
 

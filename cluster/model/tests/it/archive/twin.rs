@@ -6,17 +6,16 @@ use std::collections::VecDeque;
 use fastrand::Rng;
 use holdfast_model::{
     ARCHIVE_VERSION, Applied, ArchiveId, ArchiveLookup, ArchivedRecord, ClusterTime, Command, Digest, Entry,
-    Inventory, Movement, Record, Refusal, Replay, Reply, Request, SHOP_FLOOR_VERSION, Seq, Setting,
+    Fetched, Inventory, MODEL_VERSION, Movement, Record, Refusal, Replay, Reply, Request, Seq, Setting,
 };
+use holdfast_oracles::commands::{Archive, Generator, Kind, check_encodings, keyless, parsed};
 use holdfast_oracles::sequence::{Scale, Writer, steps};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::TestRunner;
 
-use super::leader::Archive;
 use super::shop::configure;
-use crate::mixed::generator::{Generator, ITEMS, STORES, parsed};
 use crate::mixed::views::Views;
-use crate::mixed::{check_encodings, copy, keyless};
+use crate::mixed::{RETENTION_KINDS, copy};
 
 /// The maximum lag of the leader's state, in log entries, and the maximum further lag of its archive index, in records.
 const MAX_IN_FLIGHT: usize = 4;
@@ -118,7 +117,7 @@ impl<'a> Run<'a> {
         let (applied, expected) = (self.live.apply(&entry), self.twin.apply(twins));
         assert_eq!(applied.records, expected.records, "{entry:?}");
         assert_eq!(self.live.digest().stock, self.twin.digest().stock);
-        check_encodings(&entry, &applied);
+        check_encodings(&entry, &applied).unwrap();
         applied.records.iter().for_each(|record| self.replay.apply(record).unwrap());
         self.ledger.extend(expected.records);
         self.in_flight.push_back((entry, applied.clone(), self.live.digest()));
@@ -244,26 +243,19 @@ impl<'a> Run<'a> {
 }
 
 fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
-    let (mut run, mut generator) = (Run::new(seed, coverage), Generator::new(seed));
-    generator.has_versioned_ids = true;
+    let (mut run, mut generator) = (Run::new(seed, coverage), Generator::new(seed, RETENTION_KINDS));
+    let nothing_archived = Fetched::new();
     let mut now = ClusterTime(0);
     let entry = |stamp, requests| Entry { stamp, utc_offset_ms: Some(0), requests };
-    let mut setup = vec![Command::RaiseModelVersion { to: version }];
-    for store in &STORES[..STORES.len() - 1] {
-        setup.extend(ITEMS.map(|item| Command::CreateSku {
-            store: parsed(store),
-            item: parsed(item),
-            opening: 30,
-        }));
-    }
-    setup.extend((0..6).map(|_| generator.group_command()));
-    run.propose(&entry(now, setup.into_iter().map(keyless).collect()));
+    run.propose(&entry(now, vec![keyless(Command::RaiseModelVersion { to: version })]));
+    let opening = generator.opening(&run.twin.history(&nothing_archived));
+    run.propose(&entry(now, opening));
 
     for _ in 0..250 {
-        let mut views = Views::of(&run.twin);
-        if generator.chance(3) {
-            // The generator prefers recent orders. Hiding them makes it generate payments and returns for old ones.
-            views.orders.truncate(generator.rng.usize(..=views.orders.len()));
+        if generator.chance(10) {
+            generator.change_mix();
+            // These end orders, and change them afterwards.
+            generator.favour(&[Kind::Checkout, Kind::Cancel, Kind::Fulfil, Kind::Return, Kind::Refund]);
         }
         if generator.chance(8) {
             now = now.plus(generator.rng.u64(1..20) * 1000);
@@ -271,7 +263,9 @@ fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
         let mut requests = Vec::new();
         for _ in 0..generator.rng.u8(..5) {
             let old = generator.chance(3).then(|| run.old_request()).flatten();
-            requests.push(old.unwrap_or_else(|| generator.request(&views, &run.twin, &run.ledger)));
+            requests.push(
+                old.unwrap_or_else(|| generator.request(&run.twin.history(&nothing_archived), &run.ledger)),
+            );
         }
         if !requests.is_empty() && generator.chance(6) {
             requests.insert(0, keyless(Command::Atomic { commands: requests.len() as u32 }));
@@ -288,7 +282,7 @@ fn play_mixed(seed: u64, version: u32, coverage: &mut Coverage) {
 #[test]
 fn evicting_everything_changes_no_reply_record_or_read_of_mixed_commands() {
     let mut coverage = Coverage::default();
-    (0..24).for_each(|seed| play_mixed(seed, ARCHIVE_VERSION, &mut coverage));
+    (0..32).for_each(|seed| play_mixed(seed, ARCHIVE_VERSION, &mut coverage));
 
     println!("{coverage:?}");
     assert!(coverage.retries_from_attached > coverage.retries_from_tail, "{coverage:?}");
@@ -300,7 +294,7 @@ fn evicting_everything_changes_no_reply_record_or_read_of_mixed_commands() {
 #[test]
 fn evicting_everything_changes_no_reply_record_or_read_of_reversals_and_store_events() {
     let mut coverage = Coverage::default();
-    (0..24).for_each(|seed| play_mixed(seed, SHOP_FLOOR_VERSION, &mut coverage));
+    (0..24).for_each(|seed| play_mixed(seed, MODEL_VERSION, &mut coverage));
 
     assert!(coverage.changes_of_attached >= 50 && coverage.retries_from_attached >= 50, "{coverage:?}");
 }

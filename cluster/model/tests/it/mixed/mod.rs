@@ -1,29 +1,31 @@
 //! Random sequences that mix the commands of all model versions, alone and in atomic batches. Half of them are raised from
-//! version 5 to version 7 partway through.
+//! version 5 to the newest partway through.
 //!
 //! There is no reference model here. The live state is compared with other states that must agree with it: a follower, one that
 //! is restored from snapshots, and a twin that never sees an atomic batch. `archive::twin` runs the same commands with
 //! an archive, where a refusal can bring an archived record back into memory.
 
-pub mod generator;
 pub mod views;
 
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Inventory, MovementDetail,
-    MovementKind, OrderEventKind, Record, Refusal, Replay, Reply, Request, SHOP_FLOOR_VERSION, Seq, Setting,
-    Signal, Signals, codec, decode_replies, encode_released_replies, encode_replies,
+    Applied, ClusterTime, Command, ConfigChange, Entry, FULFILLMENT_VERSION, Fetched, Inventory,
+    MODEL_VERSION, MovementKind, OrderEventKind, Record, Refusal, Replay, Request, Seq, Setting, Signal,
+    Signals,
+};
+use holdfast_oracles::commands::{
+    Generator, Kind, check_encodings, check_replayed, is_stored, keyless, variant_of,
 };
 
-use generator::{Generator, ITEMS, STORES, parsed};
 use views::{Consumer, Views};
 
 const SEEDS: u64 = 80;
 const ENTRIES: usize = 250;
-/// The index of the entry before which runs with an odd seed upgrade to model version 7.
+/// The index of the entry before which runs with an odd seed upgrade to the newest model version.
 const RAISED_AT: usize = 40;
-const MAX_REPLIES: usize = 100;
+/// The differential tests choose their own retention, and keep the whole ledger and archive.
+pub const RETENTION_KINDS: &[Kind] = &[Kind::Configure, Kind::TrimLedger, Kind::TrimArchive];
 
 /// The errors added in model versions 5 and 7 that the random sequences must trigger. `fulfillment_limits` and the golden scripts cover
 /// the others.
@@ -45,20 +47,12 @@ struct Run {
     reached: BTreeSet<String>,
 }
 
-pub fn keyless(command: Command) -> Request {
-    Request { command, key: None, actor: None }
-}
-
 pub fn copy(inventory: &Inventory) -> Inventory {
     let frozen = inventory.freeze();
     frozen.check_snapshot(frozen.chunks()).expect("a complete snapshot passes its check");
     let copy = Inventory::restore(frozen.chunks()).expect("a complete snapshot can be restored");
     assert_eq!(copy.digest(), inventory.digest());
     copy
-}
-
-fn variant_of(refusal: &Refusal) -> String {
-    format!("{refusal:?}").chars().take_while(char::is_ascii_alphabetic).collect()
 }
 
 impl Run {
@@ -79,7 +73,7 @@ impl Run {
         let refusals = applied.replies.iter().filter(|reply| reply.result.is_err()).cloned().collect();
         assert_eq!(self.follower.apply_unasked(entry), Applied { replies: refusals, ..applied.clone() });
         assert_eq!([self.restored.digest(), self.follower.digest()], [self.live.digest(); 2], "{entry:?}");
-        check_encodings(entry, &applied);
+        check_encodings(entry, &applied).unwrap();
 
         for record in &applied.records {
             self.replay.apply(record).unwrap_or_else(|violation| panic!("{violation:?}: {record:?}"));
@@ -131,18 +125,10 @@ impl Run {
         let rows: BTreeSet<_> = signalled.iter().map(|movement| (&movement.store, &movement.item)).collect();
         assert_eq!(rows.len(), signalled.len(), "a command signals once per row: {own:?}");
 
-        // These errors are never stored under the idempotency key.
-        let is_stored = !matches!(
-            reply.result,
-            Err(Refusal::OutOfScope { .. }
-                | Refusal::StaleLookup
-                | Refusal::Catalog(_)
-                | Refusal::StoreSilent { .. })
-        );
-        if request.key.is_some() && is_stored {
+        if request.key.is_some() && is_stored(reply) {
             let again = self.apply(&entry);
             assert_eq!(self.twin.apply(&entry), again);
-            check_retry(request, reply, &again.replies[0]);
+            check_replayed(self.live.model_version(), request, reply, &again.replies[0]).unwrap();
         }
     }
 
@@ -208,102 +194,26 @@ fn without_signals(mut applied: Applied) -> Applied {
     applied
 }
 
-fn check_retry(request: &Request, first: &Reply, again: &Reply) {
-    assert!(again.replayed && again.seq == first.seq, "{request:?} got {first:?}, then {again:?}");
-    match (&first.result, &again.result) {
-        (Ok(first), Ok(again)) => assert_eq!(std::mem::discriminant(first), std::mem::discriminant(again)),
-        // A replayed error may list fewer lines and rows than the original, so compare only its variant.
-        (Err(first), Err(again)) if is_abridged(again) => assert_eq!(variant_of(first), variant_of(again)),
-        // A replay takes the unknown row from its command, which does not name the rows behind a kit or a code.
-        (Err(Refusal::UnknownItem { .. }), Err(Refusal::UnknownItem { omitted: 1.., .. })) => {
-            assert!(names_kit_or_code(&request.command), "{request:?} got {first:?}, then {again:?}");
-        }
-        (first, again) => assert_eq!(first, again, "{request:?}"),
-    }
-}
-
-fn names_kit_or_code(command: &Command) -> bool {
-    let text = format!("{command:?}");
-    text.contains("\"KIT\"") || text.contains("\"code")
-}
-
-fn is_abridged(refusal: &Refusal) -> bool {
-    matches!(
-        refusal,
-        Refusal::InsufficientStock { omitted: 1.., .. }
-            | Refusal::TotalsChanged { omitted: 1.., .. }
-            | Refusal::QuantityOutOfRange { row: None }
-    )
-}
-
-pub fn check_encodings(entry: &Entry, applied: &Applied) {
-    let bytes = codec::encode(entry);
-    assert_eq!(codec::encode_fast(entry), bytes);
-    assert_eq!(codec::decode::<Entry>(&bytes).unwrap(), *entry);
-    assert_eq!(codec::decode_fast::<Entry>(&bytes).unwrap(), *entry);
-
-    for record in &applied.records {
-        let bytes = codec::encode(record);
-        assert_eq!(codec::encode_fast(record), bytes);
-        assert_eq!(codec::decode::<Record>(&bytes).unwrap(), *record);
-        assert_eq!(codec::decode_fast::<Record>(&bytes).unwrap(), *record);
-        // The encoding must match that of earlier releases: the enum variant's index followed by its fields.
-        match record {
-            Record::Movement(movement) => match &movement.detail {
-                None => assert_eq!(bytes, codec::encode(&(0_u32, movement))),
-                Some(detail) => {
-                    assert_ne!(**detail, MovementDetail::default(), "an empty detail wastes bytes");
-                }
-            },
-            Record::Order(event) => {
-                assert_eq!(
-                    event.detail.is_none() && event.stores.is_empty(),
-                    bytes == codec::encode(&(1_u32, event))
-                );
-            }
-        }
-    }
-
-    let (released, detailed) = (codec::encode(&applied.replies), encode_replies(&applied.replies));
-    assert_eq!(codec::encode_fast(&applied.replies), released);
-    assert_eq!(decode_replies::<MAX_REPLIES>(&detailed).unwrap(), applied.replies);
-    let stripped: Vec<Reply> = codec::decode(&released).unwrap();
-    assert_eq!(decode_replies::<MAX_REPLIES>(&released).unwrap(), stripped);
-    assert!(detailed.starts_with(&released));
-    assert_eq!(detailed == released, stripped == applied.replies);
-    assert_eq!(
-        codec::decode::<Vec<Reply>>(&encode_released_replies(stripped)).unwrap().len(),
-        applied.replies.len()
-    );
-}
-
 fn play(seed: u64) -> BTreeSet<String> {
     println!("seed {seed}");
-    let (mut run, mut generator) = (Run::default(), Generator::new(seed));
+    let (mut run, mut generator) = (Run::default(), Generator::new(seed, RETENTION_KINDS));
+    let nothing_archived = Fetched::new();
     let settings =
         [(Setting::ExpiriesPerEntry, 1), (Setting::KeyWindowMs, 60_000), (Setting::EndedWindowMs, 60_000)];
     let changes = settings.map(|(setting, value)| ConfigChange { setting, value }).to_vec();
-    let mut setup =
-        vec![Command::RaiseModelVersion { to: FULFILLMENT_VERSION }, Command::Configure { changes }];
-    // The last store starts without stock rows, so that an atomic batch can be the first to use that store.
-    for store in &STORES[..STORES.len() - 1] {
-        setup.extend(ITEMS.map(|item| Command::CreateSku {
-            store: parsed(store),
-            item: parsed(item),
-            opening: generator.rng.u64(..25),
-        }));
-    }
-    setup.extend((0..6).map(|_| generator.group_command()));
+    let setup = [Command::RaiseModelVersion { to: FULFILLMENT_VERSION }, Command::Configure { changes }];
     setup.into_iter().for_each(|command| run.apply_single(keyless(command)));
+    let opening = generator.opening(&run.live.history(&nothing_archived));
+    opening.into_iter().for_each(|request| run.apply_single(request));
 
     for entry in 0..ENTRIES {
         if entry == RAISED_AT && seed % 2 == 1 {
-            // Version 7 archives old records, and even a refused request can restore one to memory. Long retention windows prevent
+            // That version archives old records, and even a refused request can restore one to memory. Long retention windows prevent
             // that.
             let windows = [Setting::KeyWindowMs, Setting::EndedWindowMs];
             let changes = windows.map(|setting| ConfigChange { setting, value: 86_400_000 }).to_vec();
             run.apply_single(keyless(Command::Configure { changes }));
-            run.apply_single(keyless(Command::RaiseModelVersion { to: SHOP_FLOOR_VERSION }));
+            run.apply_single(keyless(Command::RaiseModelVersion { to: MODEL_VERSION }));
         }
         let views = Views::of(&run.live);
         assert_eq!(run.twin.digest(), run.live.digest());
@@ -320,18 +230,17 @@ fn play(seed: u64) -> BTreeSet<String> {
         if generator.chance(8) {
             run.now = run.now.plus(generator.rng.u64(1..20) * 1000);
         }
-        match generator.rng.u8(..30) {
-            0 => run.apply_single(keyless(generator.group_command())),
-            8 | 9 if run.live.model_version() >= SHOP_FLOOR_VERSION => {
-                run.apply_single(keyless(generator.catalog_command()));
-            }
-            1..8 => {
-                let size = generator.rng.u8(1..6).into();
-                let drawn = std::iter::repeat_with(|| generator.request(&views, &run.live, &run.ledger));
-                let requests = drawn.filter(|request| request.command.can_be_atomic()).take(size).collect();
-                run.apply_batch(requests, generator.chance(8));
-            }
-            _ => run.apply_single(generator.request(&views, &run.live, &run.ledger)),
+        if generator.chance(20) {
+            generator.change_mix();
+        }
+        let (state, is_batch) = (run.live.history(&nothing_archived), generator.chance(4));
+        let size = if is_batch { generator.rng.u8(1..6) } else { 1 };
+        let mut requests = Vec::from_iter((0..size).map(|_| generator.request(&state, &run.ledger)));
+        if is_batch && requests[0].command.can_be_atomic() {
+            requests.retain(|request| request.command.can_be_atomic());
+            run.apply_batch(requests, generator.chance(8));
+        } else {
+            run.apply_single(requests.remove(0));
         }
     }
     run.reached

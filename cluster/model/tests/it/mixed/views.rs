@@ -8,8 +8,8 @@ use holdfast_model::{
     OrderSelection, OrderView, PairAvailability, Record, RowFilter, RowKey, RowView, Scan, Signal,
     SignalBasis, TransferFilter, TransferId, TransferView,
 };
-
-use super::generator::{ITEMS, STORES, parsed};
+use holdfast_oracles::commands::{ITEMS, parsed};
+use holdfast_oracles::sequence::STORES;
 
 #[derive(Debug, PartialEq)]
 pub struct Views {

@@ -1,0 +1,72 @@
+//! Checks that entries, records and replies survive both binary codecs, and that released programs can read them.
+
+use std::fmt::Debug;
+
+use holdfast_model::codec::{self, BorrowDecode, Encode};
+use holdfast_model::{
+    Applied, Entry, MovementDetail, Outcome, Record, Reply, decode_replies, encode_released_replies,
+    encode_replies, encode_version_6_replies,
+};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+
+use super::{Failure, ensure};
+
+/// More replies than any test's entry has.
+const MAX_REPLIES: usize = 1000;
+
+pub fn check_encodings(entry: &Entry, applied: &Applied) -> Result<(), Failure> {
+    round_trip(entry)?;
+    applied.records.iter().try_for_each(check_record)?;
+    // Only a batch has a binary response, and it cannot change settings.
+    let mut replies = applied.replies.clone();
+    replies.retain(|reply| !matches!(reply.result, Ok(Outcome::Configured(_))));
+    ensure(replies_round_trip(&replies) == Some(true), "codec: replies do not round-trip", &replies)
+}
+
+fn round_trip<T>(value: &T) -> Result<Vec<u8>, Failure>
+where
+    T: Debug + PartialEq + Serialize + DeserializeOwned + Encode + for<'de> BorrowDecode<'de, ()>,
+{
+    let bytes = codec::encode(value);
+    ensure(codec::encode_fast(value) == bytes, "codec: the two encoders differ", value)?;
+    for decoded in [codec::decode::<T>(&bytes), codec::decode_fast(&bytes)] {
+        ensure(
+            decoded.as_ref().ok() == Some(value),
+            "codec: a value does not round-trip",
+            &(value, &decoded),
+        )?;
+    }
+    Ok(bytes)
+}
+
+/// Without a detail, a record has the encoding of earlier releases: the variant's index followed by its fields.
+fn check_record(record: &Record) -> Result<(), Failure> {
+    let bytes = round_trip(record)?;
+    let is_minimal = match record {
+        Record::Movement(movement) => match &movement.detail {
+            None => bytes == codec::encode(&(0_u32, movement)),
+            Some(detail) => **detail != MovementDetail::default(),
+        },
+        Record::Order(event) => {
+            (event.detail.is_none() && event.stores.is_empty()) == (bytes == codec::encode(&(1_u32, event)))
+        }
+    };
+    ensure(is_minimal, "codec: a record without details lacks its released encoding", record)
+}
+
+/// `None` if an encoding of `replies` does not decode.
+fn replies_round_trip(replies: &[Reply]) -> Option<bool> {
+    let decode = |bytes: &[u8]| decode_replies::<MAX_REPLIES>(bytes).ok();
+    let (released, detailed) = (codec::encode(replies), encode_replies(replies));
+    let stripped: Vec<Reply> = codec::decode(&released).ok()?;
+    Some(
+        codec::encode_fast(replies) == released
+            && decode(&detailed)? == replies
+            && decode(&released)? == stripped
+            && detailed.starts_with(&released)
+            && (detailed == released) == (stripped == replies)
+            && decode(&encode_version_6_replies(replies.to_vec()))?.len() == replies.len()
+            && codec::decode::<Vec<Reply>>(&encode_released_replies(stripped)).ok()?.len() == replies.len(),
+    )
+}

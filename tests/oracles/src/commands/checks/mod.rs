@@ -1,0 +1,135 @@
+//! What must hold after any entry, whatever its commands were.
+
+mod encodings;
+mod json;
+mod retry;
+
+use std::fmt::{self, Debug};
+
+pub use encodings::check_encodings;
+use holdfast_model::{
+    Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay,
+    SHOP_FLOOR_VERSION, STRANDED_UNITS, Seq, Violation,
+};
+pub use retry::{check_replayed, check_retry, is_stored};
+
+/// A check that failed.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Failure {
+    /// What went wrong, in words that all failures with the same cause are likely to share.
+    pub kind: String,
+    pub detail: String,
+}
+
+impl Failure {
+    pub(super) fn new(kind: impl Into<String>, detail: &dyn Debug) -> Self {
+        Self { kind: kind.into(), detail: format!("{detail:?}") }
+    }
+
+    /// A failure whose kind is `check` and the plain words of `message`, without its ids and numbers.
+    pub(super) fn from_message(check: &str, message: &str) -> Self {
+        let is_plain =
+            |word: &&str| word.bytes().all(|byte| byte.is_ascii_lowercase() || b",'-".contains(&byte));
+        let words: Vec<&str> = message.split_whitespace().filter(is_plain).take(16).collect();
+        Self { kind: format!("{check}: {}", words.join(" ")), detail: message.to_owned() }
+    }
+}
+
+impl From<Violation> for Failure {
+    fn from(violation: Violation) -> Self {
+        Self::from_message(&format!("audit, invariant {}", violation.invariant), &violation.detail)
+    }
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} ({})", self.kind, self.detail)
+    }
+}
+
+pub(super) fn ensure(holds: bool, kind: &str, detail: &dyn Debug) -> Result<(), Failure> {
+    if holds { Ok(()) } else { Err(Failure::new(kind, detail)) }
+}
+
+/// The name of an enum's variant.
+pub fn variant_of(value: &impl Debug) -> String {
+    format!("{value:?}").chars().take_while(char::is_ascii_alphabetic).collect()
+}
+
+/// Follows one state from entry to entry.
+pub struct Checker {
+    /// Whether the state is known to have units on a removed row, which only a raise to model version 8 repairs.
+    pub expects_stranded_units: bool,
+    /// Whether the rules of model version 7 have let a balance exceed the limit, which a raise does not undo.
+    has_old_excess: bool,
+    replay: Replay,
+    compact: CompactReplay,
+}
+
+impl Default for Checker {
+    fn default() -> Self {
+        Self {
+            expects_stranded_units: false,
+            has_old_excess: false,
+            replay: Replay::default(),
+            compact: CompactReplay::starting_at(Seq(1)),
+        }
+    }
+}
+
+impl Checker {
+    /// Checks an entry and the state after it. `ledger` includes the entry's records. Returns the state that a snapshot loads to.
+    pub fn check(
+        &mut self,
+        state: &Inventory,
+        ledger: &[Record],
+        entry: &Entry,
+        applied: &Applied,
+    ) -> Result<Inventory, Failure> {
+        ensure(applied.replies.len() == entry.requests.len(), "replies: not one for each request", applied)?;
+        if let Some(start) = applied.trim_before {
+            (self.replay, self.compact) = (Replay::starting_at(start), CompactReplay::starting_at(start));
+        }
+        let replayed = ledger.partition_point(|record| record.seq() <= self.replay.last_seq());
+        for record in &ledger[replayed..] {
+            self.replay.apply(record)?;
+            self.compact.apply(record, state.row_slot_of(record))?;
+        }
+        self.expects_stranded_units &= state.model_version() == SHOP_FLOOR_VERSION;
+        let frozen = state.freeze();
+        let audits = [frozen.audit_with(&self.replay), frozen.audit_with_compact(&self.compact)];
+        let mut violations = audits.into_iter().flat_map(|audit| audit.violations);
+        if let Some(violation) =
+            violations.find(|it| !(self.expects_stranded_units && it.invariant == STRANDED_UNITS))
+        {
+            return Err(violation.into());
+        }
+        let chunks = Vec::from_iter(frozen.chunks());
+        let loaded = Inventory::restore(chunks.iter().cloned())
+            .map_err(|error| Failure::from_message("snapshot", &error.to_string()))?;
+        let digests: [Digest; 2] = [state.digest(), loaded.digest()];
+        ensure(digests[0] == digests[1], "snapshot: it loads to another digest", &digests)?;
+        // The streaming check shares its rules with the loader, so a sample is enough.
+        if state.last_seq().0.is_multiple_of(8) {
+            frozen
+                .check_snapshot(chunks.into_iter())
+                .map_err(|error| Failure::from_message("snapshot check", &error.to_string()))?;
+        }
+        check_encodings(entry, applied)?;
+        json::check(applied)?;
+        self.check_balances(state, applied)?;
+        Ok(loaded)
+    }
+
+    fn check_balances(&mut self, state: &Inventory, applied: &Applied) -> Result<(), Failure> {
+        let largest =
+            |it: &Movement| it.reserved.max(it.available.unsigned_abs()).max(it.on_hand().unsigned_abs());
+        let Some(movement) = applied.movements().find(|it| largest(it) > MAX_TOTAL) else { return Ok(()) };
+        self.has_old_excess |= state.model_version() == SHOP_FLOOR_VERSION;
+        ensure(
+            self.has_old_excess,
+            &format!("limits: {:?} takes a balance out of range", movement.kind),
+            movement,
+        )
+    }
+}

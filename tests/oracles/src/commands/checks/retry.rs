@@ -1,0 +1,141 @@
+//! Checks that a retry changes nothing, and that one with an idempotency key gets the original reply.
+
+use std::mem::discriminant;
+
+use holdfast_model::{
+    Applied, Command, Digest, Entry, Inventory, Outcome, Refusal, Reply, Request, SHOP_FLOOR_VERSION, Seq,
+    ShortLine,
+};
+
+use super::super::kind::Kind;
+use super::{Failure, ensure, variant_of};
+
+/// Retries the requests of `entry` on `copy`, a copy of the state after it. `prepare` adds the leader's look-ups.
+pub fn check_retry(
+    copy: &mut Inventory,
+    entry: &Entry,
+    applied: &Applied,
+    prepare: impl FnOnce(&Inventory, Vec<Request>) -> Vec<Request>,
+) -> Result<(), Failure> {
+    let retried = retriable(entry, applied);
+    let Some((last, _)) = retried.last() else { return Ok(()) };
+    // Any entry expires overdue holds, which would look like an effect of the retry.
+    while copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
+        copy.apply(&Entry::default());
+    }
+    let before = copy.digest();
+    let requests = prepare(copy, retried.iter().map(|&(request, _)| request.clone()).collect());
+    let again = copy.apply(&Entry { requests, ..Entry::default() });
+    for (&(request, first), again) in retried.iter().zip(&again.replies) {
+        if request.key.is_some() {
+            check_replayed(copy.model_version(), request, first, again)?;
+        }
+    }
+    // The other parts of the digest also change when a record enters or leaves memory.
+    let moves_records = copy.archive_bounds().last > Seq(0) || entry.requests.iter().any(changes_retention);
+    let lasting = |digest: Digest| (digest.stock, digest.registry);
+    let is_same =
+        if moves_records { lasting(copy.digest()) == lasting(before) } else { copy.digest() == before };
+    if is_same && again.records.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::new(format!("retry: {:?} changes the state", Kind::of(&last.command)), &(&retried, again)))
+}
+
+/// Whether `again` differs from `first` in a way that is known of replies stored before model version 8, whose form cannot change.
+fn is_old_inexact_replay(request: &Request, first: &Reply, again: &Reply) -> bool {
+    let options = request.command.options();
+    match &first.result {
+        Ok(Outcome::Row(row)) => again.replayed && first.seq != row.last_seq && again.seq == row.last_seq,
+        Err(Refusal::InsufficientStock { lines, .. }) => {
+            let shortage = |line: &ShortLine| (line.row.clone(), line.available);
+            again.replayed
+                && matches!(&again.result, Err(Refusal::InsufficientStock { lines: replayed, .. })
+                    if replayed.iter().map(shortage).eq(lines.iter().map(shortage)))
+        }
+        Err(Refusal::UnknownPayment { payment, .. } | Refusal::PaymentExists { payment, .. }) => {
+            options.charged_back.contains(payment)
+        }
+        Err(Refusal::UnknownGroup { group }) => {
+            options.rerouting.as_ref().is_some_and(|it| it.group == *group)
+        }
+        _ => false,
+    }
+}
+
+fn changes_retention(request: &Request) -> bool {
+    matches!(request.command, Command::Configure { .. } | Command::TrimArchive { .. })
+}
+
+/// The requests that a client may send again. Without a key that is only the last, because a later command may undo an earlier one.
+fn retriable<'a>(entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'a Reply)> {
+    if applied.replies.iter().any(|reply| reply.result == Err(Refusal::BatchAborted)) {
+        return Vec::new();
+    }
+    let mut sent = Vec::from_iter(entry.requests.iter().zip(&applied.replies));
+    sent.retain(|(request, _)| {
+        !matches!(request.command, Command::Atomic { .. } | Command::ArchiveLookup(_))
+    });
+    let (count, forgets) = (sent.len(), entry.requests.iter().any(changes_retention));
+    let is_safe = |&(position, (request, reply)): &(usize, (&Request, &Reply))| match request.key {
+        _ if forgets && (count > 1 || reply.replayed) => false,
+        Some(_) => is_stored(reply),
+        None => position + 1 == count && reply.result.is_ok() && request.command.properties().idempotent,
+    };
+    sent.into_iter().enumerate().filter(is_safe).map(|(_, exchange)| exchange).collect()
+}
+
+/// Whether `reply` is stored under its request's idempotency key. After the other refusals, a retry is a new attempt.
+pub fn is_stored(reply: &Reply) -> bool {
+    !matches!(
+        reply.result,
+        Err(Refusal::OutOfScope { .. }
+            | Refusal::HoldOnOtherRows { .. }
+            | Refusal::KeyReused
+            | Refusal::KeyTableFull { .. }
+            | Refusal::EventTableFull { .. }
+            | Refusal::SubscriptionsFull { .. }
+            | Refusal::DeadLettersFull { .. }
+            | Refusal::Catalog(_)
+            | Refusal::StoreSilent { .. }
+            | Refusal::Stocktake(_)
+            | Refusal::InvalidEnrolment
+            | Refusal::StaleLookup)
+    )
+}
+
+/// Checks the reply to a retry with an idempotency key. A success shows the current state, and a refusal may list fewer rows.
+pub fn check_replayed(version: u32, request: &Request, first: &Reply, again: &Reply) -> Result<(), Failure> {
+    if version <= SHOP_FLOOR_VERSION && is_old_inexact_replay(request, first, again) {
+        return Ok(());
+    }
+    let is_same = match (&first.result, &again.result) {
+        (Ok(first), Ok(again)) => discriminant(first) == discriminant(again),
+        (Err(first), Err(again)) if is_abridged(again) => discriminant(first) == discriminant(again),
+        (first, again) => first == again,
+    };
+    let name = |reply: &Reply| reply.result.as_ref().map_or_else(variant_of, variant_of);
+    ensure(is_same && again.replayed && again.seq == first.seq, "retry", &(request, first, again)).map_err(
+        |failure| Failure {
+            kind: format!("retry: {} is replayed as {}", name(first), name(again)),
+            ..failure
+        },
+    )
+}
+
+fn is_abridged(refusal: &Refusal) -> bool {
+    matches!(
+        refusal,
+        Refusal::InsufficientStock { omitted: 1.., .. }
+            | Refusal::UnknownItem { omitted: 1.., .. }
+            | Refusal::ItemRetired { omitted: 1.., .. }
+            | Refusal::Unsourced { omitted: 1.., .. }
+            | Refusal::ExceedsHold { omitted: 1.., .. }
+            | Refusal::ExceedsOrder { omitted: 1.., .. }
+            | Refusal::OverReturn { omitted: 1.., .. }
+            | Refusal::StockBlocked { omitted: 1.., .. }
+            | Refusal::WriteOffBelowZero { omitted: 1.., .. }
+            | Refusal::TotalsChanged { omitted: 1.., .. }
+            | Refusal::QuantityOutOfRange { row: None }
+    )
+}

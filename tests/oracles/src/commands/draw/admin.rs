@@ -1,0 +1,89 @@
+//! Commands that move no stock: heartbeats, subscriptions, dead letters, API keys, enrolments and settings.
+
+use holdfast_model::{
+    ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction, EnrolmentAction, Heartbeat, LetterAction,
+    LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId,
+};
+use uuid::Uuid;
+
+use super::{Draw, Drawn, Kind, parsed};
+
+impl Draw<'_> {
+    pub fn heartbeat(&mut self) -> Command {
+        let mut heartbeat = Heartbeat::new(self.store(), self.past(), self.number(8000));
+        (heartbeat.backlog, heartbeat.agent) = (self.number(1), self.maybe(2, Self::text));
+        Command::Heartbeat(Box::new(heartbeat))
+    }
+
+    pub fn subscription(&mut self, action: SubscriptionAction) -> Command {
+        Command::Subscription {
+            subscription: SubscriptionId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))),
+            action,
+        }
+    }
+
+    pub fn subscribe(&mut self, has_signals: bool) -> Command {
+        let (store, url, description) = (self.store(), self.name("https://shop.example/", 2), self.note());
+        let secret = parsed(&format!("whsec_{}", self.one_of(&["A", "B", "C"]).repeat(32)));
+        let signals = self.several(|draw| draw.one_of(Signal::ALL)).into_iter().collect();
+        self.subscription(if has_signals {
+            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals }
+        } else {
+            SubscriptionAction::Subscribe { store, url, secret, description }
+        })
+    }
+
+    pub fn letter(&mut self, action: LetterAction) -> Command {
+        Command::DeadLetter { letter: DeadLetterId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))), action }
+    }
+
+    pub fn keep_letter(&mut self) -> Command {
+        let direction = self.one_of(&[Direction::ToStore, Direction::FromStore]);
+        let body = LetterBody::new(vec![0xff; self.one_of(&[0, 600])]);
+        let action = LetterAction::Keep { store: self.store(), direction, reason: self.text(), body };
+        self.letter(action)
+    }
+
+    fn secret(&mut self) -> SecretHash {
+        let hash = SecretHash::new([self.rng.u8(..2); 32]);
+        if self.is_careless() { hash.of_enrolment() } else { hash }
+    }
+
+    pub fn api_key(&mut self, action: ApiKeyAction) -> Command {
+        Command::ApiKey { name: self.name("user", 3), action }
+    }
+
+    pub fn create_api_key(&mut self) -> Command {
+        let roles = Roles::try_from(self.rng.u8(1..16)).expect("the bits are those of roles");
+        let action =
+            ApiKeyAction::Create { secret: self.secret(), roles, stores: self.maybe(2, Self::stores) };
+        self.api_key(action)
+    }
+
+    pub fn enrol(&mut self) -> Command {
+        let action = Box::new(EnrolmentAction::Create { code: self.secret(), store: self.store() });
+        Command::Enrolment { name: self.name("user", 3), action }
+    }
+
+    pub fn redeem(&mut self) -> Drawn {
+        let name = self.rng.choice(self.state.enrolments()).ok_or(Kind::Enrol)?.name;
+        let action = Box::new(EnrolmentAction::Redeem { code: self.secret(), secret: self.secret() });
+        Ok(Command::Enrolment { name, action })
+    }
+
+    pub fn configure(&mut self) -> Command {
+        let settings = Vec::from_iter(Setting::all());
+        let changes = self.several(|draw| {
+            let setting = draw.one_of(&settings);
+            let (min, max) = setting.range();
+            let values =
+                if draw.is_careless() { [min.wrapping_sub(1), max + 1, 0] } else { [min, 2 * min + 1, max] };
+            ConfigChange { setting, value: draw.one_of(&values) }
+        });
+        Command::Configure { changes }
+    }
+
+    pub fn trim_archive(&mut self) -> Command {
+        Command::TrimArchive { before: Seq(self.number(self.state.archive_bounds().last.0 + 2)) }
+    }
+}

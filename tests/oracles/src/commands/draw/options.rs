@@ -1,0 +1,135 @@
+//! The options and guards of a command. A binary batch can put any option on any command, so some get options that they ignore.
+
+use std::collections::BTreeMap;
+
+use holdfast_model::{
+    Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, PaymentState, Rerouting, RowKey,
+    SignalBasis, SourcedLine, Target,
+};
+
+use super::{Draw, Kind as K};
+
+const RESERVING: &[K] = &[
+    K::Reserve,
+    K::ReserveSourced,
+    K::ReplaceHoldLines,
+    K::Place,
+    K::Checkout,
+    K::ReplaceLines,
+    K::ReplaceSourced,
+    K::Edit,
+];
+const MOVING: &[K] = &[
+    K::Adjust,
+    K::Confirm,
+    K::Unblock,
+    K::Transfer,
+    K::Ship,
+    K::ReceiveTransfer,
+    K::CancelTransfer,
+    K::Fulfil,
+    K::Return,
+];
+const CONDITIONAL: &[K] = &[
+    K::Unblock,
+    K::ReceiveTransfer,
+    K::CloseTransfer,
+    K::ReplaceLines,
+    K::Cancel,
+    K::Fulfil,
+    K::CancelLines,
+    K::Commit,
+    K::Edit,
+    K::Pick,
+];
+const PAYING: &[K] = &[K::Pay, K::PayForHold];
+const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
+const POLICIES: &[K] = &[K::SetPolicy, K::SetLowStock];
+
+impl Draw<'_> {
+    pub fn with_options(&mut self, command: Command) -> Command {
+        let (kind, is_careless, percent) = (K::of(&command), self.is_careless(), self.habits.option_percent);
+        let mut rng = self.rng.fork();
+        let mut on = |kinds: &[K]| (is_careless || kinds.contains(&kind)) && rng.u8(..100) < percent;
+        let target = command.properties().target;
+        let order = if let Target::Order(order) = target { self.state.order(order) } else { None };
+
+        let mut options = CommandOptions::default();
+        options.occurred_at = on(MOVING).then(|| self.past());
+        options.force = on(&[K::Confirm, K::Fulfil]);
+        options.from_block =
+            on(&[K::Transfer, K::Ship]).then(|| self.open_block().ok()).flatten().map(|it| it.hold);
+        options.if_hold = on(CONDITIONAL)
+            .then(|| match &order {
+                Some(order) if !self.is_careless() => Some(order.hold.hold),
+                _ => self.maybe(4, Self::new_hold),
+            })
+            .flatten();
+        options.if_open_qty = (on(CONDITIONAL) && self.rng.bool()).then(|| self.open_qty(target));
+        options.if_picked.extend(on(&[K::Pick]).then(|| (self.row(), self.number(1))));
+        options.withdraw_count = on(&[K::Reverse]) || on(&[K::Reverse]);
+        options.accept_until = on(RESERVING).then(|| self.future());
+        if on(RESERVING) {
+            options.forced = self.forced_rows(&command);
+        }
+        options.live_only = on(RESERVING);
+        if on(&[K::Place, K::Checkout]) {
+            options.metadata = self.metadata();
+        }
+        let is_first_payment = order.as_ref().is_some_and(|order| order.payments.is_empty());
+        options.partial = on(PAYING) || (is_first_payment && on(PAYING));
+        options.no_refund = on(CANCELLING) && self.rng.bool();
+        if let Some(order) = order.filter(|_| on(CANCELLING) && self.rng.bool()) {
+            options.charged_back = self.several(|draw| draw.payment_of(&order, PaymentState::Accepted));
+        }
+        options.allow_excess = on(&[K::ReceiveTransfer]);
+        options.signal_basis =
+            on(POLICIES).then(|| self.one_of(&[SignalBasis::Sellable, SignalBasis::Shelf]));
+        options.planned_safety_stock = on(POLICIES).then(|| self.number(4));
+        options.rerouting =
+            (on(&[K::Checkout]) || on(&[K::Checkout])).then(|| Rerouting::new(self.group(), self.rng.bool()));
+        command.with_options(options)
+    }
+
+    pub fn add_guards(&mut self, command: &mut Command) {
+        if self.chance(20) {
+            command.restrict_to_stores(&self.stores().into());
+        }
+        let is_whole = matches!(
+            command.plain(),
+            Command::Confirm { lines: None, .. } | Command::Release { lines: None, .. }
+        );
+        if is_whole && self.chance(6) {
+            command.restrict_to_row(self.row());
+        }
+    }
+
+    fn open_qty(&mut self, target: Target<'_>) -> u64 {
+        let reserved = |hold: HoldView| hold.lines.iter().map(|line| line.reserved).sum();
+        let open = match target {
+            Target::Order(order) => self.state.order(order).map(|order| reserved(order.hold)),
+            Target::Hold(hold) => self.state.hold(hold).map(reserved),
+            Target::Transfer(transfer) => self.state.transfer(transfer).map(|it| it.in_transit()),
+            _ => None,
+        };
+        open.filter(|_| !self.is_careless()).unwrap_or_else(|| self.number(3))
+    }
+
+    fn forced_rows(&mut self, command: &Command) -> Vec<RowKey> {
+        let fixed = command.sourced_lines().iter().filter_map(SourcedLine::fixed);
+        let lines = command.properties().lines.unwrap_or_default().iter().cloned().chain(fixed);
+        let mut rows = Vec::from_iter(
+            lines.filter(|_| !self.chance(4)).map(|Line { store, item, .. }| RowKey { store, item }),
+        );
+        rows.sort();
+        rows.extend(self.is_careless().then(|| self.row()));
+        rows
+    }
+
+    fn metadata(&mut self) -> Metadata {
+        let entries = if self.is_extreme() { MAX_METADATA_ENTRIES } else { 1 };
+        let labels: BTreeMap<String, String> =
+            (0..entries).map(|key| (format!("label{key}"), self.text())).collect();
+        labels.try_into().expect("the labels are within the limits")
+    }
+}

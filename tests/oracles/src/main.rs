@@ -1,0 +1,62 @@
+//! The command generator's command line. It runs seeds, and prints their coverage and their failures by kind.
+
+use std::process::ExitCode;
+
+use clap::Parser;
+use holdfast_model::MODEL_VERSION;
+use holdfast_oracles::commands::{Rules, Run, search};
+
+/// The checks allocate heavily, and this allocator is faster than the C library's.
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+/// A run of at least this many seeds must see every kind of command accepted, unless its model version lacks some.
+const COVERING_SEEDS: u64 = 1000;
+
+/// Applies random commands of every kind to the state machine, and checks the state after each.
+#[derive(Parser)]
+struct Args {
+    /// The number of seeds to run.
+    #[arg(long, default_value_t = 10_000)]
+    seeds: u64,
+    /// The first seed.
+    #[arg(long, default_value_t = 1)]
+    from: u64,
+    /// The number of seeds to run in parallel.
+    #[arg(long, default_value_t = 2)]
+    jobs: usize,
+    /// Run only this seed, and print its requests, replies and records.
+    #[arg(long, value_name = "SEED")]
+    trace: Option<u64>,
+    /// Run every seed at this model version. By default, seeds run the newest, the one before, or cross from that to the newest.
+    #[arg(long, value_parser = clap::value_parser!(u32).range(1..=i64::from(MODEL_VERSION)))]
+    model_version: Option<u32>,
+    /// The number of submissions in every seed. By default, seeds have 6 or 48.
+    #[arg(long)]
+    steps: Option<usize>,
+    /// Propose every request, as a leader of release 0.3 does. This shows the faults of older model versions.
+    #[arg(long)]
+    no_admission: bool,
+}
+
+fn main() -> ExitCode {
+    let args = Args::parse();
+    let rules = |seed| {
+        let rules = args.model_version.map_or(Rules::of_seed(seed), Rules::at);
+        Rules { has_admission: !args.no_admission, steps: args.steps.unwrap_or(rules.steps), ..rules }
+    };
+    let has_passed = if let Some(seed) = args.trace {
+        let mut run = Run::new(seed, rules(seed));
+        run.is_traced = true;
+        let failure = run.play().err();
+        println!("seed {seed}: {}", failure.as_ref().map_or("passed".to_owned(), ToString::to_string));
+        failure.is_none()
+    } else {
+        let summary = search(args.from..args.from.saturating_add(args.seeds), args.jobs, rules);
+        println!("{summary}");
+        let must_cover =
+            args.seeds >= COVERING_SEEDS && args.model_version.is_none_or(|it| it == MODEL_VERSION);
+        summary.failures.is_empty() && (!must_cover || summary.never_accepted().is_empty())
+    };
+    if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}

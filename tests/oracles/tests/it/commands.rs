@@ -1,0 +1,195 @@
+//! Runs the generator of every command, and checks that it is complete and finds the faults of release 0.3 by itself.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use holdfast_model::{
+    Command, EnrolmentAction, FactKind, FulfillmentMode, Goods, ItemRef, MODEL_VERSION, Occurred, Origin,
+    PaymentOutcome, ReceiptKind, SHOP_FLOOR_VERSION, STRANDED_UNITS, Setting, SignalBasis, Source,
+    StocktakeAction, StocktakeScope, StoreEventKind, Uncounted,
+};
+use holdfast_oracles::commands::{Rules, Run, search};
+use serde::de::{DeserializeOwned, Deserializer, Error, Visitor, value};
+use serde_json::{Value, json};
+
+const SEEDS: u64 = 1000;
+/// A search for a known fault gives up after this many seeds.
+const SEARCHED_SEEDS: u64 = 20_000;
+const RELEASE_0_3: Rules = Rules { has_admission: false, ..Rules::at(SHOP_FLOOR_VERSION) };
+
+#[test]
+fn every_kind_of_command_is_accepted_and_every_check_passes() {
+    let summary = search(0..SEEDS, 2, Rules::of_seed);
+    assert!(summary.failures.is_empty() && summary.never_accepted().is_empty(), "{summary}");
+}
+
+#[test]
+fn every_check_passes_at_older_model_versions_and_after_a_raise() {
+    let rules = |seed| Rules { is_raised: true, ..Rules::at(1 + seed as u32 % MODEL_VERSION) };
+    let summary = search(0..SEEDS / 10, 2, rules);
+    assert!(summary.failures.is_empty(), "{summary}");
+}
+
+#[test]
+fn the_log_is_determined_by_the_seed() {
+    let logs = [7, 7, 8].map(|seed| played(seed).log);
+    assert!(logs[0] == logs[1] && logs[0] != logs[2]);
+}
+
+/// Only model versions 1 and 2 log a late count as `Command::Count`.
+fn played(seed: u64) -> Run {
+    let mut run = Run::new(seed, Rules::at(if seed.is_multiple_of(10) { 2 } else { MODEL_VERSION }));
+    assert_eq!(run.play(), Ok(()), "seed {seed}");
+    run
+}
+
+/// The runs that end with a failure of `kind`.
+fn failing(rules: Rules, kind: &str) -> impl Iterator<Item = Run> {
+    (0..SEARCHED_SEEDS).filter_map(move |seed| {
+        let mut run = Run::new(seed, rules);
+        let failure = run.play().err().filter(|failure| failure.kind.contains(kind))?;
+        println!("seed {seed}: {failure}");
+        Some(run)
+    })
+}
+
+#[test]
+fn units_on_a_removed_row_are_found_at_version_7_and_repaired_by_a_raise() {
+    let mut run =
+        failing(RELEASE_0_3, &format!("invariant {STRANDED_UNITS}")).next().expect("a seed finds the fault");
+    (run.rules.has_admission, run.checker.expects_stranded_units) = (true, true);
+    (0..50).for_each(|_| run.step().unwrap());
+    run.raise().unwrap();
+    (0..50).for_each(|_| run.step().unwrap());
+}
+
+#[cfg(feature = "planted-bugs")]
+mod planted {
+    use holdfast_model::planted::{Bug, plant};
+
+    use super::{RELEASE_0_3, failing};
+
+    #[test]
+    fn a_time_beyond_the_year_9999_is_found() {
+        plant(Some(Bug::TimeBeyondYear9999));
+        assert!(failing(RELEASE_0_3, "a time is not RFC 3339").next().is_some());
+    }
+
+    #[test]
+    fn an_audit_that_expects_a_refund_of_the_final_payment_is_found() {
+        plant(Some(Bug::AuditExpectsFinalRefund));
+        let run = failing(RELEASE_0_3, "does not match its payments").next().expect("a seed finds the bug");
+        plant(None);
+        assert_eq!(run.state.freeze().audit().violations, []);
+    }
+}
+
+/// The compiler cannot ask for a new field or variant of a `non_exhaustive` type, so this test reads them from serde.
+#[test]
+fn every_option_field_and_variant_occurs_in_an_accepted_command() {
+    let mut seen = Seen::default();
+    for seed in 0..4 * SEEDS {
+        for (entry, replies) in played(seed).log {
+            for (request, _) in entry.requests.iter().zip(replies).filter(|(_, reply)| reply.result.is_ok()) {
+                if !matches!(request.command, Command::ArchiveLookup(_)) {
+                    seen.note("", &json!([request.command.plain(), {"options": request.command.options()}]));
+                }
+            }
+        }
+        if never_drawn(&seen).is_empty() {
+            return;
+        }
+    }
+    panic!("draw these variants, or other values for these fields: {:?}", never_drawn(&seen));
+}
+
+fn never_drawn(seen: &Seen) -> Vec<String> {
+    let variants = [
+        variants::<EnrolmentAction>(),
+        variants::<FactKind>(),
+        variants::<FulfillmentMode>(),
+        variants::<Goods>(),
+        variants::<ItemRef>(),
+        variants::<Occurred>(),
+        variants::<Origin>(),
+        variants::<PaymentOutcome>(),
+        variants::<ReceiptKind>(),
+        variants::<Setting>(),
+        variants::<SignalBasis>(),
+        variants::<Source>(),
+        variants::<StocktakeAction>(),
+        variants::<StocktakeScope>(),
+        variants::<StoreEventKind>(),
+        variants::<Uncounted>(),
+    ];
+    let missing = variants.into_iter().flatten().filter(|name| !seen.names.contains(**name));
+    let constant = seen.fields.iter().filter(|(_, values)| values.len() < 2);
+    missing
+        .map(ToString::to_string)
+        .chain(constant.map(|((parent, name), _)| format!("{parent}.{name}")))
+        .collect()
+}
+
+/// What the JSON form of commands has contained.
+#[derive(Default)]
+struct Seen {
+    names: BTreeSet<String>,
+    /// Up to two values of each field, by the names of its parent and itself.
+    fields: BTreeMap<(String, String), Vec<Value>>,
+}
+
+impl Seen {
+    fn note(&mut self, parent: &str, value: &Value) {
+        match value {
+            Value::String(name) => _ = self.names.insert(name.clone()),
+            Value::Array(values) => values.iter().for_each(|value| self.note(parent, value)),
+            Value::Object(fields) => {
+                for (name, value) in fields {
+                    self.names.insert(name.clone());
+                    // The leader fills these in from the ledger.
+                    if name.ends_with("lookup") || name == "Book" {
+                        continue;
+                    }
+                    let values = self.fields.entry((parent.to_owned(), name.clone())).or_default();
+                    if values.len() < 2 && !values.contains(value) {
+                        values.push(value.clone());
+                    }
+                    self.note(name, value);
+                }
+            }
+            Value::Null | Value::Bool(_) | Value::Number(_) => {}
+        }
+    }
+}
+
+type Names = &'static [&'static str];
+
+fn variants<T: DeserializeOwned>() -> Names {
+    let mut names = None;
+    _ = T::deserialize(VariantProbe(&mut names));
+    names.expect("the type is an enum")
+}
+
+struct VariantProbe<'a>(&'a mut Option<Names>);
+
+impl<'de> Deserializer<'de> for VariantProbe<'_> {
+    type Error = value::Error;
+
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Self::Error> {
+        Err(Error::custom("the probe has no data"))
+    }
+
+    fn deserialize_enum<V: Visitor<'de>>(
+        self,
+        _: &str,
+        names: Names,
+        visitor: V,
+    ) -> Result<V::Value, Self::Error> {
+        *self.0 = Some(names);
+        self.deserialize_any(visitor)
+    }
+
+    serde::forward_to_deserialize_any! {
+        bool i8 i16 i32 i64 u8 u16 u32 u64 f32 f64 char str string bytes byte_buf option unit unit_struct newtype_struct seq
+        tuple tuple_struct map struct identifier ignored_any
+    }
+}
