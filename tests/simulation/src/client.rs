@@ -67,7 +67,7 @@ pub async fn run(context: ClientContext, number: u64, think_micros: u64) {
 pub async fn write(context: &ClientContext, name: &str, requests: &[Request], mut place: usize) -> usize {
     for attempt in 0..ATTEMPTS {
         let actor = format!("{name}-{attempt}");
-        context.oracle.invoked(&actor);
+        context.oracle.invoked(&actor, requests.len());
         let submitted = context.cluster.submit(place, with_actor(requests, &actor), REQUEST_TIMEOUT).await;
         let outcome = match submitted {
             Ok(_) if context.world.chance(context.response_loss_percent) => {
@@ -117,7 +117,7 @@ pub async fn write(context: &ClientContext, name: &str, requests: &[Request], mu
 /// Submits a no-op write to a member, and returns whether it was acknowledged.
 pub async fn tick(cluster: &Cluster, oracle: &Oracle, place: usize, actor: &str) -> bool {
     let tick = Request { command: Command::Tick, key: None, actor: None };
-    oracle.invoked(actor);
+    oracle.invoked(actor, 1);
     let submitted = cluster.submit(place, with_actor(&[tick], actor), Duration::from_secs(2)).await;
     if let Ok(submitted) = &submitted {
         oracle.acknowledged(actor, &submitted.replies, submitted.applied_seq);

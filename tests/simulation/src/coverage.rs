@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_oracles::chain::SITUATIONS;
+use holdfast_oracles::commands::Kind;
 use holdfast_oracles::desk;
 
 use crate::oracle::RETRIES;
@@ -210,43 +211,6 @@ pub const ROLE_CHANGES: [&str; 8] = [
     "Leader>Stopped",
 ];
 
-/// The commands that a run must apply at least once, in addition to [`STOREFRONT_COMMANDS`].
-pub const COMMANDS: [&str; 33] = [
-    "Adjust",
-    "ApiKey Create",
-    "ApiKey Revoke",
-    "CancelTransfer",
-    "CloseTransfer",
-    "Configure",
-    "Confirm",
-    "Count",
-    "CreateSku",
-    "DeadLetter Keep",
-    "DeadLetter Remove",
-    "DeadLetter Requeue",
-    "Extend",
-    "Fact",
-    "Order Cancel",
-    "Order Pay",
-    "Order Place",
-    "Order Refund",
-    "Order ReplaceLines",
-    "RaiseModelVersion",
-    "ReactivateSku",
-    "Receive",
-    "ReceiveTransfer",
-    "RecordSale",
-    "Release",
-    "Reserve",
-    "RetireSku",
-    "SetPolicy",
-    "Subscription Subscribe",
-    "Subscription Unsubscribe",
-    "Tick",
-    "Transfer",
-    "TrimLedger",
-];
-
 /// The commands that model version 5 adds. A run must see each of them both accepted and refused.
 const STOREFRONT_COMMANDS: [&str; 18] = [
     "Atomic",
@@ -272,6 +236,9 @@ const STOREFRONT_COMMANDS: [&str; 18] = [
 /// The commands of the order desk that model version 7 adds. A run must see each of them both accepted and refused.
 const DESK_COMMANDS: [&str; 6] =
     ["DeleteCatalogItem", "Order Commit", "Order Edit", "Order Pick", "PutCatalogItem", "Reschedule"];
+
+/// Counts the writes with a command that the leader refused without proposing it.
+pub const NOT_ADMITTED: &str = "writes with a command that was not admitted";
 
 /// The cluster configurations that a run must cover.
 pub const CLUSTERS: [&str; 4] =
@@ -376,8 +343,8 @@ pub const FEED: [&str; 6] =
 pub struct Coverage {
     /// How often each kind of fault happened.
     pub faults: BTreeMap<Fault, u64>,
-    /// How often each kind of command was applied.
-    pub commands: BTreeMap<String, u64>,
+    /// How often each kind of command took effect.
+    pub accepted: BTreeMap<Kind, u64>,
     /// How often each refusal was returned.
     pub refusals: BTreeMap<String, u64>,
     /// How often each command of the storefront and the order desk was accepted, replayed and refused.
@@ -414,7 +381,7 @@ impl Coverage {
             }
         }
         sum(&mut self.faults, &other.faults);
-        sum(&mut self.commands, &other.commands);
+        sum(&mut self.accepted, &other.accepted);
         sum(&mut self.refusals, &other.refusals);
         sum(&mut self.verdicts, &other.verdicts);
         sum(&mut self.roles, &other.roles);
@@ -428,7 +395,11 @@ impl Coverage {
         let roles = ROLE_CHANGES.iter().filter(|change| !self.roles.contains_key(**change));
         let refusals = REFUSALS.iter().filter(|name| !self.refusals.contains_key(**name));
         let feed = FEED.iter().filter(|what| !self.feed.contains_key(**what));
-        let commands = COMMANDS.iter().filter(|name| !self.commands.contains_key(**name));
+        // The archive's commands have counters of their own.
+        let commands =
+            Kind::ALL.iter().filter(|kind| !matches!(kind, Kind::ArchiveLookup | Kind::TrimArchive));
+        let commands =
+            commands.filter(|kind| !self.accepted.contains_key(kind)).map(|kind| format!("{kind:?}"));
         let verdicts = STOREFRONT_COMMANDS
             .iter()
             .chain(&DESK_COMMANDS)
@@ -436,9 +407,9 @@ impl Coverage {
             .filter(|verdict| !self.verdicts.contains_key(verdict));
         let counts =
             CLUSTERS.iter().chain(&SITUATIONS).chain(&desk::SITUATIONS).chain(&ARCHIVE).chain(&RETRIES);
-        let counts = counts.filter(|kind| !self.counts.contains_key(**kind));
-        let names = roles.chain(refusals).chain(feed).chain(commands).chain(counts).map(ToString::to_string);
-        faults.map(|fault| format!("{fault:?}")).chain(names).chain(verdicts).collect()
+        let counts = counts.chain(&[NOT_ADMITTED]).filter(|kind| !self.counts.contains_key(**kind));
+        let names = roles.chain(refusals).chain(feed).chain(counts).map(ToString::to_string);
+        faults.map(|fault| format!("{fault:?}")).chain(names).chain(commands).chain(verdicts).collect()
     }
 
     /// Formats all counters as a table.
@@ -449,7 +420,7 @@ impl Coverage {
         }
         [
             ("faults", list(&self.faults, |fault| format!("{fault:?}"))),
-            ("commands applied", list(&self.commands, Clone::clone)),
+            ("commands accepted", list(&self.accepted, |kind| format!("{kind:?}"))),
             ("refusals", list(&self.refusals, Clone::clone)),
             ("storefront and desk commands", list(&self.verdicts, Clone::clone)),
             ("role changes", list(&self.roles, Clone::clone)),

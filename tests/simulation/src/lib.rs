@@ -11,6 +11,7 @@ mod cluster;
 mod consumer;
 mod coverage;
 mod disk;
+mod every_command;
 mod executor;
 mod feed_text;
 mod host;

@@ -99,7 +99,8 @@ async fn simulate(seed: u64, world: World) -> Duration {
     let shelves = storefront::shelves(seed);
     let desk = crate::workload::desk(seed);
     let has_shelves = shelves.is_some() || desk.is_some();
-    let oracle = Oracle::new(world.clone(), shelves, desk);
+    let draws_every_command = crate::every_command::generator(seed).is_some();
+    let oracle = Oracle::new(world.clone(), shelves, desk, draws_every_command);
     let net = Net::new(world.clone(), oracle.clone());
     let sizes = sizes(&world);
     world.cover(|coverage| {

@@ -1,11 +1,13 @@
 //! Generates client requests from the committed state, with the command generator of the model's property tests. Seeds that run the
-//! online-shop workload use the `storefront` module instead, and others run the shelf oracle's order desk.
+//! online-shop workload use the `storefront` module instead, others use `every_command`, and others run the shelf oracle's
+//! order desk.
 
 use std::collections::VecDeque;
 
 use holdfast_model::{
     Actor, Command, HoldId, Inventory, Line, Movement, OrderAction, Quantity, Request, RowKey,
 };
+use holdfast_oracles::commands::Generator;
 use holdfast_oracles::desk::adapter::Judge;
 use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
 use parking_lot::Mutex;
@@ -13,6 +15,7 @@ use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 use uuid::Uuid;
 
+use crate::every_command;
 use crate::oracle::Oracle;
 use crate::storefront::Trade;
 
@@ -48,6 +51,7 @@ struct Inner {
     steps: VecDeque<Step>,
     flash_sales: Option<FlashSales>,
     trade: Trade,
+    generator: Option<Generator>,
 }
 
 /// Generates flash sales: several abandoned holds on one row, then a reservation that needs their stock before they have all expired.
@@ -96,6 +100,7 @@ impl Workload {
             steps: VecDeque::new(),
             flash_sales,
             trade: Trade::new(seed),
+            generator: every_command::generator(seed),
         };
         Self(Mutex::new(inner))
     }
@@ -105,6 +110,11 @@ impl Workload {
         oracle
             .with_shelves(|shelves, inventory, ledger| self.0.lock().trade.next(shelves, inventory, ledger))
             .or_else(|| oracle.desk_requests())
+            .or_else(|| {
+                oracle.with_history(|state, ledger| {
+                    Some(every_command::next(self.0.lock().generator.as_mut()?, state, ledger))
+                })
+            })
             .unwrap_or_else(|| oracle.look(|inventory, ledger| self.next_step(inventory, ledger)))
     }
 

@@ -1,10 +1,12 @@
-//! Checks that each acknowledged write is in the committed log exactly once, with the replies that the client received.
+//! Checks that each acknowledged write is in the committed log exactly once, with the replies that the client received. A
+//! command that the leader does not admit is not in the log, and splits its batch over several entries.
 
 use std::collections::BTreeMap;
 
 use holdfast_model::{Applied, Entry, Reply, Seq};
 
 use super::committed::Committed;
+use crate::every_command::is_not_admitted;
 use crate::process::sim_nanos;
 
 /// One attempt of a client to write.
@@ -13,7 +15,9 @@ struct Attempt {
     began: u64,
     /// The highest log index that any client had observed when the attempt began.
     floor: u64,
-    /// The index of the log entry that contains the write, and the replies that applying it produced.
+    /// The number of its requests.
+    requests: usize,
+    /// The index of the last log entry with a part of the write, and the replies that applying it produced.
     place: Option<(u64, Vec<Reply>)>,
     /// Whether the client was told that the write was not applied.
     is_refused: bool,
@@ -29,8 +33,9 @@ pub struct Attempts {
 
 impl Attempts {
     /// Records the start of an attempt.
-    pub fn invoked(&mut self, actor: &str) {
-        let attempt = Attempt { began: sim_nanos(), floor: self.floor, place: None, is_refused: false };
+    pub fn invoked(&mut self, actor: &str, requests: usize) {
+        let attempt =
+            Attempt { requests, began: sim_nanos(), floor: self.floor, place: None, is_refused: false };
         self.all.insert(actor.to_owned(), attempt);
     }
 
@@ -60,9 +65,10 @@ impl Attempts {
                 ));
             }
             let (at, committed_replies) = attempt.place.get_or_insert((index, Vec::new()));
-            if *at != index {
+            if committed_replies.len() == attempt.requests {
                 return Err(format!("{actor} was sent once, but committed at both {at} and {index}"));
             }
+            *at = index;
             committed_replies.push(reply);
         }
         Ok(())
@@ -90,7 +96,8 @@ impl Attempts {
         let Some((index, expected)) = place else {
             return Err(format!("{actor} was acknowledged, but no member applied it"));
         };
-        if expected != replies {
+        let logged = replies.iter().filter(|reply| !is_not_admitted(reply));
+        if replies.len() != self.all[actor].requests || !logged.eq(expected) {
             return Err(format!("{actor} received {replies:?} instead of {expected:?}"));
         }
         let made = committed.steps.get(index).and_then(|step| step.applied.records.last());

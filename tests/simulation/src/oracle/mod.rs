@@ -23,10 +23,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use holdfast_model::{
-    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, Inventory, Movement, Record, Refusal, Reply,
-    Request, RowKey, RowView, Seq,
+    Applied, Command, Digest, Entry, FULFILLMENT_VERSION, History, Inventory, Movement, Record, Refusal,
+    Reply, Request, RowKey, RowView, Seq,
 };
 use holdfast_oracles::chain::Shelf;
+use holdfast_oracles::commands::{Checker, Kind};
 use holdfast_oracles::desk::adapter::Judge;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
@@ -34,8 +35,9 @@ use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
 use parking_lot::Mutex;
 
 use crate::coverage::{
-    ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, RECORD_READS,
+    ARCHIVE_ATTACHED, ARCHIVE_CATCHING_UP, ARCHIVE_HANDOVERS, ARCHIVE_TRIMS, NOT_ADMITTED, RECORD_READS,
 };
+use crate::every_command::is_not_admitted;
 use crate::process::sim_nanos;
 use crate::world::World;
 use acknowledged::Attempts;
@@ -65,6 +67,8 @@ struct Inner {
     invariants: Mutex<Invariants>,
     shelves: Option<Mutex<Shelves>>,
     desk: Option<Mutex<Judge>>,
+    /// For the seeds that draw every command, of which no reference model knows the replies.
+    checker: Option<Mutex<Checker>>,
     storefront_ledger: Mutex<StorefrontLedger>,
     attempts: Mutex<Attempts>,
     votes: Mutex<Votes>,
@@ -86,7 +90,12 @@ pub struct RowRead {
 impl Oracle {
     /// Creates the checks for a new simulation. `shelves` is given only for seeds that run the online-shop workload, and `desk` for
     /// those that run the order desk.
-    pub fn new(world: World, shelves: Option<Vec<Shelf>>, desk: Option<Judge>) -> Self {
+    pub fn new(
+        world: World,
+        shelves: Option<Vec<Shelf>>,
+        desk: Option<Judge>,
+        draws_every_command: bool,
+    ) -> Self {
         Self(Arc::new(Inner {
             world,
             committed: Mutex::default(),
@@ -95,6 +104,7 @@ impl Oracle {
             invariants: Mutex::default(),
             shelves: shelves.map(|shelves| Mutex::new(Shelves::new(shelves))),
             desk: desk.map(Mutex::new),
+            checker: draws_every_command.then(Mutex::default),
             storefront_ledger: Mutex::default(),
             attempts: Mutex::default(),
             votes: Mutex::default(),
@@ -112,6 +122,12 @@ impl Oracle {
     pub fn look<T>(&self, look: impl FnOnce(&Inventory, &[Movement]) -> T) -> T {
         let committed = self.0.committed.lock();
         look(&committed.inventory, &committed.movements)
+    }
+
+    /// Passes the committed state with its archive, and its ledger, to `look`.
+    pub fn with_history<T>(&self, look: impl FnOnce(&History<'_>, &[Record]) -> T) -> T {
+        let committed = self.0.committed.lock();
+        look(&committed.history(), &committed.records)
     }
 
     /// Passes the simulated shelves, the committed state and its ledger to `look`. Returns `None` unless the seed runs the online-shop
@@ -137,14 +153,17 @@ impl Oracle {
         self.0.committed.lock().inventory.last_seq()
     }
 
-    /// Records that a client is about to send requests with this unique `actor`.
-    pub fn invoked(&self, actor: &str) {
-        self.0.attempts.lock().invoked(actor);
+    /// Records that a client is about to send so many `requests` with this unique `actor`.
+    pub fn invoked(&self, actor: &str, requests: usize) {
+        self.0.attempts.lock().invoked(actor, requests);
     }
 
     /// Checks the replies that a client received for its write.
     pub fn acknowledged(&self, actor: &str, replies: &[Reply], applied_seq: Seq) {
         let committed = self.0.committed.lock();
+        if replies.iter().any(is_not_admitted) {
+            self.0.world.cover(|coverage| coverage.count(NOT_ADMITTED, 1));
+        }
         let checked = self.0.attempts.lock().acknowledged(&committed, actor, replies, applied_seq);
         self.report_if_failed("acknowledged", checked);
     }
@@ -318,11 +337,14 @@ impl Oracle {
             self.0.world.cover(|coverage| {
                 situations.into_iter().for_each(|(name, times)| coverage.count(name, times));
             });
-        } else {
+        } else if self.0.checker.is_none() {
             self.report_if_failed("replies", self.0.replies.lock().check(entry, applied));
         }
         self.report_if_failed("sequence", sequence::check(&committed, &own));
-        let invariants = if self.0.shelves.is_some() || self.0.desk.is_some() {
+        let invariants = if let Some(checker) = &self.0.checker {
+            let checked = checker.lock().check(&committed.inventory, &committed.records, entry, applied);
+            checked.map(drop).map_err(|failure| failure.to_string())
+        } else if self.0.shelves.is_some() || self.0.desk.is_some() {
             self.0.storefront_ledger.lock().check(&committed.history(), applied)
         } else {
             self.0.invariants.lock().check(&committed.inventory, entry, applied)
@@ -347,7 +369,10 @@ impl Oracle {
                 if let Some(verdict) = verdict_on(&request.command, reply) {
                     *coverage.verdicts.entry(format!("{name} {verdict}")).or_default() += 1;
                 }
-                *coverage.commands.entry(name).or_default() += 1;
+
+                if reply.result.is_ok() && !reply.replayed {
+                    *coverage.accepted.entry(Kind::of(&request.command)).or_default() += 1;
+                }
             }
             for refusal in applied.replies.iter().filter_map(|reply| reply.result.as_ref().err()) {
                 *coverage.refusals.entry(name_of(refusal)).or_default() += 1;

@@ -2,12 +2,12 @@
 //!
 //! The check sees only requests and replies, so it cannot tell whether a record was in memory or archived.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use fastrand::Rng;
 use holdfast_model::{
-    Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderId, PaymentOutcome, Refusal,
-    Reply, Request, Setting, StoreId, Target, TransferId,
+    Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderEventKind, OrderId,
+    PaymentOutcome, Record, Refusal, Reply, Request, Setting, StoreId, Target, TransferId,
 };
 
 /// The id of a record that clients can read.
@@ -65,6 +65,8 @@ pub struct OneEffect {
     requests: Vec<Request>,
     /// The records that were created, each with the index of its entry, in order.
     created: Vec<(u64, RecordId)>,
+    /// The orders of which a fulfillment or a return was reversed. Its id can no longer be retried.
+    reversed: BTreeSet<OrderId>,
 }
 
 impl OneEffect {
@@ -75,6 +77,10 @@ impl OneEffect {
         entry: &Entry,
         applied: &Applied,
     ) -> Result<Vec<&'static str>, String> {
+        self.reversed.extend(applied.records.iter().filter_map(|record| match record {
+            Record::Order(event) if event.kind == OrderEventKind::Reversed => Some(event.order),
+            _ => None,
+        }));
         let mut retried = Vec::new();
         for (request, reply) in entry.requests.iter().zip(&applied.replies) {
             let has_effect = reply.result.is_ok() && !reply.replayed && reply.seq.0 > 0;
@@ -85,7 +91,7 @@ impl OneEffect {
                     return Err(format!("{id:?} took effect again at {index}, through {request:?}"));
                 }
                 if (&first.command, first.key) == (&request.command, request.key) {
-                    if !is_valid_for_retry(id, reply) {
+                    if !is_valid_for_retry(id, reply, &self.reversed) {
                         return Err(format!("the retry {request:?} got the response {reply:?}"));
                     }
                     retried.push(id.kind());
@@ -124,14 +130,19 @@ impl OneEffect {
     }
 }
 
-/// A retry must get a replayed reply, unless its batch is aborted or it reports the failure of a payment that has since succeeded.
-fn is_valid_for_retry(id: &Id, reply: &Reply) -> bool {
-    reply.replayed
-        || matches!(
-            (id, &reply.result),
-            (_, Err(Refusal::BatchAborted))
-                | (Id::Payment(_, _, PaymentOutcome::Failed), Err(Refusal::PaymentExists { .. }))
-        )
+/// A retry must get a replayed reply, unless its batch is aborted, its record has left the caller's stores, it was reversed, or it
+/// reports the failure of a payment that has since succeeded.
+fn is_valid_for_retry(id: &Id, reply: &Reply, reversed: &BTreeSet<OrderId>) -> bool {
+    match (id, &reply.result) {
+        (_, Err(Refusal::BatchAborted))
+        | (Id::Payment(_, _, PaymentOutcome::Failed), Err(Refusal::PaymentExists { .. })) => true,
+        (Id::Key(_), _) => reply.replayed,
+        (_, Err(Refusal::OutOfScope { .. })) => true,
+        (Id::Fulfillment(order, _) | Id::Return(order, _), Err(Refusal::PartExists { .. })) => {
+            reply.replayed || reversed.contains(order)
+        }
+        _ => reply.replayed,
+    }
 }
 
 fn ids_of(request: &Request) -> Vec<Id> {
