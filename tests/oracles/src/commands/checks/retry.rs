@@ -17,12 +17,16 @@ pub fn check_retry(
     applied: &Applied,
     prepare: impl FnOnce(&Inventory, Vec<Request>) -> Vec<Request>,
 ) -> Result<(), Failure> {
-    let retried = retriable(entry, applied);
-    let Some((last, _)) = retried.last() else { return Ok(()) };
+    let mut retried = retriable(entry, applied);
     // Any entry expires overdue holds, which would look like an effect of the retry.
     while copy.next_deadline().is_some_and(|deadline| deadline <= copy.now()) {
         copy.apply(&Entry::default());
+        // A reroute that could move nothing may have its first effect with the stock that is free now.
+        retried.retain(|(request, reply)| {
+            request.key.is_some() || reply.seq > Seq(0) || Kind::of(&request.command) != Kind::Reroute
+        });
     }
+    let Some((last, _)) = retried.last() else { return Ok(()) };
     let before = copy.digest();
     let requests = prepare(copy, retried.iter().map(|&(request, _)| request.clone()).collect());
     let again = copy.apply(&Entry { requests, ..Entry::default() });
