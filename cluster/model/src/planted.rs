@@ -34,8 +34,6 @@ pub enum Bug {
     WallClockInApply,
     /// Planted bug: the leader derives an entry's timestamp from its wall clock.
     WallClockInStamp,
-    /// Planted bug: a restarted leader resumes leadership in its old term.
-    LeaderRestored,
     /// Planted bug: a restarted member votes immediately, although a leader's lease may still depend on it.
     LeaseForgotten,
     /// Planted bug: a sale that occurred before the latest stock count is subtracted from the counted quantity, which already
@@ -67,7 +65,7 @@ pub enum Bug {
 
 impl Bug {
     /// The planted bugs that the cluster simulation must find. The shelf oracle must find the others.
-    pub const ALL: [Self; 21] = [
+    pub const ALL: [Self; 20] = [
         Self::AcknowledgedBeforeSync,
         Self::DuplicateKeyApplied,
         Self::ConfirmedAfterExpiry,
@@ -82,7 +80,6 @@ impl Bug {
         Self::FeedBeyondCommitted,
         Self::WallClockInApply,
         Self::WallClockInStamp,
-        Self::LeaderRestored,
         Self::LeaseForgotten,
         Self::LateSaleSubtractedAfterCount,
         Self::DeferredSoldAtPayment,

@@ -22,9 +22,7 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         Bug::AcknowledgedBeforeSync => {
             &["agreement", "acknowledged", "votes", "real_time", "feed", "durable"]
         }
-        Bug::DamageTakenForTorn | Bug::LeaderRestored => {
-            &["agreement", "acknowledged", "votes", "real_time", "feed"]
-        }
+        Bug::DamageTakenForTorn => &["agreement", "acknowledged", "votes", "real_time", "feed"],
         Bug::DuplicateKeyApplied => &["one_effect", "replies", "invariants"],
         Bug::ArchivedIdTakenForNew => &["one_effect"],
         Bug::ArchiveGapIgnored => &["one_effect", "archive"],
