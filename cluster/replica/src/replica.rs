@@ -31,7 +31,7 @@ impl<H: Host> Clone for Replica<H> {
 }
 
 impl<H: Host> Replica<H> {
-    /// Proposes `requests` in one log entry and waits until they are applied. Only the leader accepts them.
+    /// Proposes `requests` in as few entries as admission allows, and waits until they are applied. Only the leader accepts them.
     ///
     /// A proposal that cannot be appended yet is retried until `timeout`, because a new leader needs a moment before it can
     /// accept writes. The commands are moved out of `requests` to avoid copying a large batch, and are put back if another member

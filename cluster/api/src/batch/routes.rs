@@ -33,7 +33,7 @@ pub(crate) mod openapi {
         for &route in BatchRoute::ALL {
             match route {
                 BatchRoute::Commands => document
-                    .operation(route, "batch", "Apply several commands in one log entry")
+                    .operation(route, "batch", "Apply several commands in one request")
                     .query::<bool>(
                         "details",
                         "In a binary response, include the fields that model version 5 added.",

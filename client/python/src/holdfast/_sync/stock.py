@@ -138,7 +138,7 @@ class Stock(Base):
         atomic: bool = False,
         idempotency_key: Id | None = None,
     ) -> list[types.BatchOutcome]:
-        """Applies up to 10,000 commands in one log entry, and returns their outcomes in order.
+        """Applies up to 10,000 commands in one request, and returns their outcomes in order.
 
         A refused command has a `status` of 400 or more, and `holdfast.refusal` turns its `body` into an
         error. With `atomic`, any refusal raises `BatchAbortedError` and nothing is applied. The cluster

@@ -28,7 +28,7 @@ impl FailedCheck {
     /// Whether an error of [`Snapshots::write`] is a failed check rather than a failure of the disk.
     #[must_use]
     pub fn is_cause_of(error: &io::Error) -> bool {
-        error.get_ref().is_some_and(|cause| cause.is::<Arc<Self>>())
+        matches!(error.get_ref(), Some(cause) if cause.is::<Arc<Self>>())
     }
 }
 

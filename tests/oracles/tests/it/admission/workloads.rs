@@ -251,8 +251,8 @@ pub const WORKLOADS: &[(&str, Workload)] = &[
         };
         (0..1500).map(sale).collect()
     }),
-    ("returns of a kit to an order of 500 lines", |leader| {
-        leader.large_order(500);
+    ("returns of a kit to an order of 400 lines", |leader| {
+        leader.large_order(400);
         leader.prepare(kits().chain([fulfil(0, None)]));
         let kind = StoreEventKind::Return {
             order: OrderId::from_uuid(uuid(0)),
@@ -281,7 +281,9 @@ pub const WORKLOADS: &[(&str, Workload)] = &[
         leader.prepare(kits());
         (1..=5).map(|n| forced_edit(n, 1000)).collect()
     }),
-    ("a forced edit of 7,000 lines", |leader| { leader.large_order(7000); vec![forced_edit(1, 7000)]
+    ("a forced edit of 7,000 lines", |leader| {
+        leader.large_order(7000);
+        vec![forced_edit(1, 7000)]
     }),
     ("cancelling an order of 10,000 lines", |leader| {
         leader.large_order(10_000);

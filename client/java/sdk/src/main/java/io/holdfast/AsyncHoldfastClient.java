@@ -98,7 +98,7 @@ public class AsyncHoldfastClient extends AsyncMethods implements AutoCloseable {
     return done;
   }
 
-  /** Applies up to 10,000 commands in one log entry, and returns their outcomes in order. */
+  /** Applies up to 10,000 commands in one request, and returns their outcomes in order. */
   public CompletableFuture<List<BatchOutcome>> batch(List<? extends BatchCommand> commands) {
     return batch(commands, null);
   }

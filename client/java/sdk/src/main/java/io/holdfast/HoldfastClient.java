@@ -94,7 +94,7 @@ public class HoldfastClient extends BlockingMethods implements AutoCloseable {
     return Caller.await(async().awaitStocktake(stocktakeId, maxWait));
   }
 
-  /** Applies up to 10,000 commands in one log entry, and returns their outcomes in order. */
+  /** Applies up to 10,000 commands in one request, and returns their outcomes in order. */
   public List<BatchOutcome> batch(List<? extends BatchCommand> commands) {
     return Caller.await(async().batch(commands));
   }
