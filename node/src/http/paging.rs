@@ -11,6 +11,9 @@ use tokio::task::yield_now;
 
 use crate::http::App;
 
+/// A page ends early once its records have this many lines. Encoding a million would delay heartbeats enough to cause an election.
+const MAX_PAGE_LINES: usize = 50_000;
+
 /// One page of a list whose cursor has the type `C`.
 pub struct Page<T, C> {
     pub items: Vec<T>,
@@ -26,38 +29,52 @@ pub async fn read_page<T, C: Copy>(
     limit: usize,
     scan: impl Fn(&Inventory, Option<C>, usize) -> Scan<T, C>,
 ) -> Page<T, C> {
+    read_page_by_lines(app, after, limit, |_| 1, scan).await
+}
+
+/// Like [`read_page`], for records whose number of `lines` varies.
+pub async fn read_page_by_lines<T, C: Copy>(
+    app: &App,
+    after: Option<C>,
+    limit: usize,
+    lines: fn(&T) -> usize,
+    scan: impl Fn(&Inventory, Option<C>, usize) -> Scan<T, C>,
+) -> Page<T, C> {
     let step = |after, limit| {
         ready(Ok::<_, Infallible>(app.replica().read(|inventory| scan(inventory, after, limit))))
     };
-    let Ok(page) = collect_page(after, limit, step).await;
+    let Ok(page) = collect_page(after, limit, lines, step).await;
     page
 }
 
-/// Like [`read_page`], for a `scan` that does I/O.
+/// Like [`read_page_by_lines`], for a `scan` that does I/O.
 ///
 /// # Errors
 /// Returns the first error of `scan`.
 pub async fn collect_page<T, C: Copy, E, F: Future<Output = Result<Scan<T, C>, E>>>(
     mut after: Option<C>,
     limit: usize,
+    lines: fn(&T) -> usize,
     scan: impl Fn(Option<C>, usize) -> F,
 ) -> Result<Page<T, C>, E> {
-    // An extra record shows that another page follows.
-    let wanted = limit + 1;
-    let mut found: Vec<(C, T)> = Vec::new();
+    let (mut items, mut last, mut page_lines) = (Vec::new(), None, 0);
     loop {
-        let part = scan(after, wanted - found.len()).await?;
-        found.extend(part.items);
+        // An extra record shows that another page follows.
+        let part = scan(after, limit + 1 - items.len()).await?;
+        for (cursor, item) in part.items {
+            if items.len() == limit || page_lines >= MAX_PAGE_LINES {
+                return Ok(Page { items, next: last });
+            }
+            page_lines += lines(&item);
+            items.push(item);
+            last = Some(cursor);
+        }
         after = part.resume;
-        if after.is_none() || found.len() >= wanted {
-            break;
+        if after.is_none() {
+            return Ok(Page { items, next: None });
         }
         yield_now().await;
     }
-    let has_more = found.len() > limit;
-    found.truncate(limit);
-    let next = found.last().filter(|_| has_more).map(|(cursor, _)| *cursor);
-    Ok(Page { items: found.into_iter().map(|(_, item)| item).collect(), next })
 }
 
 /// Counts the holds that match `filter`, on all pages.
@@ -71,5 +88,23 @@ pub async fn count_holds(app: &App, filter: &HoldFilter<'_>) -> u64 {
         }
         after = resume;
         yield_now().await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn a_page_of_large_records_ends_early_and_the_next_one_continues() {
+        let scan = |after: Option<usize>, limit: usize| {
+            let items = Vec::from_iter((after.unwrap_or(0) + 1..=70).take(limit.min(8)).map(|n| (n, n)));
+            let resume = items.last().map(|&(cursor, _)| cursor);
+            ready(Ok::<_, Infallible>(Scan::new(items, resume)))
+        };
+        let Ok(first) = collect_page(None, 1000, |_| 1000, scan).await;
+        let Ok(second) = collect_page(first.next, 1000, |_| 1000, scan).await;
+        assert_eq!(first.items, Vec::from_iter(1..=50));
+        assert_eq!((second.items, second.next), (Vec::from_iter(51..=70), None));
     }
 }

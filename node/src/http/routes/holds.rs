@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::paging::{count_holds, read_page};
+use crate::http::paging::{count_holds, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -70,9 +70,11 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     if status == HoldStatus::Confirmed && is_written_off != (filter.kind == Some(HoldKind::Block)) {
         return Ok(json(200, &HoldList { holds: Vec::new(), total: 0, next: None }));
     }
-    let page =
-        read_page(&app, after, limit, |inventory, after, limit| inventory.scan_holds(&filter, after, limit))
-            .await;
+    let lines = |hold: &HoldView| hold.lines.len();
+    let page = read_page_by_lines(&app, after, limit, lines, |inventory, after, limit| {
+        inventory.scan_holds(&filter, after, limit)
+    })
+    .await;
     let is_whole = after.is_none() && page.next.is_none();
     let total = if is_whole { page.items.len() as u64 } else { total(&app, &filter).await };
     let now = app.replica().cluster_time();

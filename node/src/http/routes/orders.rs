@@ -19,7 +19,7 @@ use super::holds::refresh_expiry;
 use crate::auth::Principal;
 use crate::errors::of_archive_error;
 use crate::http::App;
-use crate::http::paging::{collect_page, read_page};
+use crate::http::paging::{collect_page, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -95,11 +95,13 @@ pub async fn order_page(
             let (replica, timeout) = (app.replica(), app.request_timeout());
             let scan =
                 |after, limit| replica.scan_orders_by_reference(reference, query, after, limit, timeout);
-            collect_page(after, limit, scan).await.map_err(|error| of_archive_error(&error))?
+            collect_page(after, limit, lines_of, scan).await.map_err(|error| of_archive_error(&error))?
         }
         None => {
-            read_page(app, after, limit, |inventory, after, limit| inventory.scan_orders(query, after, limit))
-                .await
+            read_page_by_lines(app, after, limit, lines_of, |inventory, after, limit| {
+                inventory.scan_orders(query, after, limit)
+            })
+            .await
         }
     };
     let now = app.replica().cluster_time();
@@ -190,4 +192,14 @@ async fn commit(State(app): State<App>, Path(order): Path<String>, request: Requ
 async fn reroute(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
     let command = |body: RerouteOrder, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/reroute", command).await
+}
+
+/// The lines of an order and of its history.
+fn lines_of(order: &OrderView) -> usize {
+    let history = order.detail.iter().flat_map(|detail| {
+        let fulfilled = detail.fulfillments.iter().map(|it| it.lines.len());
+        let refunded = detail.refunds.iter().map(|it| it.lines.len());
+        fulfilled.chain(refunded).chain(detail.returns.iter().map(|it| it.lines.len()))
+    });
+    order.hold.lines.len() + order.payments.len() + history.sum::<usize>()
 }

@@ -43,10 +43,21 @@ fn scan<T, C: Copy>(
     limit: usize,
     mut matching: impl FnMut(u32) -> Option<T>,
 ) -> Scan<T, C> {
-    let mut items = Vec::new();
-    for (examined, (cursor, ix)) in (1..).zip(records) {
-        items.extend(matching(ix).map(|item| (cursor, item)));
-        if items.len() >= limit || examined == MAX_EXAMINED {
+    scan_by_lines(records, limit, |ix| (1, matching(ix)))
+}
+
+/// Like [`scan`], for records that count as their number of lines, which `matching` returns first.
+fn scan_by_lines<T, C: Copy>(
+    records: impl Iterator<Item = (C, u32)>,
+    limit: usize,
+    mut matching: impl FnMut(u32) -> (usize, Option<T>),
+) -> Scan<T, C> {
+    let (mut items, mut examined) = (Vec::new(), 0);
+    for (cursor, ix) in records {
+        let (lines, item) = matching(ix);
+        examined += lines.max(1);
+        items.extend(item.map(|item| (cursor, item)));
+        if items.len() >= limit || examined >= MAX_EXAMINED {
             return Scan { items, resume: Some(cursor) };
         }
     }
@@ -265,14 +276,18 @@ impl Inventory {
         };
         let has_line = self.line_test(filter.stores, filter.item, is_open);
         let is_written_off = |hold: &Hold| hold.kind == HoldKind::Block && status == HoldStatus::Confirmed;
-        scan(keys.map(|key| (HoldCursor { at: key.at.0, made_seq: key.made_seq }, key.ix)), limit, |ix| {
-            let hold = self.holds.get(ix);
-            let is_match = hold.status() == status
-                && filter.kind.map_or(!is_written_off(hold), |kind| kind == hold.kind)
-                && filter.owner.is_none_or(|owner| hold.owner.as_ref() == Some(owner))
-                && has_line(hold);
-            is_match.then(|| view(hold))
-        })
+        scan_by_lines(
+            keys.map(|key| (HoldCursor { at: key.at.0, made_seq: key.made_seq }, key.ix)),
+            limit,
+            |ix| {
+                let hold = self.holds.get(ix);
+                let is_match = hold.status() == status
+                    && filter.kind.map_or(!is_written_off(hold), |kind| kind == hold.kind)
+                    && filter.owner.is_none_or(|owner| hold.owner.as_ref() == Some(owner))
+                    && has_line(hold);
+                (hold.lines.len(), is_match.then(|| view(hold)))
+            },
+        )
     }
 
     /// Up to `limit` matching orders, in creation order.
@@ -294,10 +309,16 @@ impl Inventory {
             ) => Box::new(orders.open_after(after)),
         };
         let (matches, mut allocation) = (self.order_test(query), Allocation::new(self));
-        scan(candidates, limit, |ix| {
+        scan_by_lines(candidates, limit, |ix| {
             let order = orders.get(ix);
-            matches(order, self.holds.get(self.holds.find(order.hold)?))
-                .then(|| self.order_view_in(order, &mut allocation))
+            let Some(hold) = self.holds.find(order.hold).map(|ix| self.holds.get(ix)) else {
+                return (1, None);
+            };
+            if matches(order, hold) {
+                (hold.lines.len() + order.recorded_lines(), Some(self.order_view_in(order, &mut allocation)))
+            } else {
+                (hold.lines.len(), None)
+            }
         })
     }
 
