@@ -82,6 +82,13 @@ pub fn force_single_member<H: Host>(
         let listed = discarded_entries::list(&log, first, &path)
             .map_err(|error| StartError(format!("cannot list the entries in {}: {error}", path.display())))?;
         notes = format!("; {listed}");
+        let applied = ledger.last_seq().map_err(|error| StartError(error.to_string()))?;
+        notes.extend((applied > inventory.last_seq()).then(|| {
+            format!(
+                "; warning: those entries had written movements up to {applied}: unless entry {first} is the one that crashed, \
+                 acknowledged writes are lost, so recover again from your copy of the directory"
+            )
+        }));
     }
     notes.extend(stranded_units_warning(&frozen).map(|warning| format!("; warning: {warning}")));
     // The ledger may hold movements from entries that are lost or discarded. New movements will reuse their sequence numbers.
