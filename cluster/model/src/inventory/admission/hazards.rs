@@ -5,26 +5,28 @@ use super::Admission;
 use crate::inventory::state::Body;
 use crate::version::VERSION_8;
 use crate::{
-    ArchiveId, Command, FactKind, ItemId, ItemRef, OrderAction, ReceiptKind, Refusal, StoreEventKind,
-    StoreId, Target, TransferId, TransferStatus,
+    ArchiveId, Command, FactKind, ItemId, ItemRef, OrderAction, ReceiptKind, Refusal, Request, RowKey,
+    StoreEventKind, StoreId, Target, TransferId, TransferStatus,
 };
 
 impl Admission<'_> {
-    pub(super) fn hazard(&self, command: &Command) -> Option<Refusal> {
+    /// `earlier` are the requests before the command in its atomic batch.
+    pub(super) fn hazard(&self, command: &Command, earlier: &[Request]) -> Option<Refusal> {
         if self.inventory.has_version_8() {
             return None;
         }
         if let Command::CancelTransfer { transfer, .. } = command.plain() {
-            return self.return_to_removed_row(*transfer);
+            let row = self.return_to_removed_row(*transfer).filter(|row| !self.creates(earlier, row))?;
+            return Some(Refusal::UnknownItem { rows: vec![row], omitted: 0 });
         }
         let needs_repair = self.overwrites_stranded_units(command) || self.ends_stranded_block(command);
         needs_repair
             .then(|| Refusal::ModelVersion { current: self.inventory.model_version(), supported: VERSION_8 })
     }
 
-    /// Refuses a cancellation that would book its units onto a removed row. A row with units in transit cannot be removed, so that
+    /// The removed row onto which a cancellation may book its units. A row with units in transit cannot be removed, so that
     /// takes a reversal of the receipt after the removal.
-    fn return_to_removed_row(&self, id: TransferId) -> Option<Refusal> {
+    fn return_to_removed_row(&self, id: TransferId) -> Option<RowKey> {
         let inventory = self.inventory;
         let may_reopen = self.pending().any(|it| it.has_reversal);
         let transfer = match inventory.transfers.find(id) {
@@ -33,7 +35,7 @@ impl Admission<'_> {
                 .archived(ArchiveId::Transfer(id))
                 .and_then(|body| if let Body::Transfer(transfer) = body { Some(transfer) } else { None }),
         };
-        let row = match transfer {
+        match transfer {
             Some(transfer) => {
                 let row = inventory.row_key(transfer.from);
                 let is_open =
@@ -44,11 +46,19 @@ impl Admission<'_> {
             }
             // A pending request may create the transfer.
             None => self.pending().find_map(|it| it.removed_rows.first()).filter(|_| may_reopen).cloned(),
-        };
-        row.map(|row| Refusal::UnknownItem { rows: vec![row], omitted: 0 })
+        }
     }
 
-    /// Whether the command may create a row again, and so erase units that were booked onto it after its removal.
+    /// Whether the row exists after all of `requests` have succeeded.
+    fn creates(&self, requests: &[Request], row: &RowKey) -> bool {
+        self.pending().all(|it| it.removed_rows.is_empty())
+            && requests.iter().any(|request| {
+                matches!(request.command.plain(), Command::CreateSku { store, item, .. } if (store, item) == (&row.store, &row.item))
+                    && !self.is_retry(request)
+            })
+    }
+
+    /// Whether the command may create a row again, or forbid that, and so lose units that were booked onto it after its removal.
     fn overwrites_stranded_units(&self, command: &Command) -> bool {
         let inventory = self.inventory;
         let is_stranded = |store: &StoreId, item: &ItemId| {
@@ -61,6 +71,13 @@ impl Admission<'_> {
         match (command.plain(), command.properties().target) {
             (Command::CreateSku { store, item, .. }, _)
             | (_, Target::NewTransfer { to: store, item, .. }) => is_stranded(store, item),
+            // A kit must have no row.
+            (Command::PutCatalogItem(entry), _) if !entry.components.is_empty() => {
+                inventory.items.find(entry.item.as_str()).is_some()
+                    && (0..)
+                        .take(inventory.stores.len())
+                        .any(|store| is_stranded(inventory.stores.text(store), &entry.item))
+            }
             (Command::Order { action: OrderAction::Return(request), .. }, _) => request
                 .lines
                 .iter()

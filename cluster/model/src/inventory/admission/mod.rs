@@ -104,7 +104,9 @@ impl<'a> Admission<'a> {
             if unit.len() > 1 && total > BUDGET {
                 return Err((position, too_much_work(total)));
             }
-            if let Some(refusal) = self.hazard(&request.command).filter(|_| !self.is_retry(request)) {
+            if let Some(refusal) =
+                self.hazard(&request.command, &unit[..position]).filter(|_| !self.is_retry(request))
+            {
                 return Err((position, refusal));
             }
             self.footprint.note(&request.command);

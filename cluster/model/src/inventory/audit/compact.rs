@@ -285,7 +285,8 @@ impl Frozen {
                 audit.fault(4, || format!("{} of the ledger is missing from the state", name()));
             }
             let is_same = if row.removed {
-                extra == RowExtra { blocked: row.reserved, ..RowExtra::default() }
+                // Stranded blocks outlive their row. The audit of the state compares them with their holds.
+                extra == RowExtra { blocked: extra.blocked, ..RowExtra::default() }
             } else {
                 replayed.matches(row, extra, first)
             };

@@ -30,16 +30,18 @@ impl Inventory {
             if row.has_stranded_units() {
                 *units -= i128::from(row.on_hand());
                 self.recreate_row(step, by, ix, &holds);
-            } else {
+            } else if !holds.is_empty() {
+                self.create_if_removed(step, by, ix);
                 self.reserve_again(step, by, ix, holds.iter().map(|&(_, qty)| qty).sum());
             }
         }
         for (item, units) in erased.into_iter().filter(|&(_, units)| units > 0) {
             // The row was created again. A transfer has returned its units before that if the row's totals lack them.
+            // An opening stock has stated what is on the shelf, so it includes them.
             let is_erased = |transfer: &&Transfer| {
                 let row = rows.get(transfer.from);
                 row.item == item
-                    && !row.removed
+                    && !row.has_stranded_units()
                     && !transfer.is_delivery()
                     && row.transferred_in.get() < transfer.returned
             };
@@ -47,7 +49,10 @@ impl Inventory {
                 Vec::from_iter(transfers.iter().flatten().filter(is_erased).map(|it| (it.from, it.returned)));
             returns.sort_unstable();
             if returns.iter().map(|&(_, qty)| i128::from(qty)).sum::<i128>() == units {
-                returns.into_iter().for_each(|(ix, qty)| self.add_unless_counted(step, by, ix, signed(qty)));
+                for (ix, qty) in returns.into_iter().filter(|&(ix, _)| rows.get(ix).opening.get() == 0) {
+                    self.create_if_removed(step, by, ix);
+                    self.add_unless_counted(step, by, ix, signed(qty));
+                }
             }
         }
         for (item, units) in stranded {
@@ -93,6 +98,13 @@ impl Inventory {
         }
     }
 
+    pub(super) fn create_if_removed(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+        if self.rows.get(ix).removed {
+            let RowKey { store, item } = self.row_key(ix);
+            self.create_row(step, by, RowName { store: &store, item: &item }, 0);
+        }
+    }
+
     /// Gives a row that was created again the reserved units of the blocks that were stranded on it.
     fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, held: u64) {
         let missing = held.saturating_sub(self.rows.get(ix).reserved);
@@ -104,10 +116,10 @@ impl Inventory {
         }
     }
 
-    /// Adds units to a row, unless an opening stock or a count has stated since what is on its shelf.
+    /// Adds units to a row, unless a count has stated since what is on its shelf.
     fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, units: i64) {
         let row = self.rows.get(ix);
-        let is_counted = row.opening.get() > 0 || self.timeline.of_row(ix).latest_count.is_some();
+        let is_counted = self.timeline.of_row(ix).latest_count.is_some();
         if !is_counted && self.check_overflow(ix, units, (row.adjusted + units).unsigned_abs()).is_ok() {
             self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row), |row| {
                 row.available += units;

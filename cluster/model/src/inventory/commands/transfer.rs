@@ -387,9 +387,8 @@ impl Inventory {
             self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
         } else {
             // The source row can have been removed before the receipt was reversed.
-            if self.has_version_8() && self.rows.get(from).removed {
-                let row = self.row_key(from);
-                self.create_row(step, by, RowName { store: &row.store, item: &row.item }, 0);
+            if self.has_version_8() {
+                self.create_if_removed(step, by, from);
             }
             self.check_arrival(ix, from, qty)?;
             self.block_arrival(step, by, ix, (from, qty));

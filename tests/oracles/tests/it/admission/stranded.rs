@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Command, CompactReplay, HoldId, Inventory, MovementKind, Refusal, Replay, Reverse, RowKey,
-    STRANDED_UNITS, TransferId,
+    CatalogItem, Command, CompactReplay, HoldId, Inventory, MovementKind, Quantity, Refusal, Replay, Reverse,
+    RowKey, STRANDED_UNITS, TransferId,
 };
 
 use super::submit;
@@ -118,4 +118,39 @@ fn a_row_that_was_created_again_gets_its_units_unless_its_stock_was_stated() {
         leader.prepare([Command::RaiseModelVersion { to: 8 }]);
         assert_source_has(&mut leader, on_hand, is_blocked);
     }
+}
+
+#[test]
+fn a_row_that_was_created_and_removed_again_gets_its_units() {
+    for is_blocked in [false, true] {
+        let (mut leader, batch) = received(7, is_blocked);
+        let remove = batch[0].clone();
+        leader.prepare(batch.into_iter().chain([create(0, 0), remove]));
+        assert_eq!(restart_and_audit(&mut leader), [STRANDED_UNITS].into());
+        leader.prepare([Command::RaiseModelVersion { to: 8 }]);
+        assert_source_has(&mut leader, 5, is_blocked);
+    }
+}
+
+#[test]
+fn an_atomic_batch_can_create_the_row_and_cancel_at_version_7() {
+    let (mut leader, mut batch) = received(7, false);
+    let cancel = batch.pop().unwrap();
+    leader.prepare(batch);
+    assert_eq!(submit(&mut leader, atomic([create(0, 0), cancel])).0, [None, None, None]);
+    assert_source_has(&mut leader, 5, false);
+}
+
+#[test]
+fn an_item_with_stranded_units_cannot_become_a_kit() {
+    let (mut leader, batch) = received(7, false);
+    leader.prepare(batch.into_iter().chain([Command::RetireSku {
+        store: store(1),
+        item: item(0),
+        remove: true,
+    }]));
+    let mut kit = CatalogItem::new(item(0));
+    kit.components = vec![(item(1), Quantity::ONE)];
+    let refusals = submit(&mut leader, vec![Command::PutCatalogItem(Box::new(kit))]).0;
+    assert_eq!(refusals, [Some(Refusal::ModelVersion { current: 7, supported: 8 })]);
 }
