@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use holdfast_e2e::ADMIN_KEY;
+use holdfast_kit::ADMIN_KEY;
 use holdfast_sdk::{ApiKey, Options};
 use reqwest::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use reqwest::{ClientBuilder, Method};

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use holdfast_e2e::{Node, Requirement, SmallDisk, skip};
+use holdfast_kit::{Node, Requirement, SmallDisk, skip};
 use tokio::time::{Instant, sleep};
 
 use crate::auth;

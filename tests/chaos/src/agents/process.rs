@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::Duration;
 
-use holdfast_e2e::{Node, binary};
+use holdfast_kit::{Node, binary};
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
 use tokio::process::{Child, Command};

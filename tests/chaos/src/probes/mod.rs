@@ -10,7 +10,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use holdfast_e2e::{OrderService, Service, Sync as SyncService};
+use holdfast_kit::{OrderService, Service, Sync as SyncService};
 use holdfast_sdk::Client;
 use tokio::task::JoinSet;
 

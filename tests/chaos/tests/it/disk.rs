@@ -7,7 +7,7 @@ use std::io::Write;
 use std::os::unix::fs::FileExt;
 
 use holdfast_chaos::disk::{FsyncMode, Inode, LossyDisk, ROOT, Tree};
-use holdfast_e2e::{Requirement, skip};
+use holdfast_kit::{Requirement, skip};
 
 fn name(text: &str) -> &OsStr {
     OsStr::new(text)

@@ -1,7 +1,7 @@
 //! Tests that the cluster tolerates a stalled disk, as docs/operating/recovery.md describes.
 
 use holdfast_chaos::disk::{FsyncMode, LossyDisk};
-use holdfast_e2e::{Cluster, Requirement, eventually, skip};
+use holdfast_kit::{Cluster, Requirement, eventually, skip};
 use serde_json::json;
 
 /// The number of writes during the stall. They are sequential, so each needs its own fsync.

@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use holdfast_e2e::compat::fixture;
-use holdfast_e2e::compat::surface::Surface;
+use holdfast_kit::compat::fixture;
+use holdfast_kit::compat::surface::Surface;
 
 #[tokio::main(flavor = "current_thread")]
 async fn main() -> ExitCode {

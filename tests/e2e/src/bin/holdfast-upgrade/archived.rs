@@ -1,7 +1,7 @@
 //! Checks that an order, a store event and an idempotency key written by the released build still deduplicate retries once archived.
 
-use holdfast_e2e::compat::{archive_everything, metric};
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::compat::{archive_everything, metric};
+use holdfast_kit::{Cluster, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
 use uuid::Uuid;

@@ -1,7 +1,7 @@
 //! Checks that a deferred order (one whose stock leaves at fulfillment, not at payment) survives the upgrade. Also checks that the old
 //! release's CLI can use a stock row in which some units are committed to that order and others are blocked from sale.
 
-use holdfast_e2e::{Cli, Http};
+use holdfast_kit::{Cli, Http};
 use serde_json::{Value, json};
 use uuid::Uuid;
 

@@ -5,7 +5,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use futures_util::future::join_all;
 use holdfast_api::time::rfc3339;
-use holdfast_e2e::{Http, eventually};
+use holdfast_kit::{Http, eventually};
 use holdfast_model::UtcMillis;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Checks that raising the model version (the version of the state machine's rules) migrates the ledger from a sled database to
 //! segment files, and that the change feed returns the same records afterwards.
 
-use holdfast_e2e::{Cluster, Http, Node, eventually};
+use holdfast_kit::{Cluster, Http, Node, eventually};
 use serde_json::Value;
 
 use crate::release::Release;

@@ -1,6 +1,6 @@
 //! The capabilities of the release from which the upgrade starts.
 
-use holdfast_e2e::Http;
+use holdfast_kit::Http;
 use holdfast_model::{ARCHIVE_VERSION, SHOP_FLOOR_VERSION};
 
 /// The first model version (version of the state machine's rules) that has API keys. Release 42a3f96 supports this version, but starts

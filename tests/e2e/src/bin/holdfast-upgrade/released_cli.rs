@@ -3,8 +3,8 @@
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, eventually};
 use serde_json::Value;
 use tokio::process::Child;
 

@@ -3,8 +3,8 @@
 use std::cell::Cell;
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::compat::{set_recent_history, view_rebuilds};
-use holdfast_e2e::{ADMIN_KEY, Agent, Cluster, Http, OrderService, Refunder, Sync, eventually};
+use holdfast_kit::compat::{set_recent_history, view_rebuilds};
+use holdfast_kit::{ADMIN_KEY, Agent, Cluster, Http, OrderService, Refunder, Sync, eventually};
 use serde_json::json;
 use tempfile::TempDir;
 

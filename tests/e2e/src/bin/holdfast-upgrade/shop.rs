@@ -5,7 +5,7 @@
 
 use std::cell::{Cell, RefCell};
 
-use holdfast_e2e::{Http, Refunder, eventually};
+use holdfast_kit::{Http, Refunder, eventually};
 use serde_json::{Value, json};
 use uuid::Uuid;
 

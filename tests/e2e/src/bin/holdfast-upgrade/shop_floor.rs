@@ -3,8 +3,8 @@
 
 use std::cell::Cell;
 
-use holdfast_e2e::compat::agent::wait_for_delivery;
-use holdfast_e2e::{Http, eventually};
+use holdfast_kit::compat::agent::wait_for_delivery;
+use holdfast_kit::{Http, eventually};
 use serde_json::{Value, json};
 use uuid::Uuid;
 

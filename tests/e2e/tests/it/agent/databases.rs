@@ -2,7 +2,7 @@
 
 use std::process::Stdio;
 
-use holdfast_e2e::{Postgres, binary};
+use holdfast_kit::{Postgres, binary};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::Command;
 

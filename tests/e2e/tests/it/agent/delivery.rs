@@ -1,6 +1,6 @@
 //! An acknowledged event is applied exactly once, or becomes a dead letter.
 
-use holdfast_e2e::{Agent, Cluster};
+use holdfast_kit::{Agent, Cluster};
 use reqwest::Method;
 use serde_json::json;
 

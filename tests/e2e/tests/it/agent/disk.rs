@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use holdfast_e2e::{SmallDisk, binary};
+use holdfast_kit::{SmallDisk, binary};
 use tokio::process::Command;
 use tokio::time::timeout;
 

@@ -1,6 +1,6 @@
 //! What the cluster knows of a store with an agent.
 
-use holdfast_e2e::Agent;
+use holdfast_kit::Agent;
 use serde_json::json;
 
 use super::store::{FAST, Store, now_ms, sales, time, until};

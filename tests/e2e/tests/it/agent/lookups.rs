@@ -128,7 +128,7 @@ async fn a_delivered_count_absorbs_a_pending_sale_from_before_it() {
 #[tokio::test]
 async fn a_mistyped_store_is_reported_and_can_be_corrected_while_the_outbox_is_empty() {
     let mut store = Store::prepare(&[]).await;
-    let mut mistyped = holdfast_e2e::Agent::prepare(std::slice::from_ref(&store.link.address), "S11", &[]);
+    let mut mistyped = holdfast_kit::Agent::prepare(std::slice::from_ref(&store.link.address), "S11", &[]);
     mistyped.dir.clone_from(&store.agent.dir);
     mistyped.run();
     until(&mistyped.http(), "/status", |status| status["problems"].to_string().contains("check --store"))

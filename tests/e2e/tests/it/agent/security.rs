@@ -1,6 +1,6 @@
 //! The agent's own port, and its key at the cluster.
 
-use holdfast_e2e::{Agent, Cluster};
+use holdfast_kit::{Agent, Cluster};
 use reqwest::Method;
 use serde_json::json;
 
@@ -24,7 +24,7 @@ async fn an_agent_works_with_its_stores_key_and_admits_only_its_own_tills() {
     let agent = Agent::start(&cluster, "S1", &flags).await;
 
     let (anyone, till) = (agent.http(), agent.http().with_key(Some(TILL_KEY)));
-    for stranger in [anyone.clone(), anyone.with_key(Some(holdfast_e2e::ADMIN_KEY))] {
+    for stranger in [anyone.clone(), anyone.with_key(Some(holdfast_kit::ADMIN_KEY))] {
         stranger.post("/stores/S1/events", sale("stranger", 9)).await.expect_problem(401, "unauthenticated");
         for path in ["/state/S1/A", "/status", "/catalog/A"] {
             stranger.get(path).await.expect_problem(401, "unauthenticated");

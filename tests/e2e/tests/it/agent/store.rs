@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
-use holdfast_e2e::{Agent, Cluster, Http, HttpResponse, Link, eventually};
+use holdfast_kit::{Agent, Cluster, Http, HttpResponse, Link, eventually};
 use holdfast_model::UtcMillis;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::compat::fixture::Fixture;
-use holdfast_e2e::{ADMIN_KEY, Caller, Cli, Cluster, Http, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::compat::fixture::Fixture;
+use holdfast_kit::{ADMIN_KEY, Caller, Cli, Cluster, Http, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -52,7 +52,7 @@ fn subscription(secret: &str) -> Value {
     json!({"storeId": "S1", "url": "http://127.0.0.1:9/hook", "secret": format!("whsec_{}", secret.repeat(32))})
 }
 
-async fn configure(http: &Http, key: &str, settings: Value) -> holdfast_e2e::HttpResponse {
+async fn configure(http: &Http, key: &str, settings: Value) -> holdfast_kit::HttpResponse {
     http.send(Method::PUT, "/config", &[("Idempotency-Key", key)], Some(settings)).await
 }
 

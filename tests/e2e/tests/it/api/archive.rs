@@ -5,8 +5,8 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_api::{BatchCommand, OCTET_STREAM};
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, OrderService, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Http, HttpResponse, OrderService, eventually};
 use holdfast_model::{ArchiveLookup, Command, Seq, UtcMillis, codec};
 use serde_json::{Value, json};
 

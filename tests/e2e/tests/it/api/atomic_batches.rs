@@ -2,7 +2,7 @@
 //! decode the binary replies.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM, WireReplies};
-use holdfast_e2e::{Cluster, Http, HttpResponse};
+use holdfast_kit::{Cluster, Http, HttpResponse};
 use holdfast_model::{Command, OrderStatus, Outcome, Refusal, Reply, codec, decode_replies};
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Black-box tests of the core HTTP API without an SDK. Most send their requests to a follower, which forwards the writes.
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -7,7 +7,7 @@ use futures_util::future::join_all;
 use holdfast_api::{
     CALLS_PATH, ConfirmHold, NewHold, OCTET_STREAM, ReleaseHold, WireAnswer, WireCall, WireCalls,
 };
-use holdfast_e2e::{Cluster, OrderService};
+use holdfast_kit::{Cluster, OrderService};
 use holdfast_model::{HoldId, codec};
 use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};

@@ -2,8 +2,8 @@
 
 use futures_util::{StreamExt, TryStreamExt};
 use holdfast_api::{Adjust, NewSku, Record, Reserve, Row, path_segment};
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, OrderService, Refunder, WAIT_LIMIT, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Http, OrderService, Refunder, WAIT_LIMIT, eventually};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_sdk::{Client, FeedEvent, FeedFilter, Options};
 use serde_json::json;

@@ -1,8 +1,8 @@
 //! A device exchanges a code that works once for an API key of its store.
 
 use futures_util::future::join_all;
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cluster, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
 

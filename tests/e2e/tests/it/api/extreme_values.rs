@@ -1,7 +1,7 @@
 //! Tests that the leader clamps extreme values before it proposes them, and that the sync service reads them back.
 
 use holdfast_api::BatchCommand;
-use holdfast_e2e::{Cluster, Sync, eventually};
+use holdfast_kit::{Cluster, Sync, eventually};
 use holdfast_model::{Command, Outcome, UtcMillis};
 use holdfast_sdk::{Client, Options};
 use serde_json::json;

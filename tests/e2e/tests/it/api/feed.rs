@@ -1,6 +1,6 @@
 //! Black-box tests of the change feed and the stock snapshot: cursors, filters, stream formats, errors and shutdown.
 
-use holdfast_e2e::{Cluster, Http, Stream, seqs};
+use holdfast_kit::{Cluster, Http, Stream, seqs};
 use serde_json::{Value, json};
 
 async fn create(http: &Http, store: &str, item: &str, available: u64) {
@@ -203,7 +203,7 @@ async fn feeds_beyond_the_limit_are_refused_until_one_closes() {
     second.expect_problem(503, "overloaded");
     drop(first);
     let address = address(&cluster, 0).to_owned();
-    let mut next = holdfast_e2e::eventually("the node accepts a new feed", || {
+    let mut next = holdfast_kit::eventually("the node accepts a new feed", || {
         Stream::try_open(&address, "/feed?after=0")
     })
     .await;

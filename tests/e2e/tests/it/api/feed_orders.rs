@@ -1,6 +1,6 @@
 //! The order events of one store in the change feed, and what a store-scoped key learns from them.
 
-use holdfast_e2e::{ADMIN_KEY, Cluster, Http, Stream};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Stream};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,10 +1,10 @@
 //! Deferred fulfillment, returns, carts, and blocked and incoming stock, tested against real nodes. Other test modules share the
 //! request builders in this module.
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::compat::fixture::read_all;
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, OrderService};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::compat::fixture::read_all;
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cli, Cluster, Http, HttpResponse, OrderService};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! JSON bodies may start with a byte order mark and may write whole numbers in float notation, in every service.
 
 use holdfast_api::{CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls};
-use holdfast_e2e::{Cluster, OrderService, Sync};
+use holdfast_kit::{Cluster, OrderService, Sync};
 use holdfast_model::codec;
 use serde_json::{Value, json};
 

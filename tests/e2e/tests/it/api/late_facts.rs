@@ -5,7 +5,7 @@ use std::process::Command;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
-use holdfast_e2e::{Cluster, Http, Sync, binary, eventually};
+use holdfast_kit::{Cluster, Http, Sync, binary, eventually};
 use holdfast_model::{MAX_LOOKUP_MOVEMENTS, MODEL_VERSION, UtcMillis};
 use serde_json::{Value, json};
 

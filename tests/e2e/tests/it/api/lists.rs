@@ -1,6 +1,6 @@
 //! Filtering and pagination of holds, orders, transfers and rows, including the results for a store-scoped API key.
 
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{assert_fields, create, deferred, line, paid_order, put};

@@ -1,6 +1,6 @@
 //! Black-box tests of a node's order routes, without an SDK.
 
-use holdfast_e2e::{Cluster, Http, Stream, seqs};
+use holdfast_kit::{Cluster, Http, Stream, seqs};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -184,7 +184,7 @@ async fn orders_survive_a_full_cluster_restart_and_still_expire() {
     }
     let http = cluster.leader_http().await;
     assert_eq!(http.get(&format!("/orders/{kept}")).await.expect(200).body["status"], "PLACED");
-    holdfast_e2e::eventually("the order expires", || async {
+    holdfast_kit::eventually("the order expires", || async {
         let order = http.get(&format!("/orders/{expiring}")).await.expect(200).body;
         (order["status"] == "EXPIRED").then_some(())
     })

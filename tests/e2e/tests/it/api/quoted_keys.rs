@@ -1,7 +1,7 @@
 //! The quoted and the unquoted form of an `Idempotency-Key` header are the same key.
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, OrderService};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Http, OrderService};
 use serde_json::json;
 
 use crate::api::admin_limits::upgraded_cluster;

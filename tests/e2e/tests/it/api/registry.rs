@@ -1,6 +1,6 @@
 //! Black-box tests of webhook subscriptions and dead letters, which the cluster stores durably for the sync service.
 
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -137,7 +137,7 @@ async fn the_timestamps_of_dead_letters_and_api_keys_are_unchanged_after_downtim
     let letter = json!({"deadLetterId": id("D"), "storeId": "S1", "direction": "FROM_STORE", "reason": "r", "bodyBase64": ""});
     http.post("/dead-letters", letter).await.expect(201);
     crate::security::authorization::key(&http, "till", &["sell"], None).await;
-    let lists = async |http: &holdfast_e2e::Http| {
+    let lists = async |http: &holdfast_kit::Http| {
         [http.get("/dead-letters").await.expect(200).body, http.get("/keys").await.expect(200).body]
     };
     let before = lists(&http).await;

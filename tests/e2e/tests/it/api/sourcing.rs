@@ -1,7 +1,7 @@
 //! Tests bulk availability queries, store groups, and how a node chooses the stores when a request names a group instead of a store.
 
 use futures_util::future::join_all;
-use holdfast_e2e::{Cluster, Http, Sync, eventually};
+use holdfast_kit::{Cluster, Http, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -3,8 +3,8 @@
 use holdfast_api::{
     BatchCommand, CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls, WireReplies, path_segment,
 };
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Stream};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Stream};
 use holdfast_model::{Command, MODEL_VERSION, Refusal, codec};
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! The lists behind an operator's numbers and a store device's offline copy.
 
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::{Cluster, Http};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! The CLI's arguments: row names, durations, list filters, the choice of API key, and help.
 
-use holdfast_e2e::binary;
+use holdfast_kit::binary;
 use serde_json::json;
 use tokio::process::Command;
 

@@ -1,7 +1,7 @@
 //! The catalog through the `holdfast` command and the Rust SDK.
 
 use futures_util::TryStreamExt;
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use holdfast_sdk::api::{CatalogEntry, ErrorCode};
 use holdfast_sdk::{CatalogQuery, Client, Options};
 use serde_json::json;

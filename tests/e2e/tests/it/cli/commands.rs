@@ -2,7 +2,7 @@
 
 use std::process::Output;
 
-use holdfast_e2e::{Cluster, binary};
+use holdfast_kit::{Cluster, binary};
 use serde_json::Value;
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpListener;
@@ -252,7 +252,7 @@ async fn recover_turns_the_survivor_of_a_lost_quorum_into_a_new_cluster() {
     // The new cluster rejects a member of the old one: that member does not become ready, and the new cluster stays ready.
     cluster.start_node(0);
     let old = cluster.http(0);
-    holdfast_e2e::eventually("the old member is up", || async {
+    holdfast_kit::eventually("the old member is up", || async {
         (old.get("/livez").await.status == 200).then_some(())
     })
     .await;

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Output;
 
-use holdfast_e2e::{Cluster, OrderService, WAIT_LIMIT, binary, eventually};
+use holdfast_kit::{Cluster, OrderService, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::process::Command;
 

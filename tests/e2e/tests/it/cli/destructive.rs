@@ -2,8 +2,8 @@
 
 use std::process::Stdio;
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, WAIT_LIMIT, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, WAIT_LIMIT, eventually};
 use serde_json::json;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 
@@ -264,7 +264,7 @@ async fn deleting_all_dead_letters_is_announced_and_logged() {
     let mut cluster = Cluster::start(1).await;
     let http = cluster.leader_http().await;
     create(&http, "S1", "A", 1).await;
-    let sync = holdfast_e2e::Sync::start(&cluster, &[]).await;
+    let sync = holdfast_kit::Sync::start(&cluster, &[]).await;
     let at = http.get("/movements").await.body["movements"][0]["at"].clone();
     let event = json!({"eventId": "e1", "occurredAt": at, "type": "SALE", "itemId": "NONE", "qty": 1});
     sync.http().post("/stores/S1/events", json!([event])).await.expect(207);

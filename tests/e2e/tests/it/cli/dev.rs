@@ -8,7 +8,7 @@ use std::os::unix::process::ExitStatusExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use holdfast_e2e::{binary, eventually};
+use holdfast_kit::{binary, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

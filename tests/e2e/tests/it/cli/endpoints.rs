@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Certificates, Cluster, Link, OrderService, Sync, WAIT_LIMIT, binary, eventually};
+use holdfast_kit::{Certificates, Cluster, Link, OrderService, Sync, WAIT_LIMIT, binary, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;

@@ -1,8 +1,8 @@
 //! Availability, sourcing, fulfillment, blocks and atomic batches through the Rust SDK and the `holdfast` command.
 
 use futures_util::TryStreamExt;
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Receiver, Sync, WAIT_LIMIT, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Receiver, Sync, WAIT_LIMIT, eventually};
 use holdfast_sdk::api::{
     AvailabilityQuery, BatchCommand, CancelOrder, EndBlock, ErrorCode, NewOrder, Record, ReportRefund,
 };

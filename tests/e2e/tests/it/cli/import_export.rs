@@ -3,8 +3,8 @@
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, WAIT_LIMIT};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Http, WAIT_LIMIT};
 use holdfast_model::UtcMillis;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -301,7 +301,7 @@ async fn an_interrupted_import_is_completed_by_a_rerun() {
     let lines: String = (0..ROWS).map(|number| format!("S1,I{number},-2,3,true\n")).collect();
     shop.write("rows.csv", &format!("storeId,itemId,onHand,safetyStock,retired\n{lines}"));
     let mut child = shop.cli.command(&["-o", "json", "import", "rows.csv"]).spawn().unwrap();
-    holdfast_e2e::eventually("the first row exists", || async {
+    holdfast_kit::eventually("the first row exists", || async {
         (shop.http.get("/inventory/S1/items/I0").await.status == 200).then_some(())
     })
     .await;

@@ -1,6 +1,6 @@
 //! Pre-orders, deposits, commits, picks and edits through the `holdfast` command and the Rust SDK.
 
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use holdfast_sdk::api::{
     BatchCommand, CommitOrder, LineReservation, NewOrder, Order, OrderPicks, TransferChange,
 };

@@ -3,7 +3,7 @@
 use std::io::PipeWriter;
 use std::process::Stdio;
 
-use holdfast_e2e::{WAIT_LIMIT, binary};
+use holdfast_kit::{WAIT_LIMIT, binary};
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::{Child, Command};
 

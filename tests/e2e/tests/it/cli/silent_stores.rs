@@ -1,8 +1,8 @@
 //! Silent stores and duplicate agents in the `holdfast` command. The tests post heartbeats to a node, without an agent.
 
 use holdfast_api::path_segment;
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Http};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Http};
 use serde_json::json;
 
 use super::support::{Shell, text_of};

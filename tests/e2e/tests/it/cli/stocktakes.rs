@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Stdio;
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, WAIT_LIMIT};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, WAIT_LIMIT};
 use serde_json::{Value, json};
 use tokio::process::Command;
 

@@ -1,7 +1,7 @@
 //! A one-node cluster with authentication, and helpers with which the CLI tests run command lines against it.
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Sync, WAIT_LIMIT};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio::process::Command;

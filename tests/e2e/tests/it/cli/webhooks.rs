@@ -1,6 +1,6 @@
 //! `holdfast subscription` and `holdfast dead-letter`, with a real sync service and a receiver that verifies signatures.
 
-use holdfast_e2e::{Behaviour, Receiver, eventually};
+use holdfast_kit::{Behaviour, Receiver, eventually};
 use serde_json::{Value, json};
 
 use crate::cli::support::{Shell, text_of};

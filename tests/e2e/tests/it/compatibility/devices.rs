@@ -1,9 +1,9 @@
 //! This build's agent and store view deliver the work that those of release 0.3 have stored, exactly once.
 
-use holdfast_e2e::Browser;
-use holdfast_e2e::compat::fixture::Fixture;
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::compat::{agent, balances, current_bin, delivered_state, metric, phone};
+use holdfast_kit::Browser;
+use holdfast_kit::compat::fixture::Fixture;
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::compat::{agent, balances, current_bin, delivered_state, metric, phone};
 
 use super::fixture_dir;
 use super::stored_data::{check_model_version, check_retries, raise_model_version, start};

@@ -1,10 +1,10 @@
 //! This build opens the data directories, views and backups that faults of release 0.3 have left, without an operator's help.
 
-use holdfast_e2e::compat::faults::Fault;
-use holdfast_e2e::compat::fixture::{BACKUP_CHAINS, Fixture, compact_log, wait_for_view};
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::compat::{balances, current_bin};
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, Sync};
+use holdfast_kit::compat::faults::Fault;
+use holdfast_kit::compat::fixture::{BACKUP_CHAINS, Fixture, compact_log, wait_for_view};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::compat::{balances, current_bin};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Sync};
 use holdfast_model::STRANDED_UNITS;
 use serde_json::{Value, json};
 

@@ -23,9 +23,9 @@ mod sdk_program_0bb03c7;
 use std::error::Error;
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::compat::surface::Surface;
-use holdfast_e2e::{ADMIN_KEY, Cluster, WAIT_LIMIT};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::compat::surface::Surface;
+use holdfast_kit::{ADMIN_KEY, Cluster, WAIT_LIMIT};
 
 fn fixture_dir(commit: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures").join(commit)

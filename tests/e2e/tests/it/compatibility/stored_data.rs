@@ -1,9 +1,9 @@
 //! This build opens the data directories, sync views and backups of earlier releases without losing data.
 
-use holdfast_e2e::compat::fixture::{BACKUP_CHAINS, Fixture, SNAPSHOT_STORE, read_all, retry, wait_for_view};
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::compat::{current_bin, view_rebuilds};
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http};
+use holdfast_kit::compat::fixture::{BACKUP_CHAINS, Fixture, SNAPSHOT_STORE, read_all, retry, wait_for_view};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::compat::{current_bin, view_rebuilds};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http};
 use holdfast_model::MODEL_VERSION;
 use reqwest::Method;
 use serde_json::{Value, json};

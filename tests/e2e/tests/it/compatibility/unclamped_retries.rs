@@ -1,8 +1,8 @@
 //! Release 0.3 stored a date beyond the year 9999 as it was sent. This build clamps such dates, and still recognises the retries.
 
 use holdfast_api::header::IDEMPOTENCY_REPLAYED;
-use holdfast_e2e::compat::faults::Fault;
-use holdfast_e2e::compat::fixture::Fixture;
+use holdfast_kit::compat::faults::Fault;
+use holdfast_kit::compat::fixture::Fixture;
 use reqwest::Method;
 use serde_json::json;
 

@@ -1,7 +1,7 @@
 //! Tests the dashboard's cluster view in a real browser: content, keyboard use, phone layout and accessibility. The tests are skipped
 //! without a browser. Screenshots are saved under `target/screenshots`.
 
-use holdfast_e2e::{Behaviour, Browser, Cluster, Http, Receiver, Sync, axe_findings as findings};
+use holdfast_kit::{Behaviour, Browser, Cluster, Http, Receiver, Sync, axe_findings as findings};
 use serde_json::{Value, json};
 
 const ENTER: &str = "\u{e007}";

@@ -1,6 +1,6 @@
 //! The operator's panel of live and silent stores, on a node without a sync service.
 
-use holdfast_e2e::{Browser, Cluster, axe_findings};
+use holdfast_kit::{Browser, Cluster, axe_findings};
 use serde_json::{Value, json};
 
 use crate::cli::silent_stores::{report, silence};

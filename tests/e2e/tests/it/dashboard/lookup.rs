@@ -1,6 +1,6 @@
 //! The operator's look-up of orders, holds and transfers, and the complete lists of rows and stores, in a real browser.
 
-use holdfast_e2e::{Browser, Cluster, Http, Sync, axe_findings};
+use holdfast_kit::{Browser, Cluster, Http, Sync, axe_findings};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{create, line};

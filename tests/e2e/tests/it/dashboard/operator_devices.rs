@@ -1,6 +1,6 @@
 //! The admin's panel of devices, in a real browser.
 
-use holdfast_e2e::{ADMIN_KEY, Browser, Cluster, Http, axe_findings};
+use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http, axe_findings};
 use serde_json::{Value, json};
 
 use super::operator_lists::{activate, shows};

@@ -1,6 +1,6 @@
 //! The lists behind the dashboard's numbers, in a real browser.
 
-use holdfast_e2e::{Browser, Cluster, Http, axe_findings};
+use holdfast_kit::{Browser, Cluster, Http, axe_findings};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{create, line};

@@ -1,6 +1,6 @@
 //! The dashboard's report of promises, counts and losses, in a real browser.
 
-use holdfast_e2e::{Browser, Cluster, axe_findings};
+use holdfast_kit::{Browser, Cluster, axe_findings};
 use serde_json::{Value, json};
 
 use super::operator_lists::{activate, shows};

@@ -1,6 +1,6 @@
 //! Tests how the store view's pick list shows backordered, unpaid and picked orders, in a real browser.
 
-use holdfast_e2e::axe_findings;
+use holdfast_kit::axe_findings;
 use serde_json::{Value, json};
 
 use crate::dashboard::store_page::{StorePage, line};

@@ -1,7 +1,7 @@
 //! Tests the dashboard with authentication in a real browser: signing in and out, administrative actions, and protection against
 //! cross-site scripting. The tests are skipped without a browser.
 
-use holdfast_e2e::{ADMIN_KEY, Browser, Cluster, Http, axe_findings, eventually};
+use holdfast_kit::{ADMIN_KEY, Browser, Cluster, Http, axe_findings, eventually};
 use serde_json::{Value, json};
 
 const ENTER: &str = "\u{e007}";

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use crate::dashboard::store_page::ENTER;

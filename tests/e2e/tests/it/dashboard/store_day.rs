@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::json;
 use tokio::sync::Mutex;
 use tokio::time::sleep;

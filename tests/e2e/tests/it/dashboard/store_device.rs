@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http, camera_showing};
+use holdfast_kit::{Cluster, Http, camera_showing};
 use holdfast_model::Code;
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -138,7 +138,7 @@ async fn a_revoked_device_loses_the_store_and_keeps_its_work_for_the_next_enrolm
     phone.shows("#store-enrolment", "This device is no longer enrolled").await;
     phone.shows("#store-enrolment", "2 changes are not sent yet").await;
     phone.audit("revoked").await;
-    holdfast_e2e::eventually("the copy is erased", || async {
+    holdfast_kit::eventually("the copy is erased", || async {
         (phone.stored_copy().await == "[]").then_some(())
     })
     .await;

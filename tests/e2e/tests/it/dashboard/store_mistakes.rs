@@ -1,7 +1,7 @@
 //! Tests that the store view does not write wrong stock on a slow network: an action applies to what is on screen, and a large
 //! correction is shown first and can be undone.
 
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::{Cluster, Http};
 use serde_json::json;
 
 use crate::dashboard::store_page::scan_script;

@@ -1,7 +1,7 @@
 //! A page object that drives the dashboard's store view on a phone-sized screen.
 
-pub use holdfast_e2e::scan_script;
-use holdfast_e2e::{Browser, Cluster, Http};
+pub use holdfast_kit::scan_script;
+use holdfast_kit::{Browser, Cluster, Http};
 use serde_json::{Value, json};
 
 pub const ENTER: &str = "\u{e007}";

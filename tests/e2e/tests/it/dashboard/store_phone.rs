@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::time::Duration;
 
-use holdfast_e2e::{Browser, Http, Link, axe_findings, ean13};
+use holdfast_kit::{Browser, Http, Link, axe_findings, ean13};
 use serde_json::{Value, json};
 
 use crate::dashboard::store_page::{element, scan_script};
@@ -154,7 +154,7 @@ impl Phone {
 
     /// Waits until the browser's storage has a part of the copy that contains `text`.
     pub async fn has_stored(&self, text: &str) {
-        holdfast_e2e::eventually(text, || async { self.stored_copy().await.contains(text).then_some(()) })
+        holdfast_kit::eventually(text, || async { self.stored_copy().await.contains(text).then_some(()) })
             .await;
     }
 

@@ -1,7 +1,7 @@
 //! Tests stock changes in the dashboard's store view, in a real browser. Each task is checked against the cluster's state. The tests
 //! are skipped without a browser.
 
-use holdfast_e2e::{ADMIN_KEY, Browser};
+use holdfast_kit::{ADMIN_KEY, Browser};
 use serde_json::{Value, json};
 
 use crate::api::admin_limits::upgraded_cluster;

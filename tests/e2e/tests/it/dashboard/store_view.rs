@@ -2,7 +2,7 @@
 //! updates and accessibility. The tests are skipped without a browser.
 
 use holdfast_api::path_segment;
-use holdfast_e2e::{ADMIN_KEY, axe_findings};
+use holdfast_kit::{ADMIN_KEY, axe_findings};
 use reqwest::Method;
 use serde_json::{Value, json};
 

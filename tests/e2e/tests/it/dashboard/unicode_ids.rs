@@ -1,6 +1,6 @@
 //! Unicode IDs in the dashboard, in a real browser.
 
-use holdfast_e2e::{Browser, Cluster};
+use holdfast_kit::{Browser, Cluster};
 use serde_json::json;
 
 use crate::api::client_ids::{create_row, ids};

@@ -7,7 +7,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Receiver, Refunder, Stream, Sync, eventually};
+use holdfast_kit::{Cluster, Http, HttpResponse, OrderService, Receiver, Refunder, Stream, Sync, eventually};
 use reqwest::Method;
 use serde_json::Value;
 

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, WAIT_LIMIT};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cluster, WAIT_LIMIT};
 use serde_json::Value;
 use tokio::process::Command;
 

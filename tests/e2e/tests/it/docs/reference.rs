@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use holdfast_api::ErrorCode;
-use holdfast_e2e::{Agent, Cluster, Http, OrderService, Sync, binary};
+use holdfast_kit::{Agent, Cluster, Http, OrderService, Sync, binary};
 use holdfast_model::Setting;
 use serde_json::json;
 

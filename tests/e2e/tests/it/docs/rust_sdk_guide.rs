@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{ADMIN_KEY, Cluster, WAIT_LIMIT, binary};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{ADMIN_KEY, Cluster, WAIT_LIMIT, binary};
 use serde_json::json;
 use tokio::process::Command;
 

@@ -1,8 +1,8 @@
 //! The archive survives `kill -9` and the loss of its files on a member, and reaches a new member. If every member loses it,
 //! requests fail until an operator accepts the loss.
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cli, Cluster, Http, HttpResponse, eventually};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cli, Cluster, Http, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 use crate::api::archive::{Archiving, metric, payment};

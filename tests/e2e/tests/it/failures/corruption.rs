@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use holdfast_e2e::{Cluster, eventually};
+use holdfast_kit::{Cluster, eventually};
 use serde_json::json;
 
 /// Election timeouts long enough for a leader to restart before another member starts an election.

@@ -2,7 +2,7 @@
 
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 /// Rows per batch. About a dozen batches grow the log enough to trigger the next snapshot.

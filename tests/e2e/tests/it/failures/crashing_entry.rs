@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::{Cluster, Node, binary, eventually};
+use holdfast_kit::{Cluster, Node, binary, eventually};
 use serde_json::{Value, json};
 use tokio::process::Command;
 

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_e2e::{Cluster, Http, OrderService, eventually};
+use holdfast_kit::{Cluster, Http, OrderService, eventually};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

@@ -1,14 +1,14 @@
 //! A node that is low on disk space refuses new holds and rows before its disk fills up, still completes existing holds, and
 //! recovers by itself once space is available. It leads only while no other member has space.
 
-use holdfast_e2e::{Cluster, Http, SmallDisk, eventually};
+use holdfast_kit::{Cluster, Http, SmallDisk, eventually};
 use serde_json::json;
 
 use crate::api::archive::metric;
 
 const DISK_MIB: u32 = 40;
 
-async fn reserve(http: &Http) -> holdfast_e2e::HttpResponse {
+async fn reserve(http: &Http) -> holdfast_kit::HttpResponse {
     http.post("/inventory/S1/items/A/reserve", json!({"qty": 1})).await
 }
 
@@ -124,7 +124,7 @@ async fn low_nodes_hand_leadership_back_after_every_restart_of_the_node_with_spa
         // A low node leads while there is no better one, and leadership does not circulate between the two.
         cluster.leader().await;
         let transfers = |cluster: &Cluster| {
-            let logs = cluster.nodes[1..].iter().map(holdfast_e2e::Node::output);
+            let logs = cluster.nodes[1..].iter().map(holdfast_kit::Node::output);
             logs.map(|log| log.matches("because this member is low on disk space").count()).sum::<usize>()
         };
         let before = transfers(&cluster);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http, LazyReader, Stream, binary, eventually, seqs};
+use holdfast_kit::{Cluster, Http, LazyReader, Stream, binary, eventually, seqs};
 use serde_json::{Value, json};
 
 /// Commands per batch. The movements of one batch take several megabytes on the feed.

@@ -1,6 +1,6 @@
 //! Writes that a follower forwards to the leader, when the response is lost or the deadline is nearly over.
 
-use holdfast_e2e::{Cluster, eventually};
+use holdfast_kit::{Cluster, eventually};
 use reqwest::Method;
 use serde_json::json;
 use tokio::io::copy;

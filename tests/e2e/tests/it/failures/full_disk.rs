@@ -1,6 +1,6 @@
 //! A node whose disk fills up logs the error and stops. Once space is available, it restarts with every acknowledged write.
 
-use holdfast_e2e::{Cluster, SmallDisk, WAIT_LIMIT, eventually};
+use holdfast_kit::{Cluster, SmallDisk, WAIT_LIMIT, eventually};
 use serde_json::{Value, json};
 
 /// Rows per batch, and the length of an item id. A batch is small enough that many fit on the disk.

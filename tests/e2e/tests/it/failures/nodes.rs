@@ -1,6 +1,6 @@
 //! Nodes are killed, restarted, wiped and replaced. No acknowledged write may be lost or applied twice.
 
-use holdfast_e2e::{Cluster, HttpResponse, eventually};
+use holdfast_kit::{Cluster, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 async fn create(cluster: &Cluster, index: usize, item: &str, available: u64) {

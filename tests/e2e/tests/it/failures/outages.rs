@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use holdfast_e2e::{Cluster, Link, Stream, Sync, WAIT_LIMIT, eventually};
+use holdfast_kit::{Cluster, Link, Stream, Sync, WAIT_LIMIT, eventually};
 use holdfast_sdk::api::NewHold;
 use holdfast_sdk::{Client, Options};
 use serde_json::{Value, json};

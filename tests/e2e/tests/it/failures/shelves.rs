@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_api::time;
-use holdfast_e2e::{Cluster, Http, Sync, eventually};
+use holdfast_kit::{Cluster, Http, Sync, eventually};
 use holdfast_model::UtcMillis;
 use holdfast_oracles::chain::operation::{
     Action, Books, Operation, Supply, Units, Verdict, Wanted, shelf_of,

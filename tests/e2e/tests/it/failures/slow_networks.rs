@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Link, eventually};
+use holdfast_kit::{Cluster, Link, eventually};
 use serde_json::json;
 use tempfile::TempDir;
 

@@ -1,6 +1,6 @@
 //! The sender or the receiver of a snapshot is killed during the transfer. The transfer must restart and leave no partial files.
 
-use holdfast_e2e::{Cluster, Http, Link, eventually};
+use holdfast_kit::{Cluster, Http, Link, eventually};
 use serde_json::json;
 
 /// Enough rows for a snapshot to be sent in several chunks.

@@ -1,6 +1,6 @@
 //! Archived orders survive a backup, an incremental backup and a point-in-time restore.
 
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, put, row};

@@ -4,7 +4,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use holdfast_e2e::{ADMIN_KEY, Bucket, Cluster, Http, WAIT_LIMIT, binary, eventually};
+use holdfast_kit::{ADMIN_KEY, Bucket, Cluster, Http, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, BufReader, Lines};

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use holdfast_e2e::{Bucket, SmallDisk};
+use holdfast_kit::{Bucket, SmallDisk};
 use serde_json::Value;
 use tokio::process::Command;
 

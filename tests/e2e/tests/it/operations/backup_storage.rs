@@ -1,6 +1,6 @@
 //! How backups are stored and counted: compression, buckets with a private CA, and the time of the last full backup.
 
-use holdfast_e2e::{Bucket, Certificates, Http};
+use holdfast_kit::{Bucket, Certificates, Http};
 use serde_json::json;
 
 use crate::operations::backup::{Schedule, Shop, run_offline};

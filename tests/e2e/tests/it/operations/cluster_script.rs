@@ -5,7 +5,7 @@ use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use holdfast_e2e::{binary, eventually};
+use holdfast_kit::{binary, eventually};
 use tempfile::TempDir;
 
 use crate::cli::dev::{free_base_port, is_open};

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::SystemTime;
 
-use holdfast_e2e::{Certificates, Cli, Cluster, Http, OrderService, Sync, WAIT_LIMIT, binary, eventually};
+use holdfast_kit::{Certificates, Cli, Cluster, Http, OrderService, Sync, WAIT_LIMIT, binary, eventually};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;

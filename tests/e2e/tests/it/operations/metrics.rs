@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
-use holdfast_e2e::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
+use holdfast_kit::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
 use serde_json::json;
 
 /// The exit code of `scripts/promtool` when promtool cannot be installed.

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, chown, lchown, symlink};
 use std::path::{Path, PathBuf};
 
-use holdfast_e2e::{Requirement, skip};
+use holdfast_kit::{Requirement, skip};
 
 use crate::operations::backup::Shop;
 

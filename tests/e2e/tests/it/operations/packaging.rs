@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use holdfast_e2e::binary;
+use holdfast_kit::binary;
 use tempfile::TempDir;
 
 const PROGRAMS: [&str; 5] =

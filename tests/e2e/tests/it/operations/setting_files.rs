@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::Stdio;
 
-use holdfast_e2e::{Cluster, WAIT_LIMIT, binary};
+use holdfast_kit::{Cluster, WAIT_LIMIT, binary};
 use tempfile::TempDir;
 use tokio::process::Command;
 

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use holdfast_e2e::binary;
+use holdfast_kit::binary;
 
 fn read(file: &str) -> String {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../node/packaging/systemd");

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_e2e::{Cluster, Collector, OrderService, Receiver, Span, Sync, eventually};
+use holdfast_kit::{Cluster, Collector, OrderService, Receiver, Span, Sync, eventually};
 use serde_json::json;
 use uuid::Uuid;
 

@@ -1,6 +1,6 @@
 //! Carts, deferred fulfillment, partial refunds and returns, all through the order service.
 
-use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
+use holdfast_kit::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Deposits, edits, commits and picks through the order service, and the refunds that it sends for them.
 
-use holdfast_e2e::{Cluster, Http, OrderService, Refunder, eventually};
+use holdfast_kit::{Cluster, Http, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Black-box tests of the order service: the defaults that it adds, the requests that it relays to the cluster, and its recovery
 //! after a crash.
 
-use holdfast_e2e::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
+use holdfast_kit::{Cluster, Http, HttpResponse, OrderService, Refunder, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

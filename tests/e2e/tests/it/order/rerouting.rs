@@ -1,6 +1,6 @@
 //! The order service sources an order again when its row becomes oversold.
 
-use holdfast_e2e::{Cluster, Http, OrderService, eventually};
+use holdfast_kit::{Cluster, Http, OrderService, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

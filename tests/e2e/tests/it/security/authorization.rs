@@ -3,8 +3,8 @@
 
 use holdfast_api::access::{Access, NODE, Need, SYNC, Scope};
 use holdfast_api::routes::StoreListRoute;
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{ADMIN_KEY, Cluster, Http, HttpResponse, Issuer, Node, OrderService, Sync, eventually};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, HttpResponse, Issuer, Node, OrderService, Sync, eventually};
 use holdfast_model::Role;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -1,6 +1,6 @@
 //! Cross-origin browser access: CORS on every server, and the feed tickets with which `EventSource` authenticates.
 
-use holdfast_e2e::{
+use holdfast_kit::{
     ADMIN_KEY, Browser, Cluster, Http, HttpResponse, IdentityProvider, OrderService, Stream, Sync, eventually,
 };
 use reqwest::Method;

@@ -2,7 +2,7 @@
 
 use std::time::Instant;
 
-use holdfast_e2e::{Cluster, Http, HttpResponse, IdentityProvider, SigningKey, eventually};
+use holdfast_kit::{Cluster, Http, HttpResponse, IdentityProvider, SigningKey, eventually};
 use serde_json::json;
 
 const ALL_STORES_WARNING: &str = "set --jwt-require-stores";

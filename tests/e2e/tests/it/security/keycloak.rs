@@ -1,6 +1,6 @@
 //! Tokens of a real Keycloak, set up as `docs/operating/security.md` describes. `scripts/test --all` runs this test.
 
-use holdfast_e2e::{Cluster, Http, HttpResponse, Keycloak, eventually};
+use holdfast_kit::{Cluster, Http, HttpResponse, Keycloak, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

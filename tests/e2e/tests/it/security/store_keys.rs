@@ -1,7 +1,7 @@
 //! Authorization of the fulfillment routes by role, and the read and write permissions of store-scoped API keys.
 
 use holdfast_api::{BatchCommand, MAX_BATCH_COMMANDS, OCTET_STREAM};
-use holdfast_e2e::{Cluster, Http, HttpResponse};
+use holdfast_kit::{Cluster, Http, HttpResponse};
 use holdfast_model::{Outcome, codec, decode_replies};
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use holdfast_e2e::{
+use holdfast_kit::{
     Certificates, Cluster, Http, Node, OrderService, Receiver, Refunder, Sync, binary, eventually,
 };
 use serde_json::json;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use holdfast_e2e::compat::{current_bin, view_rebuilds};
-use holdfast_e2e::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Receiver, Sync, eventually};
+use holdfast_kit::compat::{current_bin, view_rebuilds};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Receiver, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -240,7 +240,7 @@ async fn concurrent_transfers_never_change_the_total() {
             seen.insert(found["seq"].as_u64().unwrap());
         }
     };
-    tokio::time::timeout(holdfast_e2e::WAIT_LIMIT, reading).await.expect("the view advances");
+    tokio::time::timeout(holdfast_kit::WAIT_LIMIT, reading).await.expect("the view advances");
     is_over.store(true, Ordering::Relaxed);
     for writer in writers {
         writer.await.unwrap();

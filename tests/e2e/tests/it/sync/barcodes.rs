@@ -1,6 +1,6 @@
 //! Store events that name their goods by barcode or as a kit, and the catalog reads that the sync service relays.
 
-use holdfast_e2e::{ADMIN_KEY, Cluster, Http, Sync};
+use holdfast_kit::{ADMIN_KEY, Cluster, Http, Sync};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use holdfast_e2e::{Behaviour, Cluster, Http, Mirror, Receiver, Sync, eventually};
+use holdfast_kit::{Behaviour, Cluster, Http, Mirror, Receiver, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

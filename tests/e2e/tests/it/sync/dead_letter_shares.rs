@@ -1,7 +1,7 @@
 //! Checks that one store cannot fill the dead-letter queue and leave no space for other stores.
 
 use futures_util::future::join_all;
-use holdfast_e2e::{Cluster, Http, Sync};
+use holdfast_kit::{Cluster, Http, Sync};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Store events apply exactly once despite duplicates, reordering and interrupted requests. An event that cannot be applied becomes
 //! a dead letter.
 
-use holdfast_e2e::{Cluster, Http, Sync, eventually};
+use holdfast_kit::{Cluster, Http, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt;

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use holdfast_e2e::{Behaviour, Cluster, Http, Mirror, Receiver, Stream, Sync, binary, eventually};
+use holdfast_kit::{Behaviour, Cluster, Http, Mirror, Receiver, Stream, Sync, binary, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;
@@ -191,7 +191,7 @@ async fn after_repeated_kills_the_view_matches_the_cluster_and_stores_have_every
         assert_eq!(mirror.seen, expected_seqs, "the store received exactly its own movements");
         let rows = rows(&leader, &format!("/inventory/{}/items", subscriber.store)).await;
         let balances: BTreeMap<String, Value> =
-            rows.into_iter().map(|(item, row)| (item, holdfast_e2e::balances(&row))).collect();
+            rows.into_iter().map(|(item, row)| (item, holdfast_kit::balances(&row))).collect();
         assert_eq!(mirror.balances(), balances);
     }
     assert!(!sync.output().contains("built from a snapshot") || sync.views().len() == 1, "{}", sync.output());
@@ -241,7 +241,7 @@ async fn the_view_is_rebuilt_after_a_ledger_trim_a_deletion_and_corruption() {
     assert!(mirror.resets.len() >= 4, "each rebuild sends the store a reset: {:?}", mirror.resets);
     let cluster_rows = rows(&leader, "/inventory/S1/items").await;
     let balances: BTreeMap<String, Value> =
-        cluster_rows.into_iter().map(|(item, row)| (item, holdfast_e2e::balances(&row))).collect();
+        cluster_rows.into_iter().map(|(item, row)| (item, holdfast_kit::balances(&row))).collect();
     assert_eq!(mirror.balances(), balances);
 }
 

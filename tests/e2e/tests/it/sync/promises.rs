@@ -1,7 +1,7 @@
 //! Pre-orders, the signal basis and kits in the sync service's view, which must agree with a node.
 
-use holdfast_e2e::compat::view_rebuilds;
-use holdfast_e2e::{Cluster, Http, Receiver, Sync, eventually};
+use holdfast_kit::compat::view_rebuilds;
+use holdfast_kit::{Cluster, Http, Receiver, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

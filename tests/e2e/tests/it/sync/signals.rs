@@ -1,6 +1,6 @@
 //! Tests filtering the sync service's webhooks and store feeds by stock signal, such as a row falling to its low-stock threshold.
 
-use holdfast_e2e::{Cluster, Http, Receiver, Stream, Sync, eventually};
+use holdfast_kit::{Cluster, Http, Receiver, Stream, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -52,7 +52,7 @@ async fn next_event(stream: &mut Stream) -> (String, String, Value) {
             }
         }
     };
-    tokio::time::timeout(holdfast_e2e::WAIT_LIMIT, reading).await.expect("an event arrives");
+    tokio::time::timeout(holdfast_kit::WAIT_LIMIT, reading).await.expect("an event arrives");
     (name, id, data)
 }
 

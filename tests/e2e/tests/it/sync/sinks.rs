@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use holdfast_e2e::{
+use holdfast_kit::{
     Broker, Cluster, Http, KafkaMock, NatsServer, Published, RabbitMqServer, Sync, eventually,
 };
 use reqwest::Method;

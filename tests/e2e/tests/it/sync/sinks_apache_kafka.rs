@@ -1,6 +1,6 @@
 //! The Kafka sink against Apache Kafka, over TLS with a client certificate and SCRAM. `scripts/test --all` runs these tests.
 
-use holdfast_e2e::{Broker, KafkaCluster, Sync, eventually};
+use holdfast_kit::{Broker, KafkaCluster, Sync, eventually};
 
 use super::sinks::{every_record_arrives, metric};
 use super::sinks_kafka::{FAILURES, Ledger, THROTTLED};

@@ -7,7 +7,7 @@ use async_nats::jetstream::consumer::pull;
 use async_nats::jetstream::stream::{Config, RetentionPolicy};
 use futures_util::StreamExt;
 use holdfast_api::Cursor;
-use holdfast_e2e::{Broker, Cluster, Http, KafkaMock, NatsServer, RabbitMqServer, Sync, binary, eventually};
+use holdfast_kit::{Broker, Cluster, Http, KafkaMock, NatsServer, RabbitMqServer, Sync, binary, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;

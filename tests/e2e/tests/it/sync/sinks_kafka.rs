@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use holdfast_e2e::{Broker, Cluster, Http, KafkaMock, KafkaProxy, ProduceFault, Published, Sync, eventually};
+use holdfast_kit::{Broker, Cluster, Http, KafkaMock, KafkaProxy, ProduceFault, Published, Sync, eventually};
 use serde_json::json;
 
 use super::sinks::metric;

@@ -4,7 +4,7 @@ use std::num::NonZeroU32;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use holdfast_e2e::{Cluster, Sync, WAIT_LIMIT};
+use holdfast_kit::{Cluster, Sync, WAIT_LIMIT};
 use ring::{digest, hmac, pbkdf2};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, LazyReader, Stream, Sync, eventually};
+use holdfast_kit::{Cluster, LazyReader, Stream, Sync, eventually};
 use serde_json::{Value, json};
 
 /// Enough rows for the initial balances to exceed all the buffers between the service and a reader.

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use holdfast_api::path_segment;
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{
     ADMIN_KEY, Broker, Cli, Cluster, Http, NatsServer, RabbitMqServer, Receiver, Sync, eventually,
 };
 use holdfast_model::{ItemId, StoreId};

@@ -1,8 +1,8 @@
 //! How a store reaches the cluster: with a scoped key, through the sync service, and in batches.
 
 use futures_util::future::join_all;
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, Sync, eventually};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cluster, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;

@@ -1,7 +1,7 @@
 //! When a store is silent, and how operators see it.
 
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, Http, eventually};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use super::{

@@ -9,7 +9,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use holdfast_api::routes::StoreListRoute;
 use holdfast_api::time;
-use holdfast_e2e::{Http, eventually};
+use holdfast_kit::{Http, eventually};
 use holdfast_model::UtcMillis;
 use reqwest::Method;
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use serde_json::json;
 
 use super::{LIST, LONG_SECONDS, current, heartbeat, now, overdue, silent_since, stop_monitoring};

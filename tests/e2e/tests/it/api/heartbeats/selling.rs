@@ -1,6 +1,6 @@
 //! What a silent store changes in availability, sourcing, holds and orders.
 
-use holdfast_e2e::{Cluster, Http, OrderService, Sync, eventually};
+use holdfast_kit::{Cluster, Http, OrderService, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! Backdated commands, blocked stock, reversals and retries, through the node's routes and the CLI.
 
-use holdfast_e2e::Cli;
-use holdfast_e2e::compat::current_bin;
+use holdfast_kit::Cli;
+use holdfast_kit::compat::current_bin;
 use serde_json::json;
 use tempfile::TempDir;
 

@@ -1,6 +1,6 @@
 //! Store events that refer to an order, a delivery or another event, sent through the sync service.
 
-use holdfast_e2e::Sync;
+use holdfast_kit::Sync;
 use serde_json::{Value, json};
 
 use super::Shop;

@@ -9,7 +9,7 @@ mod scope;
 
 use std::time::Duration;
 
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
 
 /// A cluster whose stores S1 and S2 both have item A.

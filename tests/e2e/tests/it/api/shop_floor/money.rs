@@ -1,6 +1,6 @@
 //! Refunds are neither lost nor larger than their payment.
 
-use holdfast_e2e::{OrderService, Refunder, eventually};
+use holdfast_kit::{OrderService, Refunder, eventually};
 use serde_json::json;
 
 use super::{Shop, lines, text};

@@ -1,6 +1,6 @@
 //! Pre-orders, backorders and deliveries that change, through the node's routes.
 
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use reqwest::Method;
 use serde_json::{Value, json};
 

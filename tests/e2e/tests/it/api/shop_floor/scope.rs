@@ -1,6 +1,6 @@
 //! A request with a store-scoped key races with an administrator's request that moves the same order or cart to another store.
 
-use holdfast_e2e::Cluster;
+use holdfast_kit::Cluster;
 use reqwest::Method;
 use serde_json::json;
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Instant;
 
-use holdfast_e2e::{Cluster, Link, eventually};
+use holdfast_kit::{Cluster, Link, eventually};
 use serde_json::{Value, json};
 
 use super::{all_pages, create_rows, open, posted};

@@ -3,7 +3,7 @@
 pub mod failover;
 mod requests;
 
-use holdfast_e2e::{Http, eventually};
+use holdfast_kit::{Http, eventually};
 use serde_json::{Value, json};
 
 /// Creates rows in the store S1.

@@ -1,7 +1,7 @@
 //! The routes of stocktakes: pages and filters, retries, access and bad input.
 
-use holdfast_e2e::compat::json::assert_contains;
-use holdfast_e2e::{Cluster, Http};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
 
 use super::{all_pages, create_rows, open, posted};

@@ -6,8 +6,8 @@ mod report;
 
 use std::path::Path;
 
-use holdfast_e2e::compat::current_bin;
-use holdfast_e2e::{Cluster, OrderService};
+use holdfast_kit::compat::current_bin;
+use holdfast_kit::{Cluster, OrderService};
 use tokio::process::Command;
 
 use super::support::{Shell, output};

@@ -7,7 +7,7 @@ mod restore;
 
 use std::collections::BTreeSet;
 
-use holdfast_e2e::eventually;
+use holdfast_kit::eventually;
 use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::process::Command;

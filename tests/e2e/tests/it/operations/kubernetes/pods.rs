@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 
-use holdfast_e2e::{Http, binary};
+use holdfast_kit::{Http, binary};
 use tempfile::TempDir;
 use tokio::process::{Child, Command};
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::process::Output;
 
-use holdfast_e2e::eventually;
+use holdfast_kit::eventually;
 use serde_json::json;
 
 use super::pods::{Pods, object};
