@@ -1,7 +1,7 @@
-"""Generates the types from the OpenAPI documents, and the blocking client from the asyncio one.
+"""Generates the types and methods from the OpenAPI documents, and the blocking client from the asyncio one.
 
 Usage: generate.py [--check] [DOCUMENT_DIR]. Without a directory, it reads the documents from the cluster that
-scripts/with-cluster has started. With --check, it changes nothing and fails if a generated file is stale.
+scripts/lib/with-cluster has started. With --check, it changes nothing and fails if a generated file is stale.
 """
 
 import argparse
@@ -15,9 +15,12 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.append(str(Path(__file__).resolve().parents[2] / "codegen"))
+
 import httpx
 import unasync
-from inputs import inputs_module
+from inputs import definitions_in, inputs_module
+from python_methods import METHODS_HEADER, methods_module
 from schemas import accept_python_values, use_python_classes
 
 PACKAGE = Path(__file__).resolve().parent.parent / "src" / "holdfast"
@@ -111,15 +114,23 @@ def generate_types(service: str, document: bytes, output: Path) -> None:
     output.write_text(re.sub(r"^(?=class \w+\(TypedDict\):)", "@final\n", source, flags=re.M))
 
 
-def generate_blocking_client(output: Path) -> None:
-    sources = sorted((PACKAGE / "_async").glob("*.py"))
+def generate_methods(document: bytes, package: Path) -> None:
+    inputs = definitions_in((package / "inputs.py").read_text())
+    (package / "_async").mkdir()
+    (package / "_async" / "methods.py").write_text(methods_module(json.loads(document), inputs))
+
+
+def generate_blocking_client(package: Path) -> None:
+    """Translates the handwritten modules, and the methods that were just generated in `package`."""
+    directories, output = [PACKAGE / "_async", package / "_async"], package / "_sync"
+    sources = {path.name: path for it in directories for path in it.glob("*.py")}.values()
     classes = {name for path in sources for name in re.findall(r"^class Async(\w+)", path.read_text(), re.M)}
     renames = {"_async": "_sync", "asynccontextmanager": "contextmanager", "aclose": "close"}
     renames |= {f"Async{name}": name for name in classes}
-    rule = unasync.Rule(str(PACKAGE / "_async"), str(output), additional_replacements=renames)
-    unasync.unasync_files([str(path) for path in sources], [rule])
+    rules = [unasync.Rule(str(it), str(output), additional_replacements=renames) for it in directories]
+    unasync.unasync_files([str(path) for path in sources], rules)
     for path in output.iterdir():
-        source = ASYNC_ONLY_LINE.sub("", path.read_text())
+        source = ASYNC_ONLY_LINE.sub("", path.read_text().removeprefix(METHODS_HEADER))
         path.write_text(HEADER.format(source=f"holdfast/_async/{path.name}") + source)
 
 
@@ -133,7 +144,8 @@ def generate(directory: Path | None) -> dict[Path, str]:
         (root / "pyproject.toml").write_text((PACKAGE.parent.parent / "pyproject.toml").read_text())
         for service, module in TYPE_MODULES.items():
             generate_types(service, read_document(service, directory), output / module)
-        generate_blocking_client(output / "_sync")
+        generate_methods(read_document("node", directory), output)
+        generate_blocking_client(output)
         for step in (["check", "--fix-only"], ["format"]):
             subprocess.run([str(TOOLS / "ruff"), *step, "--quiet", "--no-cache"], cwd=root, check=True)
         return {PACKAGE / path.relative_to(output): path.read_text() for path in output.rglob("*.py")}

@@ -1,6 +1,6 @@
 export type { ListQuery, RequestOptions, Route, RouteArguments, RouteResponse } from "./base-client.js";
 export type { Applied, Outcomes, Refused } from "./batch.js";
-export { Client } from "./client.js";
+export { type AwaitStocktakeOptions, Client, type CodeMatch } from "./client.js";
 export { newDeviceSecret } from "./devices.js";
 export {
   AbortError,
@@ -30,7 +30,5 @@ export type { CallOptions, ClientOptions, ReadOptions, TokenProvider, WriteOptio
 export type { Paginated } from "./pages.js";
 export type { ApiResponse } from "./response.js";
 export type { Snapshot, SnapshotQuery } from "./snapshot.js";
-export type { CodeMatch } from "./stock-client.js";
-export type { AwaitStocktakeOptions } from "./stocktake-client.js";
 export { type WebhookHeaders, newWebhookSecret, verifyWebhook } from "./webhooks.js";
 export type { WithHoldOptions } from "./with-hold.js";

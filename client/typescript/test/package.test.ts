@@ -28,6 +28,10 @@ describe("the package", { concurrency: true }, () => {
     assert.ok(isCurrent, "src/generated.ts is stale: run scripts/sdk-typescript generate");
   });
 
+  test("the generated methods match the table of methods and the node's document", async () => {
+    assert.equal(await run(ROOT, "python3", "-B", "client/codegen/generate.py", "--check", "typescript"), "");
+  });
+
   test("it builds from a clean copy, installs, type-checks and runs the guide", async (t) => {
     const directory = mkdtempSync(join(tmpdir(), "holdfast-sdk-"));
     t.after(() => rmSync(directory, { recursive: true }));

@@ -1,25 +1,15 @@
-"""The catalog: the names, barcodes and components of items."""
+"""Barcode look-ups and catalog searches."""
 
-from holdfast import inputs, types
-from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast import types
+from holdfast._async.base import PAGE_SIZE
+from holdfast._async.methods import AsyncMethods
 from holdfast._async.pages import AsyncPages
-from holdfast._core.calls import Id, route, write
+from holdfast._core.calls import Id
 from holdfast._core.catalog import CodeMatch
 from holdfast.errors import InvalidRequestError
 
 
-class AsyncCatalog(AsyncBase):
-    async def put_catalog_item(
-        self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
-    ) -> types.CatalogItem:
-        """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
-        call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
-        return await self._send(types.CatalogItem, call)
-
-    async def catalog_item(self, item_id: Id) -> types.CatalogItem:
-        """Returns an item's catalog entry."""
-        return await self._send(types.CatalogItem, self._read(route("/catalog/{}", item_id)))
-
+class AsyncCatalog(AsyncMethods):
     async def item_with_code(self, code: str) -> CodeMatch | None:
         """Looks up a scanned barcode. Returns None if no item has it."""
         # An absent parameter would list the whole catalog, and its first entry would pass for the match.
@@ -48,10 +38,3 @@ class AsyncCatalog(AsyncBase):
         """
         query = {"q": q or None, "kits": kits or None, "storeId": store_id}
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)
-
-    async def delete_catalog_item(
-        self, item_id: Id, *, idempotency_key: Id | None = None
-    ) -> types.CatalogItemRef:
-        """Deletes an item's catalog entry, and keeps its rows."""
-        call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
-        return await self._send(types.CatalogItemRef, call)

@@ -5,7 +5,6 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any, Self
 
-from holdfast import types
 from holdfast._async.catalog import AsyncCatalog
 from holdfast._async.devices import AsyncDevices
 from holdfast._async.holds import AsyncHolds
@@ -13,11 +12,8 @@ from holdfast._async.ledger import AsyncLedger
 from holdfast._async.orders import AsyncOrders
 from holdfast._async.stock import AsyncStock
 from holdfast._async.stocktakes import AsyncStocktakes
-from holdfast._async.stores import AsyncStores
-from holdfast._async.subscriptions import AsyncSubscriptions
-from holdfast._async.transfers import AsyncTransfers
 from holdfast._core import settings
-from holdfast._core.calls import Call, CallOptions, Consistency, Id, Query, header_value, untyped
+from holdfast._core.calls import CallOptions, Consistency, Id, Query, header_value, untyped
 from holdfast._io.backends import AsyncBackend
 
 
@@ -25,13 +21,10 @@ class AsyncClient(
     AsyncStock,
     AsyncCatalog,
     AsyncStocktakes,
-    AsyncStores,
     AsyncDevices,
     AsyncHolds,
     AsyncOrders,
-    AsyncTransfers,
     AsyncLedger,
-    AsyncSubscriptions,
 ):
     """A client for one cluster. Create one and share it; it connects at the first request.
 
@@ -120,10 +113,6 @@ class AsyncClient(
         if traceparent is not None:
             client._options = replace(client._options, traceparent=header_value("traceparent", traceparent))
         return client
-
-    async def who_am_i(self) -> types.WhoAmI:
-        """Returns the name, roles and stores of this client's API key."""
-        return await self._send(types.WhoAmI, Call("GET", "/whoami"))
 
     async def request(
         self,

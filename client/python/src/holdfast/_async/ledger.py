@@ -1,17 +1,17 @@
-"""The ledger: movements, reversals, snapshots and the change feed."""
+"""The ledger: movements, snapshots and the change feed."""
 
 from collections.abc import Iterable
-from datetime import date
 
 from holdfast import types
-from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._async.base import PAGE_SIZE
+from holdfast._async.methods import AsyncMethods
 from holdfast._async.pages import AsyncPages
 from holdfast._async.streams import AsyncFeed, AsyncSnapshot
-from holdfast._core.calls import Id, as_list, route, row_route, write
+from holdfast._core.calls import Id, as_list
 from holdfast._io.readers import FeedReader, SnapshotReader
 
 
-class AsyncLedger(AsyncBase):
+class AsyncLedger(AsyncMethods):
     def movements(
         self,
         *,
@@ -25,41 +25,6 @@ class AsyncLedger(AsyncBase):
         """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
         query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
         return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)
-
-    def history(
-        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
-    ) -> AsyncPages[types.Movement]:
-        """Iterates over a row's movements, newest first."""
-        return self._pages(
-            types.Movement,
-            row_route(store_id, item_id, "/movements"),
-            "movements",
-            {},
-            page_size,
-            cursor,
-            "before",
-        )
-
-    async def reverse_movement(
-        self, seq: int, body: types.NewReversal, *, idempotency_key: Id | None = None
-    ) -> types.Row:
-        """Says that the movement `seq` never happened, and reopens its order, transfer or block.
-
-        The `seq` of a fulfillment or a return reverses all of its movements. Returns the row of the last one.
-        """
-        call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
-        return await self._send(types.Row, call)
-
-    async def report(
-        self,
-        *,
-        store_id: Id | None = None,
-        first_day: str | date | None = None,
-        last_day: str | date | None = None,
-    ) -> types.Report:
-        """Reports promises, counts and losses by store and day. Repeat the call until it is `complete`."""
-        query = {"storeId": store_id, "from": first_day, "to": last_day}
-        return await self._send(types.Report, self._read("/report", query))
 
     def subscribe(
         self,

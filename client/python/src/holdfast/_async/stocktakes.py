@@ -1,28 +1,20 @@
-"""Stocktakes: tallies from several people and places, posted as one count per item."""
+"""A stocktake's tallies and summary, and waiting until it is posted."""
 
 import math
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import Any, Literal, cast
+from typing import Any, cast
 
 from holdfast import inputs, types
-from holdfast._async.base import PAGE_SIZE, AsyncBase
-from holdfast._async.pages import AsyncPages
+from holdfast._async.methods import AsyncMethods
 from holdfast._core.calls import Call, Id, encode, route, with_query, write
 from holdfast.errors import InvalidRequestError
 
 _POLL_SECONDS = 0.25
 
 
-class AsyncStocktakes(AsyncBase):
-    async def open_stocktake(
-        self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
-    ) -> types.Stocktake:
-        """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
-        call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
-        return await self._send(types.Stocktake, call)
-
+class AsyncStocktakes(AsyncMethods):
     async def add_tallies(
         self, stocktake_id: Id, tallies: Iterable[inputs.NewTally], *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
@@ -38,46 +30,6 @@ class AsyncStocktakes(AsyncBase):
     async def get_stocktake(self, stocktake_id: Id) -> types.Stocktake:
         """Returns a stocktake's status and totals, without its lines."""
         return await self._summary(self._read(_summary_path(stocktake_id)))
-
-    def stocktake_lines(
-        self,
-        stocktake_id: Id,
-        *,
-        filter: Literal["counted", "uncounted", "variance", "moved", "failed", "superseded"] | None = None,
-        item_id: Id | None = None,
-        cursor: str | int | None = None,
-        page_size: int = PAGE_SIZE,
-    ) -> AsyncPages[types.StocktakeLine]:
-        """Iterates over a stocktake's counted items by id, then over its uncounted rows."""
-        query = {"filter": filter, "itemId": item_id}
-        return self._pages(
-            types.StocktakeLine, route("/stocktakes/{}", stocktake_id), "lines", query, page_size, cursor
-        )
-
-    def stocktakes(
-        self,
-        *,
-        store_id: Id | None = None,
-        status: str | None = None,
-        cursor: str | int | None = None,
-        page_size: int = PAGE_SIZE,
-    ) -> AsyncPages[types.Stocktake]:
-        """Iterates over open and recently ended stocktakes."""
-        return self._pages(
-            types.Stocktake,
-            "/stocktakes",
-            "stocktakes",
-            {"storeId": store_id, "status": status},
-            page_size,
-            cursor,
-        )
-
-    async def post_stocktake(
-        self, stocktake_id: Id, body: types.StocktakePosting, *, idempotency_key: Id | None = None
-    ) -> types.Stocktake:
-        """Starts to book one count per item. If it returns `POSTING`, follow with `await_stocktake`."""
-        call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
-        return await self._send(types.Stocktake, call)
 
     async def await_stocktake(self, stocktake_id: Id, *, max_wait: float = math.inf) -> types.Stocktake:
         """Waits until a stocktake is not `POSTING`, or for about `max_wait` seconds, and returns it.
@@ -96,13 +48,6 @@ class AsyncStocktakes(AsyncBase):
             await self._backend.run(
                 lambda session: session.pause(min(_POLL_SECONDS, deadline - time.monotonic()))
             )
-
-    async def cancel_stocktake(
-        self, stocktake_id: Id, *, idempotency_key: Id | None = None
-    ) -> types.Stocktake:
-        """Discards an open stocktake. No balance changes."""
-        call = write("POST", route("/stocktakes/{}/cancel", stocktake_id), None, idempotency_key)
-        return await self._send(types.Stocktake, call)
 
     async def _summary(self, call: Call) -> types.Stocktake:
         page = await self._send(dict[str, Any], call)

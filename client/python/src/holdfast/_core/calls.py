@@ -74,10 +74,6 @@ def route(template: str, *ids: Id) -> str:
     return template.format(*(path_segment(id_text(it, collection)) for it in ids))
 
 
-def row_route(store_id: Id, item_id: Id, action: str = "") -> str:
-    return route("/inventory/{}/items/{}", store_id, item_id) + action
-
-
 def with_query(path: str, query: Query) -> str:
     """Appends parameters. None omits a parameter, and a list repeats it."""
     pairs: list[str] = []

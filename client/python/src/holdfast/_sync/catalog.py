@@ -1,26 +1,16 @@
 # Generated from holdfast/_async/catalog.py. Do not edit: run scripts/sdk-python generate.
-"""The catalog: the names, barcodes and components of items."""
+"""Barcode look-ups and catalog searches."""
 
-from holdfast import inputs, types
-from holdfast._core.calls import Id, route, write
+from holdfast import types
+from holdfast._core.calls import Id
 from holdfast._core.catalog import CodeMatch
-from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.base import PAGE_SIZE
+from holdfast._sync.methods import Methods
 from holdfast._sync.pages import Pages
 from holdfast.errors import InvalidRequestError
 
 
-class Catalog(Base):
-    def put_catalog_item(
-        self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
-    ) -> types.CatalogItem:
-        """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
-        call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
-        return self._send(types.CatalogItem, call)
-
-    def catalog_item(self, item_id: Id) -> types.CatalogItem:
-        """Returns an item's catalog entry."""
-        return self._send(types.CatalogItem, self._read(route("/catalog/{}", item_id)))
-
+class Catalog(Methods):
     def item_with_code(self, code: str) -> CodeMatch | None:
         """Looks up a scanned barcode. Returns None if no item has it."""
         # An absent parameter would list the whole catalog, and its first entry would pass for the match.
@@ -49,8 +39,3 @@ class Catalog(Base):
         """
         query = {"q": q or None, "kits": kits or None, "storeId": store_id}
         return self._pages(types.CatalogItem, "/catalog", "items", query, page_size, cursor)
-
-    def delete_catalog_item(self, item_id: Id, *, idempotency_key: Id | None = None) -> types.CatalogItemRef:
-        """Deletes an item's catalog entry, and keeps its rows."""
-        call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
-        return self._send(types.CatalogItemRef, call)

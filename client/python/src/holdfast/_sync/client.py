@@ -6,9 +6,8 @@ from collections.abc import Iterable
 from dataclasses import replace
 from typing import Any, Self
 
-from holdfast import types
 from holdfast._core import settings
-from holdfast._core.calls import Call, CallOptions, Consistency, Id, Query, header_value, untyped
+from holdfast._core.calls import CallOptions, Consistency, Id, Query, header_value, untyped
 from holdfast._io.backends import SyncBackend
 from holdfast._sync.catalog import Catalog
 from holdfast._sync.devices import Devices
@@ -17,22 +16,16 @@ from holdfast._sync.ledger import Ledger
 from holdfast._sync.orders import Orders
 from holdfast._sync.stock import Stock
 from holdfast._sync.stocktakes import Stocktakes
-from holdfast._sync.stores import Stores
-from holdfast._sync.subscriptions import Subscriptions
-from holdfast._sync.transfers import Transfers
 
 
 class Client(
     Stock,
     Catalog,
     Stocktakes,
-    Stores,
     Devices,
     Holds,
     Orders,
-    Transfers,
     Ledger,
-    Subscriptions,
 ):
     """A client for one cluster. Create one and share it; it connects at the first request.
 
@@ -115,10 +108,6 @@ class Client(
         if traceparent is not None:
             client._options = replace(client._options, traceparent=header_value("traceparent", traceparent))
         return client
-
-    def who_am_i(self) -> types.WhoAmI:
-        """Returns the name, roles and stores of this client's API key."""
-        return self._send(types.WhoAmI, Call("GET", "/whoami"))
 
     def request(
         self,

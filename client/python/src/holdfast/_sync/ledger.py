@@ -1,18 +1,18 @@
 # Generated from holdfast/_async/ledger.py. Do not edit: run scripts/sdk-python generate.
-"""The ledger: movements, reversals, snapshots and the change feed."""
+"""The ledger: movements, snapshots and the change feed."""
 
 from collections.abc import Iterable
-from datetime import date
 
 from holdfast import types
-from holdfast._core.calls import Id, as_list, route, row_route, write
+from holdfast._core.calls import Id, as_list
 from holdfast._io.readers import FeedReader, SnapshotReader
-from holdfast._sync.base import PAGE_SIZE, Base
+from holdfast._sync.base import PAGE_SIZE
+from holdfast._sync.methods import Methods
 from holdfast._sync.pages import Pages
 from holdfast._sync.streams import Feed, Snapshot
 
 
-class Ledger(Base):
+class Ledger(Methods):
     def movements(
         self,
         *,
@@ -26,41 +26,6 @@ class Ledger(Base):
         """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
         query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
         return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)
-
-    def history(
-        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
-    ) -> Pages[types.Movement]:
-        """Iterates over a row's movements, newest first."""
-        return self._pages(
-            types.Movement,
-            row_route(store_id, item_id, "/movements"),
-            "movements",
-            {},
-            page_size,
-            cursor,
-            "before",
-        )
-
-    def reverse_movement(
-        self, seq: int, body: types.NewReversal, *, idempotency_key: Id | None = None
-    ) -> types.Row:
-        """Says that the movement `seq` never happened, and reopens its order, transfer or block.
-
-        The `seq` of a fulfillment or a return reverses all of its movements. Returns the row of the last one.
-        """
-        call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
-        return self._send(types.Row, call)
-
-    def report(
-        self,
-        *,
-        store_id: Id | None = None,
-        first_day: str | date | None = None,
-        last_day: str | date | None = None,
-    ) -> types.Report:
-        """Reports promises, counts and losses by store and day. Repeat the call until it is `complete`."""
-        query = {"storeId": store_id, "from": first_day, "to": last_day}
-        return self._send(types.Report, self._read("/report", query))
 
     def subscribe(
         self,

@@ -1,29 +1,21 @@
 # Generated from holdfast/_async/stocktakes.py. Do not edit: run scripts/sdk-python generate.
-"""Stocktakes: tallies from several people and places, posted as one count per item."""
+"""A stocktake's tallies and summary, and waiting until it is posted."""
 
 import math
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import Any, Literal, cast
+from typing import Any, cast
 
 from holdfast import inputs, types
 from holdfast._core.calls import Call, Id, encode, route, with_query, write
-from holdfast._sync.base import PAGE_SIZE, Base
-from holdfast._sync.pages import Pages
+from holdfast._sync.methods import Methods
 from holdfast.errors import InvalidRequestError
 
 _POLL_SECONDS = 0.25
 
 
-class Stocktakes(Base):
-    def open_stocktake(
-        self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
-    ) -> types.Stocktake:
-        """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
-        call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
-        return self._send(types.Stocktake, call)
-
+class Stocktakes(Methods):
     def add_tallies(
         self, stocktake_id: Id, tallies: Iterable[inputs.NewTally], *, idempotency_key: Id | None = None
     ) -> types.Stocktake:
@@ -40,46 +32,6 @@ class Stocktakes(Base):
         """Returns a stocktake's status and totals, without its lines."""
         return self._summary(self._read(_summary_path(stocktake_id)))
 
-    def stocktake_lines(
-        self,
-        stocktake_id: Id,
-        *,
-        filter: Literal["counted", "uncounted", "variance", "moved", "failed", "superseded"] | None = None,
-        item_id: Id | None = None,
-        cursor: str | int | None = None,
-        page_size: int = PAGE_SIZE,
-    ) -> Pages[types.StocktakeLine]:
-        """Iterates over a stocktake's counted items by id, then over its uncounted rows."""
-        query = {"filter": filter, "itemId": item_id}
-        return self._pages(
-            types.StocktakeLine, route("/stocktakes/{}", stocktake_id), "lines", query, page_size, cursor
-        )
-
-    def stocktakes(
-        self,
-        *,
-        store_id: Id | None = None,
-        status: str | None = None,
-        cursor: str | int | None = None,
-        page_size: int = PAGE_SIZE,
-    ) -> Pages[types.Stocktake]:
-        """Iterates over open and recently ended stocktakes."""
-        return self._pages(
-            types.Stocktake,
-            "/stocktakes",
-            "stocktakes",
-            {"storeId": store_id, "status": status},
-            page_size,
-            cursor,
-        )
-
-    def post_stocktake(
-        self, stocktake_id: Id, body: types.StocktakePosting, *, idempotency_key: Id | None = None
-    ) -> types.Stocktake:
-        """Starts to book one count per item. If it returns `POSTING`, follow with `await_stocktake`."""
-        call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
-        return self._send(types.Stocktake, call)
-
     def await_stocktake(self, stocktake_id: Id, *, max_wait: float = math.inf) -> types.Stocktake:
         """Waits until a stocktake is not `POSTING`, or for about `max_wait` seconds, and returns it.
 
@@ -95,11 +47,6 @@ class Stocktakes(Base):
             if stocktake["status"] != "POSTING" or time.monotonic() >= deadline:
                 return stocktake
             self._backend.run(lambda session: session.pause(min(_POLL_SECONDS, deadline - time.monotonic())))
-
-    def cancel_stocktake(self, stocktake_id: Id, *, idempotency_key: Id | None = None) -> types.Stocktake:
-        """Discards an open stocktake. No balance changes."""
-        call = write("POST", route("/stocktakes/{}/cancel", stocktake_id), None, idempotency_key)
-        return self._send(types.Stocktake, call)
 
     def _summary(self, call: Call) -> types.Stocktake:
         page = self._send(dict[str, Any], call)

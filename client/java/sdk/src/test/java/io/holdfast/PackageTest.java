@@ -17,13 +17,13 @@ import org.junit.jupiter.api.io.TempDir;
 class PackageTest {
   @Test
   void generatedSourcesAreCurrent() throws Exception {
-    assertEquals("", Programs.run(Path.of("../tools"), "python3 -B generate.py --check"));
+    assertEquals("", Programs.run(Path.of("../../codegen"), "python3 -B generate.py --check java"));
   }
 
   @Test
   void bothClientsHaveEveryMethodOfThePythonSdk() throws Exception {
     String names = Programs.run(Path.of("../../python/src/holdfast/_async"),
-        "grep -ohP '^    (async )?def \\K[a-z]\\w+' $(grep -l '(AsyncBase)' *.py)").replace("holding", "with_hold").replace("_", "");
+        "grep -ohP '^    (async )?def \\K[a-z]\\w+' $(grep -l AsyncMethods *.py)").replace("holding", "with_hold").replace("_", "");
     assertTrue(names.lines().count() > 80, names);
     for (Class<?> client : List.of(HoldfastClient.class, AsyncHoldfastClient.class)) {
       var own = Stream.of(client.getMethods()).map(it -> it.getName().toLowerCase(Locale.ROOT)).toList();

@@ -3,9 +3,8 @@
 import html
 import re
 import textwrap
-from typing import Any
 
-Json = dict[str, Any]
+from table import Json, capital
 
 HEADER = "// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.\n"
 # java.lang has a Record.
@@ -25,10 +24,6 @@ IMPORTS = [
     "java.time.Instant",
     *(f"java.util.{name}" for name in ("Arrays", "List", "Map", "concurrent.CompletableFuture")),
 ]
-
-
-def capital(name: str) -> str:
-    return name[0].upper() + name[1:]
 
 
 def javadoc(text: str | None) -> str:

@@ -1,0 +1,75 @@
+"""Emits the blocking and the asynchronous Java method of each row of methods.toml."""
+
+from collections.abc import Iterator
+
+from java_models import Models, block, javadoc, source
+from table import Json, Method, Operation, capital, methods
+
+PAGE_SIZE = 1000
+
+
+def query_type(models: Models, name: str, operation: Operation) -> str | None:
+    fields = dict(operation.query)
+    if "secrets" in fields:
+        fields["secrets"] = {"type": "boolean", "description": "Includes the signing secrets."}
+    return models.use({"properties": fields}, True, capital(name.removeprefix("get")) + "Query")[0] if fields else None
+
+
+def request(models: Models, method: Method) -> tuple[list[str], list[str], str]:
+    """Returns the required parameters, the optional ones, and the expression that builds the call."""
+    operation = method.operation
+    verb, path, ids = operation.verb, operation.path, operation.path_parameters
+    required = [f"{'long' if it == 'seq' else 'String'} {it}" for it in ids]
+    optional: list[str] = []
+    target, body = f'Call.path("{path}", {", ".join(ids)})' if ids else f'"{path}"', "null"
+    if operation.is_flattened:
+        fields = operation.body_fields
+        required += [f"{models.use(spec)[0].replace('Long', 'long')} {it}" for it, spec in fields.items()]
+        body = "Call.fields(" + ", ".join(f'"{it}", {it}' for it in fields) + ")"
+    elif operation.body:
+        body = "body"
+        (required if operation.is_body_required else optional).append(f"{models.use(operation.body, True)[0]} body")
+    if verb == "GET":
+        call = f"Call.read({target})"
+        if query := query_type(models, method.name, operation):
+            optional.append(f"{query} query")
+            call += ".with(query)"
+    elif method.takes_key:
+        optional.append("String idempotencyKey")
+        generated = "".join(f', "{it}"' for it in method.ids)
+        call = f'Call.write("{verb}", {target}, {body}, idempotencyKey{generated})'
+    else:
+        call = f'Call.unkeyed("{verb}", {target}, {body})'
+    return required, optional, f"caller.consistent({call})" if operation.takes_consistency else call
+
+
+def overloads(models: Models, method: Method, is_async: bool) -> Iterator[str]:
+    name, operation = method.name, method.operation
+    required, optional, call = request(models, method)
+    if page := operation.page:
+        java, decoder = models.use({"$ref": method.item} if method.item else page.item)
+        size = method.page_size or PAGE_SIZE
+        value = f'new AsyncPages<>(caller, {call}, "{page.member}", "{page.cursor}", {size}, {decoder})'
+        java, value = (f"AsyncPages<{java}>", value) if is_async else (f"Pages<{java}>", f"new Pages<>({value})")
+    else:
+        java, decoder = models.use(operation.responses[0])
+        value = f"caller.send(() -> {call}, {decoder})"
+        java, value = (f"CompletableFuture<{java}>", value) if is_async else (java, f"Caller.await({value})")
+    doc = javadoc(f"{operation.summary.rstrip('.')}: `{operation.verb} {operation.path}`.")
+    for count in range(len(optional) + 1):
+        parameters = required + optional[:count]
+        arguments = [it.rpartition(" ")[2] for it in parameters] + ["null"]
+        result = value if count == len(optional) else f"{name}({', '.join(arguments)})"
+        yield block(f"{doc}public {java} {name}({', '.join(parameters)})", [f"return {result};"])
+
+
+def files(models: Models, document: Json) -> dict[str, str]:
+    query_type(models, "feed", Operation(document, "feed"))
+    result = {}
+    for name, is_async in (("BlockingMethods", False), ("AsyncMethods", True)):
+        members = ["protected final Caller caller;", f"protected {name}(Caller caller) {{ this.caller = caller; }}"]
+        for method in methods(document, "java"):
+            members += overloads(models, method, is_async)
+        body = block(f"/** The methods that map to one route each. */\npublic abstract class {name}", members)
+        result[f"generated/{name}.java"] = source("generated", body, "io.holdfast.model.*")
+    return result

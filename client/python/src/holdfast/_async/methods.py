@@ -1,0 +1,725 @@
+# Generated from client/codegen/methods.toml and the OpenAPI documents.
+# Do not edit: run scripts/sdk-python generate.
+"""The methods that map to one route each."""
+
+from collections.abc import Iterable
+from datetime import date, datetime
+from typing import Literal
+
+from holdfast import inputs, types
+from holdfast._async.base import PAGE_SIZE, AsyncBase
+from holdfast._async.pages import AsyncPages
+from holdfast._core.calls import Call, Id, as_list, encode, route, write
+
+
+class AsyncMethods(AsyncBase):
+    async def create_sku(self, body: inputs.NewSku, *, idempotency_key: Id | None = None) -> types.Row:
+        """Creates a stock row: one item in one store."""
+        call = write("POST", "/admin/newSKU", body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def row(self, store_id: Id, item_id: Id) -> types.Row:
+        """Returns the balances of one item in one store."""
+        call = self._read(route("/inventory/{}/items/{}", store_id, item_id))
+        return await self._send(types.Row, call)
+
+    def rows_of_store(
+        self,
+        store_id: Id,
+        *,
+        prefix: str | None = None,
+        low_stock: bool = False,
+        oversold: bool = False,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Row]:
+        """Iterates over a store's rows in creation order. `prefix` applies to the item id."""
+        return self._pages(
+            types.Row,
+            route("/inventory/{}/items", store_id),
+            "rows",
+            {"prefix": prefix or None, "lowStock": low_stock or None, "oversold": oversold or None},
+            page_size,
+            cursor,
+        )
+
+    def rows_of_item(
+        self, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.Row]:
+        """Iterates over an item's rows in all stores."""
+        return self._pages(types.Row, route("/items/{}", item_id), "rows", {}, page_size, cursor)
+
+    def oversold_rows(
+        self, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.Row]:
+        """Iterates over the oversold rows in all of the caller's stores."""
+        return self._pages(types.Row, "/oversold", "rows", {}, page_size, cursor)
+
+    async def adjust(
+        self, store_id: Id, item_id: Id, body: inputs.Adjust, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Adds `delta` to a row's available quantity."""
+        call = write("POST", route("/inventory/{}/items/{}/adjust", store_id, item_id), body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def count(
+        self, store_id: Id, item_id: Id, body: inputs.Count, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Records a physical stock count."""
+        call = write("POST", route("/inventory/{}/items/{}/count", store_id, item_id), body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def sale(
+        self, store_id: Id, item_id: Id, body: inputs.Sale, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Records a sale that has already happened. It is never refused for lack of stock."""
+        call = write("POST", route("/inventory/{}/items/{}/sale", store_id, item_id), body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def receive(
+        self, store_id: Id, item_id: Id, body: inputs.Receive, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Records a delivery or a return that has arrived."""
+        call = write(
+            "POST", route("/inventory/{}/items/{}/receive", store_id, item_id), body, idempotency_key
+        )
+        return await self._send(types.Row, call)
+
+    async def set_policy(
+        self, store_id: Id, item_id: Id, body: types.Policy, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Sets a row's safety stock, backorder limit, low-stock level and signal basis.
+
+        An absent field stays unchanged.
+        """
+        call = write("PUT", route("/inventory/{}/items/{}/policy", store_id, item_id), body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def retire(self, store_id: Id, item_id: Id, *, idempotency_key: Id | None = None) -> types.Row:
+        """Stops a row from accepting new holds."""
+        call = write("POST", route("/inventory/{}/items/{}/retire", store_id, item_id), None, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def reactivate(self, store_id: Id, item_id: Id, *, idempotency_key: Id | None = None) -> types.Row:
+        """Lets a retired row accept holds again."""
+        call = write(
+            "POST", route("/inventory/{}/items/{}/reactivate", store_id, item_id), None, idempotency_key
+        )
+        return await self._send(types.Row, call)
+
+    async def remove_sku(self, store_id: Id, item_id: Id, *, idempotency_key: Id | None = None) -> types.Row:
+        """Removes an empty row."""
+        call = write("DELETE", route("/inventory/{}/items/{}", store_id, item_id), None, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def set_group(
+        self, group_id: Id, store_ids: Id | Iterable[Id], *, idempotency_key: Id | None = None
+    ) -> types.Group:
+        """Creates or replaces a group, with its stores in order of preference."""
+        call = write("PUT", route("/groups/{}", group_id), {"storeIds": as_list(store_ids)}, idempotency_key)
+        return await self._send(types.Group, call)
+
+    async def group(self, group_id: Id) -> types.Group:
+        """Returns a group's stores in order of preference."""
+        call = self._read(route("/groups/{}", group_id))
+        return await self._send(types.Group, call)
+
+    def groups(self, *, cursor: str | int | None = None, page_size: int = 100) -> AsyncPages[types.Group]:
+        """Iterates over all groups, ordered by id."""
+        return self._pages(types.Group, "/groups", "groups", {}, page_size, cursor)
+
+    async def delete_group(self, group_id: Id, *, idempotency_key: Id | None = None) -> types.GroupRef:
+        """Deletes a group. Holds and orders that were sourced from it keep their stores."""
+        call = write("DELETE", route("/groups/{}", group_id), None, idempotency_key)
+        return await self._send(types.GroupRef, call)
+
+    async def put_catalog_item(
+        self, item_id: Id, body: inputs.CatalogEntry, *, idempotency_key: Id | None = None
+    ) -> types.CatalogItem:
+        """Creates or replaces an item's name, barcodes and components. What `body` leaves out is removed."""
+        call = write("PUT", route("/catalog/{}", item_id), body, idempotency_key)
+        return await self._send(types.CatalogItem, call)
+
+    async def catalog_item(self, item_id: Id) -> types.CatalogItem:
+        """Returns an item's catalog entry."""
+        call = self._read(route("/catalog/{}", item_id))
+        return await self._send(types.CatalogItem, call)
+
+    async def delete_catalog_item(
+        self, item_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.CatalogItemRef:
+        """Deletes an item's catalog entry, and keeps its rows."""
+        call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
+        return await self._send(types.CatalogItemRef, call)
+
+    async def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
+        """Reserves all lines or none.
+
+        A line names a store or a group. Without `ttlSeconds` the hold never expires.
+        """
+        call = write("POST", "/holds", body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Hold, call)
+
+    async def reserve(
+        self, store_id: Id, item_id: Id, body: inputs.Reserve, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Creates a hold with one line."""
+        call = write(
+            "POST",
+            route("/inventory/{}/items/{}/reserve", store_id, item_id),
+            body,
+            idempotency_key,
+            {"holdId": "H"},
+        )
+        return await self._send(types.Hold, call)
+
+    async def get_hold(self, hold_id: Id) -> types.Hold:
+        """Returns a hold or a block, open or ended."""
+        call = self._read(route("/holds/{}", hold_id))
+        return await self._send(types.Hold, call)
+
+    def holds(
+        self,
+        *,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
+        status: str | None = None,
+        kind: str | None = None,
+        owner: Id | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Hold]:
+        """Iterates over holds and blocks. Without `status`, it lists the open ones by deadline."""
+        return self._pages(
+            types.Hold,
+            "/holds",
+            "holds",
+            {"storeId": store_id, "itemId": item_id, "status": status, "kind": kind, "owner": owner},
+            page_size,
+            cursor,
+        )
+
+    async def confirm(
+        self, hold_id: Id, body: inputs.ConfirmHold | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Sells a whole hold, or only the given lines."""
+        call = write("POST", route("/holds/{}/confirm", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def release(
+        self, hold_id: Id, body: inputs.ReleaseHold | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Puts the whole hold back on sale, or only `lines`."""
+        call = write("POST", route("/holds/{}/release", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def confirm_line(
+        self, store_id: Id, item_id: Id, body: inputs.Confirm, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Sells a whole hold, or `qty` units of its line on this row."""
+        call = write(
+            "POST", route("/inventory/{}/items/{}/confirm", store_id, item_id), body, idempotency_key
+        )
+        return await self._send(types.Hold, call)
+
+    async def release_line(
+        self, store_id: Id, item_id: Id, body: inputs.Release, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Releases a whole hold, or `qty` units of its line on this row."""
+        call = write(
+            "POST", route("/inventory/{}/items/{}/release", store_id, item_id), body, idempotency_key
+        )
+        return await self._send(types.Hold, call)
+
+    async def extend(self, hold_id: Id, ttl_seconds: int, *, idempotency_key: Id | None = None) -> types.Hold:
+        """Moves a hold's deadline to `ttl_seconds` from now, unless it is later already."""
+        call = write("POST", route("/holds/{}/extend", hold_id), {"ttlSeconds": ttl_seconds}, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def replace_hold_lines(
+        self, hold_id: Id, body: inputs.NewHoldLines, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Replaces the lines of an open hold, all or nothing.
+
+        The hold keeps its id and deadline. With no lines, it stays open and reserves nothing.
+        """
+        call = write("PUT", route("/holds/{}/lines", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def block(self, body: inputs.NewBlock, *, idempotency_key: Id | None = None) -> types.Hold:
+        """Takes units off sale until they are released or written off."""
+        call = write("POST", "/blocks", body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Hold, call)
+
+    async def release_block(
+        self, hold_id: Id, body: inputs.EndBlock | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Puts a whole block back on sale, or only the given lines."""
+        call = write("POST", route("/blocks/{}/release", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def write_off(
+        self, hold_id: Id, body: inputs.EndBlock | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Hold:
+        """Removes a whole block from the on-hand quantity, or only the given lines."""
+        call = write("POST", route("/blocks/{}/write-off", hold_id), body, idempotency_key)
+        return await self._send(types.Hold, call)
+
+    async def get_order(self, order_id: Id) -> types.Order:
+        """Returns an order with its lines, payments, fulfillments, refunds and returns."""
+        call = self._read(route("/orders/{}", order_id))
+        return await self._send(types.Order, call)
+
+    def orders(
+        self,
+        *,
+        status: str | None = None,
+        store_id: Id | None = None,
+        item_id: Id | None = None,
+        reference: Id | None = None,
+        owner: Id | None = None,
+        created_before: str | datetime | None = None,
+        ready_before: str | datetime | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Order]:
+        """Iterates over the matching orders, oldest first. A time is a datetime or in RFC 3339."""
+        return self._pages(
+            types.Order,
+            "/orders",
+            "orders",
+            {
+                "status": status,
+                "storeId": store_id,
+                "itemId": item_id,
+                "reference": reference,
+                "owner": owner,
+                "createdBefore": created_before,
+                "readyBefore": ready_before,
+            },
+            page_size,
+            cursor,
+        )
+
+    def orders_at_risk(
+        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.Order]:
+        """Iterates over the orders that reserve units on an oversold row, oldest first."""
+        return self._pages(
+            types.Order,
+            route("/inventory/{}/items/{}/orders-at-risk", store_id, item_id),
+            "orders",
+            {},
+            page_size,
+            cursor,
+        )
+
+    async def replace_order_lines(
+        self, order_id: Id, body: inputs.ReplaceOrderLines, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Replaces an unpaid order's lines, or moves the open units of a paid or committed deferred order
+        to other stores.
+
+        With an `editId`, it may also substitute, add or remove open units, and make a refund due.
+        """
+        call = write("PUT", route("/orders/{}/lines", order_id), body, idempotency_key, {"holdId": "H"})
+        return await self._send(types.Order, call)
+
+    async def extend_order(
+        self, order_id: Id, ttl_seconds: int, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already."""
+        call = write(
+            "POST", route("/orders/{}/extend", order_id), {"ttlSeconds": ttl_seconds}, idempotency_key
+        )
+        return await self._send(types.Order, call)
+
+    async def pay_order(
+        self, order_id: Id, body: inputs.PayOrder, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Reports a payment's result.
+
+        Check its status in the response: `REFUND_DUE` means that nothing was sold for it.
+        """
+        call = write("POST", route("/orders/{}/payment", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def commit_order(
+        self, order_id: Id, body: inputs.CommitOrder | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Commits a deferred order without a payment, as for cash on delivery. It no longer expires."""
+        call = write("POST", route("/orders/{}/commit", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def reroute_order(
+        self, order_id: Id, body: inputs.RerouteOrder | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Moves the lines of an order that allows it off oversold rows, as the order service does by
+        itself.
+        """
+        call = write("POST", route("/orders/{}/reroute", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def pick_order(
+        self, order_id: Id, body: inputs.OrderPicks | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Records that all open units are set aside, or sets the picked total of each given line.
+
+        No balance changes.
+        """
+        call = write("POST", route("/orders/{}/picks", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def cancel_order(
+        self, order_id: Id, body: inputs.CancelOrder | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Cancels all open units, or only `lines`. Once paid, a refund is due unless `refund` is False."""
+        call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def refund_order(
+        self, order_id: Id, body: inputs.RefundOrder, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Records that a due refund has been paid."""
+        call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def fulfil_order(
+        self, order_id: Id, body: inputs.NewFulfillment, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Records that all open units of a paid or committed deferred order have left, or only `lines`."""
+        call = write("POST", route("/orders/{}/fulfillments", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def return_order(
+        self, order_id: Id, body: inputs.NewReturn, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Takes back units that have left with an order."""
+        call = write("POST", route("/orders/{}/returns", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def transfer(
+        self, body: inputs.NewTransfer, *, idempotency_key: Id | None = None
+    ) -> types.Transfer:
+        """Ships units to another store. Without `fromStoreId`, it announces a supplier's delivery."""
+        call = write("POST", "/transfers", body, idempotency_key, {"transferId": "T"})
+        return await self._send(types.Transfer, call)
+
+    async def get_transfer(self, transfer_id: Id) -> types.Transfer:
+        """Returns a transfer or an expected delivery."""
+        call = self._read(route("/transfers/{}", transfer_id))
+        return await self._send(types.Transfer, call)
+
+    def transfers(
+        self,
+        *,
+        store_id: Id | None = None,
+        from_store_id: Id | None = None,
+        to_store_id: Id | None = None,
+        item_id: Id | None = None,
+        status: str | None = None,
+        reference: Id | None = None,
+        expected_before: str | datetime | None = None,
+        with_reference: bool = False,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Transfer]:
+        """Iterates over the matching transfers and expected deliveries, oldest first.
+
+        `store_id` matches either side. With the status `SHIPPED`, `expected_before` (RFC 3339) selects
+        overdue deliveries. `with_reference` adds `reference` to each transfer that has one.
+        """
+        return self._pages(
+            types.Transfer,
+            "/transfers",
+            "transfers",
+            {
+                "storeId": store_id,
+                "fromStoreId": from_store_id,
+                "toStoreId": to_store_id,
+                "itemId": item_id,
+                "status": status,
+                "reference": reference,
+                "expectedBefore": expected_before,
+                "withReference": with_reference or None,
+            },
+            page_size,
+            cursor,
+        )
+
+    async def change_transfer(
+        self, transfer_id: Id, body: inputs.TransferChange, *, idempotency_key: Id | None = None
+    ) -> types.Transfer:
+        """Changes when an open transfer or delivery is expected.
+
+        A null time makes it undated, so it cannot be pre-ordered.
+        """
+        call = write("PATCH", route("/transfers/{}", transfer_id), body, idempotency_key)
+        return await self._send(types.Transfer, call)
+
+    async def receive_transfer(
+        self,
+        transfer_id: Id,
+        body: inputs.ReceiveTransfer | None = None,
+        *,
+        idempotency_key: Id | None = None,
+    ) -> types.Transfer:
+        """Records the arrival of all units in transit, or of `qty`, which may exceed them with
+        `allowExcess`.
+        """
+        call = write("POST", route("/transfers/{}/receive", transfer_id), body, idempotency_key)
+        return await self._send(types.Transfer, call)
+
+    async def close_transfer(
+        self, transfer_id: Id, body: types.Close, *, idempotency_key: Id | None = None
+    ) -> types.Transfer:
+        """Records the units still in transit as a shortfall."""
+        call = write("POST", route("/transfers/{}/close", transfer_id), body, idempotency_key)
+        return await self._send(types.Transfer, call)
+
+    async def cancel_transfer(
+        self, transfer_id: Id, body: inputs.Cancel | None = None, *, idempotency_key: Id | None = None
+    ) -> types.Transfer:
+        """Cancels a transfer of which nothing has been received."""
+        call = write("POST", route("/transfers/{}/cancel", transfer_id), body, idempotency_key)
+        return await self._send(types.Transfer, call)
+
+    async def open_stocktake(
+        self, body: inputs.NewStocktake, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Opens a stocktake of a whole store, or of its `itemIds` or `prefix`."""
+        call = write("POST", "/stocktakes", body, idempotency_key, {"stocktakeId": "ST"})
+        return await self._send(types.Stocktake, call)
+
+    def stocktake_lines(
+        self,
+        stocktake_id: Id,
+        *,
+        filter: Literal["counted", "uncounted", "variance", "moved", "failed", "superseded"] | None = None,
+        item_id: Id | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.StocktakeLine]:
+        """Iterates over a stocktake's counted items by id, then over its uncounted rows."""
+        return self._pages(
+            types.StocktakeLine,
+            route("/stocktakes/{}", stocktake_id),
+            "lines",
+            {"filter": filter, "itemId": item_id},
+            page_size,
+            cursor,
+        )
+
+    def stocktakes(
+        self,
+        *,
+        store_id: Id | None = None,
+        status: str | None = None,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Stocktake]:
+        """Iterates over open and recently ended stocktakes."""
+        return self._pages(
+            types.Stocktake,
+            "/stocktakes",
+            "stocktakes",
+            {"storeId": store_id, "status": status},
+            page_size,
+            cursor,
+        )
+
+    async def post_stocktake(
+        self, stocktake_id: Id, body: types.StocktakePosting, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Starts to book one count per item.
+
+        A large stocktake is returned as `POSTING`: follow with `await_stocktake()`.
+        """
+        call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
+        return await self._send(types.Stocktake, call)
+
+    async def cancel_stocktake(
+        self, stocktake_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Discards an open stocktake. No balance changes."""
+        call = write("POST", route("/stocktakes/{}/cancel", stocktake_id), None, idempotency_key)
+        return await self._send(types.Stocktake, call)
+
+    async def heartbeat(self, store_id: Id, body: inputs.Heartbeat) -> types.StoreStatus:
+        """Reports how far a store's events have been delivered.
+
+        From then on it becomes silent unless it reports again.
+        """
+        call = Call(
+            "POST", route("/stores/{}/heartbeat", store_id), encode(body), is_write=True, is_repeatable=True
+        )
+        return await self._send(types.StoreStatus, call)
+
+    async def stop_monitoring(self, store_id: Id, *, idempotency_key: Id | None = None) -> types.StoreStatus:
+        """Stops expecting heartbeats from a store, until it sends another one."""
+        call = write("DELETE", route("/stores/{}/heartbeat", store_id), None, idempotency_key)
+        return await self._send(types.StoreStatus, call)
+
+    async def store_status(self, store_id: Id) -> types.StoreStatus:
+        """Returns what the cluster knows from a store's heartbeats. One that sends none is not monitored."""
+        call = self._read(route("/stores/{}", store_id))
+        return await self._send(types.StoreStatus, call)
+
+    def store_statuses(
+        self, *, silent: bool = False, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.StoreStatus]:
+        """Iterates by id over the caller's stores that send heartbeats, or over only the silent ones."""
+        return self._pages(
+            types.StoreStatus, "/heartbeats", "stores", {"silent": silent or None}, page_size, cursor
+        )
+
+    async def create_enrolment(self, body: inputs.NewEnrolment) -> types.EnrolmentCode:
+        """Returns a code that one device can redeem within 15 minutes.
+
+        It replaces an unredeemed one of that name.
+        """
+        call = Call("POST", "/enrolments", encode(body), is_write=True)
+        return await self._send(types.EnrolmentCode, call)
+
+    async def redeem_enrolment(self, code: str, secret: str) -> types.EnrolledDevice:
+        """Makes `secret` an API key with the `stock` role in the code's store.
+
+        It needs no credentials. Get the secret from `new_device_secret()`, and store it first. The same
+        pair can be sent again.
+        """
+        call = Call("POST", "/enrolments/redeem", encode({"code": code, "secret": secret}), is_write=True)
+        return await self._send(types.EnrolledDevice, call)
+
+    async def revoke_key(self, name: str, *, idempotency_key: Id | None = None) -> types.MadeApiKey:
+        """Revokes an enrolment, an enrolled device or any other API key."""
+        call = write("DELETE", route("/keys/{}", name), None, idempotency_key)
+        return await self._send(types.MadeApiKey, call)
+
+    async def who_am_i(self) -> types.WhoAmI:
+        """Returns the name, roles and stores of this client's API key."""
+        call = Call("GET", "/whoami")
+        return await self._send(types.WhoAmI, call)
+
+    def history(
+        self, store_id: Id, item_id: Id, *, cursor: str | int | None = None, page_size: int = PAGE_SIZE
+    ) -> AsyncPages[types.Movement]:
+        """Iterates over a row's movements, newest first."""
+        return self._pages(
+            types.Movement,
+            route("/inventory/{}/items/{}/movements", store_id, item_id),
+            "movements",
+            {},
+            page_size,
+            cursor,
+            "before",
+        )
+
+    async def reverse_movement(
+        self, seq: int, body: types.NewReversal, *, idempotency_key: Id | None = None
+    ) -> types.Row:
+        """Says that the movement `seq` never happened, and reopens its order, transfer or block.
+
+        The `seq` of a fulfillment or a return reverses all of its movements. Returns the row of the
+        last one.
+        """
+        call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
+        return await self._send(types.Row, call)
+
+    async def report(
+        self,
+        *,
+        store_id: Id | None = None,
+        first_day: str | date | None = None,
+        last_day: str | date | None = None,
+    ) -> types.Report:
+        """Reports promises, counts and losses by store and day.
+
+        Repeat the call until the report is `complete`.
+        """
+        call = self._read("/report", {"storeId": store_id, "from": first_day, "to": last_day})
+        return await self._send(types.Report, call)
+
+    async def add_subscription(
+        self, body: inputs.NewSubscription, *, idempotency_key: Id | None = None
+    ) -> types.SubscriptionRef:
+        """Subscribes a URL to a store's webhooks, or rotates the secret of `subscriptionId`."""
+        call = write("POST", "/subscriptions", body, idempotency_key, {"subscriptionId": "W"})
+        return await self._send(types.SubscriptionRef, call)
+
+    async def get_subscription(
+        self, subscription_id: Id, *, with_secrets: bool = False
+    ) -> types.Subscription:
+        """Returns a subscription. `with_secrets` includes its signing secrets."""
+        call = self._read(
+            route("/subscriptions/{}", subscription_id), {"secrets": 1 if with_secrets else None}
+        )
+        return await self._send(types.Subscription, call)
+
+    def subscriptions(
+        self,
+        *,
+        store_id: Id | None = None,
+        with_secrets: bool = False,
+        cursor: str | int | None = None,
+        page_size: int = PAGE_SIZE,
+    ) -> AsyncPages[types.Subscription]:
+        """Iterates over the subscriptions of one store, or of all."""
+        return self._pages(
+            types.Subscription,
+            "/subscriptions",
+            "subscriptions",
+            {"storeId": store_id, "secrets": 1 if with_secrets else None},
+            page_size,
+            cursor,
+        )
+
+    async def remove_subscription(
+        self, subscription_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.SubscriptionRef:
+        """Removes a subscription and its secrets."""
+        call = write("DELETE", route("/subscriptions/{}", subscription_id), None, idempotency_key)
+        return await self._send(types.SubscriptionRef, call)
+
+    async def keep_dead_letter(
+        self, body: inputs.NewDeadLetter, *, idempotency_key: Id | None = None
+    ) -> types.DeadLetterRef:
+        """Stores a message that could not be delivered or applied."""
+        call = write("POST", "/dead-letters", body, idempotency_key, {"deadLetterId": "D"})
+        return await self._send(types.DeadLetterRef, call)
+
+    async def get_dead_letter(self, dead_letter_id: Id) -> types.DeadLetter:
+        """Returns a dead letter with its original message."""
+        call = self._read(route("/dead-letters/{}", dead_letter_id))
+        return await self._send(types.DeadLetter, call)
+
+    def dead_letters(
+        self,
+        *,
+        store_id: Id | None = None,
+        status: str | None = None,
+        cursor: str | int | None = None,
+        page_size: int = 20,
+    ) -> AsyncPages[types.DeadLetter]:
+        """Iterates over the matching dead letters, oldest first."""
+        return self._pages(
+            types.DeadLetter,
+            "/dead-letters",
+            "deadLetters",
+            {"storeId": store_id, "status": status},
+            page_size,
+            cursor,
+        )
+
+    async def requeue_dead_letter(
+        self, dead_letter_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.DeadLetterRef:
+        """Marks a dead letter for replay by the sync service."""
+        call = write("POST", route("/dead-letters/{}/requeue", dead_letter_id), None, idempotency_key)
+        return await self._send(types.DeadLetterRef, call)
+
+    async def remove_dead_letter(
+        self, dead_letter_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.DeadLetterRef:
+        """Discards a dead letter."""
+        call = write("DELETE", route("/dead-letters/{}", dead_letter_id), None, idempotency_key)
+        return await self._send(types.DeadLetterRef, call)
