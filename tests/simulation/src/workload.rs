@@ -1,6 +1,10 @@
 //! Generates client requests from the committed state, with the command generator of the model's property tests. Seeds that run the
 //! online-shop workload use the `storefront` module instead, others use `every_command`, and others run the shelf oracle's
 //! order desk.
+//!
+//! The storefront has seeds 3, 11, 19 and so on, and the desk has 6, 14, 22 and so on. The naive model lacks their commands, so
+//! `shelf` replaces `replies` there. The storefront's seeds have no shrinkage and so no short picks, which the model's shelf test
+//! covers.
 
 use std::collections::VecDeque;
 

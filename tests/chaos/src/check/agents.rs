@@ -1,5 +1,8 @@
 //! Checks the store agents' workload. Every acknowledged event must be in the ledger exactly once or be a dead letter, and the
 //! balances must be those of the simulated shelves. This checker computes no balance itself.
+//!
+//! A void that overtook its event is exempt. On hand must also match the shelf after each count and in the agent's final look-up.
+//! At the end of a cut, the backlog must include every event since the cut began.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;

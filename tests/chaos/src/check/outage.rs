@@ -3,6 +3,10 @@
 //! An outage is the gap between two moments at which a probe made progress: a write was acknowledged, or the sync service's
 //! `seq` advanced. A loaded machine stretches elections and fsyncs arbitrarily, so a client is not judged by the length of the
 //! gap. It is judged by its *excess*: the part of the gap in which the cluster itself was accepting writes.
+//!
+//! An *isolated* fault hits a settled cluster, and lasts until every probe has recovered or for 12 s. The outages that a run prints
+//! for those faults are wall-clock time, and include the election and the probe's 50 ms pause. A leader that `isolate-each` cuts
+//! off counts under `leader-partition`. Under other faults the cluster's own outage is unbounded, because they may leave no quorum.
 
 use std::collections::BTreeMap;
 use std::time::Duration;

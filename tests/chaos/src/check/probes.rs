@@ -1,4 +1,7 @@
 //! Checks that the sync service's responses are as fresh as they claim, and hands the probes' writes to the ledger checker.
+//!
+//! A response with `lagMs` L to a request sent at time T includes every write acknowledged before T - L, and its row is the
+//! ledger's at its `seq`.
 
 use super::reads::Acknowledged;
 use super::{Call, Effects, Report};

@@ -1,4 +1,7 @@
 //! Checks reads of rows: each must return a state that is in the ledger and is as fresh as its consistency level requires.
+//!
+//! Linearizable reads include all earlier acknowledged writes, local reads are monotonic while a node runs, and historical reads
+//! match their sequence number.
 
 use std::collections::HashMap;
 

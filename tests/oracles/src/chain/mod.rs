@@ -4,6 +4,18 @@
 //! there. A driver passes each [`Step`] to the system under test, and compares balances with [`Chain::shelves`] at the end.
 //! "The centre" is the system under test. On a day with online trade, a [`Storefront`] also checks every response. The model's
 //! property test and the end-to-end test use the chain, and the cluster simulation uses the storefront alone.
+//!
+//! Once every report has arrived and each shelf has been counted since its last shrinkage, on hand, `sold` and `received` must
+//! equal the shelf's. The storefront checks after each operation:
+//!
+//! - Promises: No unit on a shelf is promised twice, no quarantined unit is promised, and a line comes only from its store or
+//!   group.
+//! - Returns: No more comes back than the customer has at home.
+//! - Refusals: An operation that the goods allow is not refused, and none takes effect twice.
+//! - Books: Each row and its availability match the shelf in on hand, sellable, committed, blocked and incoming.
+//! - Signals: Each signal reverses the previous one of its kind, and the latest ones describe the shelf.
+//!
+//! The days that run through a real cluster have no expiring holds and do not check signals.
 
 mod checks;
 pub mod operation;

@@ -3,6 +3,20 @@
 //!
 //! Goods and money move when Holdfast commits an operation, so every entry can be judged, even if its operations were drawn from an
 //! outdated state. Only [`adapter`], `requests` and [`driver`] import from Holdfast. The cluster simulation uses the desk through [`adapter::Judge`].
+//!
+//! The checks are:
+//!
+//! - Promises: No unit on a shelf or in a delivery is promised twice, and none of a late delivery is promised. Goods on a shelf go
+//!   first. A kit comes whole from one store.
+//! - Refusals: An operation is accepted exactly if the goods, the money and the order's stage allow it. A retry is replayed.
+//! - Risk: Promises that have lost their goods are flagged as oversold. A row is flagged only after a till sale, a forced edit or a
+//!   failed delivery.
+//! - Waiting: `backordered` and `expectedAt` match handing out the shelf, and then the deliveries, to the orders in turn.
+//! - Picks: Picked units and ready stores match, and `ORDER_READY` is sent once each time that a store becomes ready.
+//! - Money: The refunds in the feed add up to what the customer is owed, and none exceeds its payment. An unpaid or charged-back
+//!   order owes nothing but its deposits, unless those are waived too.
+//!
+//! The desk has no backorder limits, safety stock or carts. The naive model checks which orders wait behind carts and backorders.
 
 pub mod adapter;
 mod books;

@@ -4,6 +4,16 @@
 //! Like `chain`, it imports nothing from Holdfast and has no rule about time or counts. `chain` checks each promise when it is made,
 //! so there the goods of orders and transfers must move when the centre (the system under test) commits. Here they move first, and
 //! [`driver`] compares the recorded balances with the goods at the end of the day.
+//!
+//! A report is a store event, which names its goods by id, barcode or case code, or a command with `occurredAt`. The checks are:
+//!
+//! - Shelves: At the end of the day, on hand, sold, arrived, shipped and blocked units match the shelf.
+//! - Documents: Each order, block and transfer has the store's open units, unless a conflict was reported or the store missed a
+//!   change.
+//! - Conflicts: No event is refused. A report is refused or has a conflict only if its document can contradict it.
+//! - Scope: A store's fulfillment that a move has overtaken books nothing.
+//! - Picks: Only open units are picked, and a store is ready exactly if all of its open units are.
+//! - Money: No refund is lost, doubled or larger than the payments, although all orders use the same refund and payment ids.
 
 pub mod act;
 mod decisions;

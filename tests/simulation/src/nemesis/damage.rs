@@ -1,5 +1,9 @@
 //! Faults that corrupt a member's stored data. Each stays within the cluster's fault tolerance, and records the expected behaviour: for
 //! example, that the member must restart unaided, or must not vote.
+//!
+//! A member does not detect the truncation of its last log segment, because recording the length would cost a second fsync per
+//! entry. It does detect bit flips there, and zeroed ranges that are followed by data. Some member always keeps each archived
+//! record, so accepting a loss of the archive is not simulated.
 
 use std::collections::BTreeSet;
 

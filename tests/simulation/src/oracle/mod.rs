@@ -2,6 +2,13 @@
 //!
 //! An [`Observer`] reports every entry that a member applies. The first member to apply an entry adds it to the committed order, which
 //! the oracle replays on its own model. All other members, and all client responses, are compared with that replay.
+//!
+//! A failure names its check. These have no module of their own:
+//!
+//! - `recovery`: One corrupt vote file, snapshot or ledger loses nothing, and a corrupt log does not cost a member.
+//! - `durable`: After healing, everything a member has applied is in its log on disk.
+//! - `liveness`: After healing, the whole cluster works again within two minutes.
+//! - `panic`: No task panics.
 
 mod acknowledged;
 mod agreement;

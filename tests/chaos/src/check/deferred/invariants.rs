@@ -1,4 +1,7 @@
 //! Invariants of the ledger alone, checked without the history or the sequential model.
+//!
+//! Committed and blocked balances add up, no undated fulfillment takes blocked units, no write-off goes below zero, a scoped key
+//! moves stock only in its store, and refunds stay within the payment.
 
 use std::collections::{HashMap, HashSet};
 
