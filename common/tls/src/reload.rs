@@ -4,25 +4,29 @@ use std::fmt::Display;
 use std::path::Path;
 use std::time::Duration;
 
+#[cfg(unix)]
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
 /// How often the files are polled. Rotation happens days before expiry, and a poll reads only a few KiB.
 pub(crate) const RELOAD_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Calls `reload` periodically, and immediately on SIGHUP. Never returns.
+/// Calls `reload` periodically, and immediately on SIGHUP where the system has it. Never returns.
 ///
 /// `reload` must return whether the files changed, and must keep the old contents in use if it fails. `what` and `path` identify
 /// the files in log messages.
 pub async fn watch_for_changes<E: Display>(what: &str, path: &Path, reload: impl Fn() -> Result<bool, E>) {
+    #[cfg(unix)]
     let mut hangup = signal(SignalKind::hangup()).ok();
     let mut told = String::new();
     loop {
         let asked = async {
-            match &mut hangup {
-                Some(hangup) => drop(hangup.recv().await),
-                None => std::future::pending().await,
+            #[cfg(unix)]
+            if let Some(hangup) = &mut hangup {
+                hangup.recv().await;
+                return;
             }
+            std::future::pending::<()>().await;
         };
         tokio::select! {
             () = asked => told.clear(),
