@@ -17,7 +17,7 @@ use holdfast_service::settings::{api_key, ca_file, endpoints, http_address};
 use serde::Deserialize;
 
 use crate::hours::{OpeningHours, time_zone};
-use crate::sources::{self, Source};
+use crate::tills::config::{Source, load_sources};
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:8084";
 /// The shortest key that a till may have. A shorter one could be guessed, because the agent does not limit attempts.
@@ -171,11 +171,7 @@ impl Config {
             till_keys,
             tls: settings.tls.clone(),
             cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
-            sources: settings
-                .sources
-                .as_deref()
-                .map_or(Ok(Vec::new()), sources::load)
-                .map_err(ConfigError)?,
+            sources: settings.sources.as_deref().map_or(Ok(Vec::new()), load_sources).map_err(ConfigError)?,
             silent_after,
             opening_hours: hours
                 .transpose()

@@ -15,6 +15,7 @@ use serde_json::value::{RawValue, to_raw_value};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::app::App;
+use crate::input::Input;
 use crate::storage::{Entry, Report, View, Warning};
 
 /// The most of an invalid event that its dead letter keeps, in bytes. The cluster refuses very large letters.
@@ -22,15 +23,6 @@ const MAX_FAULT_BYTES: usize = 64 << 10;
 /// An event without `sentAt` that is dated further ahead than this gets the time of its arrival. The cluster would otherwise date it
 /// by its delivery, which may be days later. The margin covers the error of the agent's own clock.
 const MAX_AHEAD_MS: i64 = 2000;
-
-pub enum Input {
-    Event(Box<RawValue>),
-    /// Text that is no event, which an operator must see as a dead letter.
-    Invalid {
-        text: String,
-        reason: String,
-    },
-}
 
 /// The result of one event, as the till sees it.
 #[derive(Serialize)]

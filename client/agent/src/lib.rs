@@ -4,9 +4,13 @@
 //! | module | job |
 //! |---|---|
 //! | `routes` | the HTTP API for tills |
-//! | `sources` | reads events from folders and from the tills' own databases |
+//! | `sources` | polls the tills' folders and databases, and remembers how far it has read |
 //! | `link` | everything that talks to the cluster: delivery, heartbeats, the feed and the catalog |
 //! | `intake` | corrects an event's time and stores it |
+//! | `status` | what `GET /status` and `GET /metrics` report |
+//! | `app` | the state that the modules above share |
+//! | `config` | the settings |
+//! | `tills` | reads rows from the tills' files and databases, and maps them to events |
 //! | `storage` | the outbox, and the view that is derived from it and from the feed |
 //!
 //! Each module uses only those below it.
@@ -15,13 +19,16 @@ mod app;
 mod clock;
 mod config;
 mod hours;
+mod input;
 mod intake;
 mod link;
 mod metrics;
 mod routes;
 mod run;
 mod sources;
+mod status;
 mod storage;
+mod tills;
 
 pub use config::Config;
 pub use link::{BatchSize, is_backlog};

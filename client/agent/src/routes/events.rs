@@ -10,7 +10,8 @@ use serde::Serialize;
 
 use super::{REQUEST_TIMEOUT, check_store_in_path};
 use crate::app::App;
-use crate::intake::{Accepted, Input, accept};
+use crate::input::Input;
+use crate::intake::{Accepted, accept};
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -7,7 +7,7 @@ use holdfast_metrics::CONTENT_TYPE;
 use serde_json::json;
 
 use crate::app::App;
-use crate::metrics::Status;
+use crate::status::Status;
 
 pub async fn live() -> Response {
     json(200, &json!({"live": true}))

@@ -12,11 +12,12 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 
-use super::config::{Database, Server, Source};
-use super::mapping::{Fields, field};
-use super::{postgres, sqlite, store, view_error};
+use super::{store, view_error};
 use crate::app::App;
-use crate::intake::Input;
+use crate::input::Input;
+use crate::tills::config::{Database, Server, Source};
+use crate::tills::mapping::{Fields, field};
+use crate::tills::{postgres, sqlite};
 
 const PAGE_ROWS: usize = 1000;
 /// After reading the overlap again, the reader waits this many times as long as that took, which bounds the load on the database.

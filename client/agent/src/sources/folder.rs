@@ -13,11 +13,11 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::to_raw_value;
 use xxhash_rust::xxh3::{Xxh3, xxh3_128};
 
-use super::config::{Folder, Source};
-use super::file::{MAX_LINE_BYTES, for_each_row};
 use super::{store, view_error};
 use crate::app::App;
-use crate::intake::Input;
+use crate::input::Input;
+use crate::tills::config::{Folder, Source};
+use crate::tills::file::{MAX_LINE_BYTES, for_each_row};
 
 /// The number of rows that are stored with one fsync.
 const ROWS_AT_ONCE: usize = 1000;

@@ -3,24 +3,18 @@
 //! A source is only ever read. Its position is stored after its events are in the outbox, so a crash makes the agent read some rows
 //! again, and their event ids make that harmless.
 
-mod config;
 mod database;
-mod file;
 mod folder;
-mod mapping;
-mod postgres;
-mod sqlite;
-mod values;
 
 use std::fmt::Write;
 
 use holdfast_sdk::model::StoreId;
 use tokio::task::JoinSet;
 
-use self::config::Origin;
-pub use self::config::{Source, load};
 use crate::app::{App, SourceStatus};
-use crate::intake::{Input, accept};
+use crate::input::Input;
+use crate::intake::accept;
+use crate::tills::config::{Origin, Source};
 
 /// The number of events that a preview shows of each source.
 const PREVIEW_EVENTS: usize = 10;

@@ -8,7 +8,7 @@ use serde_json::{Map, Value};
 
 use super::values::{TimeReader, quantity};
 use crate::hours::time_zone;
-use crate::intake::Input;
+use crate::input::Input;
 
 /// The values of a row by column name.
 pub type Fields = Map<String, Value>;

@@ -12,7 +12,7 @@ use xxhash_rust::xxh3::xxh3_128;
 
 use super::config::{Folder, Source};
 use super::mapping::Fields;
-use crate::intake::Input;
+use crate::input::Input;
 
 /// The longest line of JSON, in bytes. It bounds the memory that a file without line ends takes.
 pub const MAX_LINE_BYTES: u64 = 1 << 20;

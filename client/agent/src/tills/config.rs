@@ -17,9 +17,9 @@ const MAX_NAME_BYTES: usize = 32;
 #[derive(Debug, Clone)]
 pub struct Source {
     pub name: String,
-    pub(super) origin: Origin,
-    pub(super) mapping: Mapping,
-    pub(super) poll: Duration,
+    pub origin: Origin,
+    pub mapping: Mapping,
+    pub poll: Duration,
 }
 
 #[derive(Debug, Clone)]
@@ -102,7 +102,7 @@ enum Columns {
 }
 
 /// Reads the sources from a file. Paths in it are relative to its directory.
-pub fn load(path: &Path) -> Result<Vec<Source>, String> {
+pub fn load_sources(path: &Path) -> Result<Vec<Source>, String> {
     let invalid = |why: String| format!("sources: {}: {why}", path.display());
     let text = read_text(path).map_err(|error| invalid(error.to_string()))?;
     // Only the message and the line number are shown, because the line may have a password.
@@ -235,7 +235,7 @@ mod tests {
             ("postgres = 'postgres://pos:hunter2@db/pos", "line 3"),
         ] {
             std::fs::write(&path, format!("[[source]]\nname = 'till'\n{settings}\n")).unwrap();
-            let message = load(&path).unwrap_err();
+            let message = load_sources(&path).unwrap_err();
             assert!(message.contains(part) && !message.contains("hunter2"), "{settings}: {message}");
         }
     }

@@ -1,0 +1,9 @@
+//! The tills' own files and databases: where they are, how to read their rows, and how a row becomes an event. Nothing here
+//! uses the agent's state. `sources` decides what to read next and stores the events.
+
+pub mod config;
+pub mod file;
+pub mod mapping;
+pub mod postgres;
+pub mod sqlite;
+mod values;
