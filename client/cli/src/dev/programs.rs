@@ -49,8 +49,15 @@ fn executable(dir: &Path, program: &str) -> Option<PathBuf> {
     (path.is_file() && access(&path, Access::EXEC_OK).is_ok()).then_some(path)
 }
 
-fn current_exe() -> Result<PathBuf, Failure> {
-    env::current_exe().map_err(|error| Failure::Check(format!("cannot locate this executable: {error}")))
+/// Linux reports the executable only through `/proc`. Without it, the first argument is resolved as the shell did.
+pub fn current_exe() -> Result<PathBuf, Failure> {
+    let invoked = || {
+        let name = env::args_os().next()?.into_string().ok()?;
+        let path = if name.contains('/') { PathBuf::from(name) } else { in_path(&name)? };
+        path.canonicalize().ok()
+    };
+    let found = env::current_exe().or_else(|error| invoked().ok_or(error));
+    found.map_err(|error| Failure::Check(format!("cannot locate this executable: {error}")))
 }
 
 pub fn command(program: &Path) -> Command {

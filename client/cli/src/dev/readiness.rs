@@ -25,7 +25,7 @@ const QUOTED_LOG_LINES: usize = 5;
 
 /// Waits a short time for a new process to listen, so that an immediate failure is reported. A node cannot be required to become
 /// ready, because it may be the only one running.
-pub async fn await_listening(layout: &Layout, component: Component, process: Process) -> CliResult {
+pub async fn await_listening(layout: &Layout, component: Component, process: &Process) -> CliResult {
     let started = Instant::now();
     while started.elapsed() < STRAGGLER_TIMEOUT {
         check_alive(layout, component, process)?;
@@ -48,7 +48,7 @@ pub async fn await_ready(layout: &Layout, processes: &[(Component, Process)]) ->
         let results = join_all(probes).await;
         pending = pending.into_iter().zip(results).filter(|(_, ready)| !ready).map(|(it, _)| it).collect();
         for (component, process) in processes {
-            check_alive(layout, *component, *process)?;
+            check_alive(layout, *component, process)?;
         }
         let Some(&late) = pending.first() else { return Ok(()) };
         if late.is_node() && pending.len() < processes.len() {
@@ -102,7 +102,7 @@ async fn agent_status(client: &reqwest::Client, layout: &Layout) -> Option<Value
     request.send().await.ok()?.json().await.ok()
 }
 
-fn check_alive(layout: &Layout, component: Component, process: Process) -> CliResult {
+fn check_alive(layout: &Layout, component: Component, process: &Process) -> CliResult {
     if process.is_gone() {
         Err(failure(layout, component, &format!("{component} has stopped")))
     } else {

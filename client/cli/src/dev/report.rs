@@ -4,17 +4,17 @@ use serde_json::{Value, json};
 
 use super::component::Component;
 use super::layout::Layout;
-use super::process::Process;
 use crate::output::Output;
 use crate::output::failure::CliResult;
 
+/// The state of a component, with the PID of its process.
 #[derive(Debug, Clone, Copy)]
 pub enum State {
-    Started(Process),
-    AlreadyRunning(Process),
-    Running(Process),
-    Stopped(Process),
-    Killed(Process),
+    Started(i32),
+    AlreadyRunning(i32),
+    Running(i32),
+    Stopped(i32),
+    Killed(i32),
     NotRunning,
 }
 
@@ -31,17 +31,16 @@ impl<'a> Report<'a> {
 
     pub fn add(&mut self, component: Component, state: State) {
         let url = self.layout.url(component);
-        let (name, process, text) = match state {
-            State::Started(it) => ("started", Some(it), format!("started: {url} (process {})", it.pid)),
-            State::AlreadyRunning(it) => ("running", Some(it), format!("runs already (process {})", it.pid)),
-            State::Running(it) => ("running", Some(it), format!("runs (process {})", it.pid)),
-            State::Stopped(it) => ("stopped", Some(it), "stopped".to_owned()),
-            State::Killed(it) => ("killed", Some(it), format!("killed (process {})", it.pid)),
+        let (name, pid, text) = match state {
+            State::Started(pid) => ("started", Some(pid), format!("started: {url} (process {pid})")),
+            State::AlreadyRunning(pid) => ("running", Some(pid), format!("runs already (process {pid})")),
+            State::Running(pid) => ("running", Some(pid), format!("runs (process {pid})")),
+            State::Stopped(pid) => ("stopped", Some(pid), "stopped".to_owned()),
+            State::Killed(pid) => ("killed", Some(pid), format!("killed (process {pid})")),
             State::NotRunning => ("notRunning", None, "does not run".to_owned()),
         };
         // A closed standard output must not leave the cluster half started or half stopped.
         let _ = self.out.line(&format!("{component} {text}"));
-        let pid = process.map(|process| process.pid);
         self.processes.push(json!({"name": component.dir_name(), "state": name, "pid": pid, "url": url}));
     }
 

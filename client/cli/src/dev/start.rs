@@ -50,7 +50,7 @@ pub async fn start(layout: &Layout, component: Component, out: &Output) -> CliRe
     check_startable(layout, &[component]).await?;
     let mut report = Report::new(layout, out);
     let process = ensure_running(layout, component, &mut report).await?;
-    await_listening(layout, component, process).await?;
+    await_listening(layout, component, &process).await?;
     report.finish(json!({}))
 }
 
@@ -132,18 +132,17 @@ async fn ensure_running(
     report: &mut Report<'_>,
 ) -> Result<Process, Failure> {
     if let Some(process) = Process::running(layout, component) {
-        report.add(component, State::AlreadyRunning(process));
+        report.add(component, State::AlreadyRunning(process.pid));
         return Ok(process);
     }
     credentials::ensure_service_key(layout, component).await?;
     let process = spawn(layout, component)?;
-    report.add(component, State::Started(process));
+    report.add(component, State::Started(process.pid));
     Ok(process)
 }
 
 fn spawn(layout: &Layout, component: Component) -> Result<Process, Failure> {
-    let program = programs::of(component)?;
-    let mut command = programs::command(&program);
+    let mut command = programs::command(&programs::of(component)?);
     add_arguments(&mut command, layout, component)?;
 
     let (dir, log_file) = (layout.data_dir(component), layout.log_file(component));
@@ -152,24 +151,8 @@ fn spawn(layout: &Layout, component: Component) -> Result<Process, Failure> {
         let opened = File::options().create(true).append(true).open(&log_file);
         opened.map_err(|error| Failure::file(&log_file, &error))
     };
-    // In a process group of its own, the child receives neither the terminal's Ctrl-C nor its hangup.
-    command.stdout(open_log()?).stderr(open_log()?).process_group(0);
-    let cannot_run = |cause: String| Failure::Check(format!("cannot run {}: {cause}", program.display()));
-    let mut child = command.spawn().map_err(|error| cannot_run(error.to_string()))?;
-
-    let process = child.id().and_then(|pid| Process::with_pid(pid.try_into().ok()?));
-    let process = process.ok_or_else(|| cannot_run("its process is not listed in /proc".to_owned()));
-    let recorded = process.and_then(|process| {
-        let pid_file = layout.pid_file(component);
-        fs::write(&pid_file, format!("{}\n", process.pid))
-            .map_err(|error| Failure::file(&pid_file, &error))?;
-        Ok(process)
-    });
-    if recorded.is_err() {
-        // Without a PID file, no later command could stop it.
-        let _ = child.start_kill();
-    }
-    recorded
+    command.stdout(open_log()?).stderr(open_log()?);
+    Process::spawn(layout, component, command)
 }
 
 fn add_arguments(command: &mut Command, layout: &Layout, component: Component) -> CliResult {

@@ -19,7 +19,7 @@ pub async fn status(layout: &Layout, out: &Output) -> CliResult {
     for component in layout.all_components() {
         let process = Process::running(layout, component);
         has_running_node |= component.is_node() && process.is_some();
-        report.add(component, process.map_or(State::NotRunning, State::Running));
+        report.add(component, process.map_or(State::NotRunning, |it| State::Running(it.pid)));
     }
     // The ports are not tried, because another cluster may be using them by now.
     if !has_running_node {

@@ -25,7 +25,7 @@ pub async fn kill(layout: &Layout, component: Component, out: &Output) -> CliRes
     let process = process.ok_or_else(|| Failure::Check(format!("{component} does not run")))?;
     process.kill().await?;
     let mut report = Report::new(layout, out);
-    report.add(component, State::Killed(process));
+    report.add(component, State::Killed(process.pid));
     report.finish(json!({}))
 }
 
@@ -55,7 +55,7 @@ async fn stop_all<'a>(layout: &'a Layout, out: &'a Output) -> Result<Report<'a>,
         if let Some(process) = Process::running(layout, component) {
             process.terminate(SHUTDOWN_GRACE).await?;
             remove(&layout.pid_file(component))?;
-            report.add(component, State::Stopped(process));
+            report.add(component, State::Stopped(process.pid));
         } else {
             Process::await_previous(layout, component).await?;
             report.add(component, State::NotRunning);

@@ -9,7 +9,7 @@ use super::agent::recorded_store;
 use super::component::Component;
 use super::directory::is_same_file;
 use super::layout::Layout;
-use super::programs::{admin_cli, in_path};
+use super::programs::{admin_cli, current_exe, in_path};
 use crate::output::failure::Failure;
 
 /// The row of the first sale. Its store is not one that the guides use.
@@ -108,7 +108,7 @@ pub fn dev_command(layout: &Layout, arguments: &str) -> String {
 
 /// The shell word that runs this executable.
 fn holdfast() -> String {
-    let Ok(this) = std::env::current_exe() else { return "holdfast".to_owned() };
+    let Ok(this) = current_exe() else { return "holdfast".to_owned() };
     let is_in_path =
         in_path("holdfast").and_then(|it| it.metadata().ok()).is_some_and(|it| is_same_file(&this, &it));
     if is_in_path { "holdfast".to_owned() } else { quote(&this) }

@@ -1,29 +1,25 @@
-//! Identifies, signals and awaits the cluster's processes through `/proc`. A PID file outlives its process, and the kernel reuses
-//! PIDs, so a PID alone is never trusted.
+//! Identifies a process through Linux's `/proc`, by its command line and start time.
 
 use std::ffi::OsStr;
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
-use rustix::io::Errno;
-use rustix::process::{Pid, Signal, kill_process};
+use rustix::process::{Signal, getpid};
 
-use super::component::Component;
-use super::directory::is_same_file;
-use super::layout::Layout;
-use super::programs::LINK_ARGUMENTS;
-use crate::output::failure::{CliResult, Failure};
+use crate::dev::component::Component;
+use crate::dev::directory::is_same_file;
+use crate::dev::layout::Layout;
+use crate::dev::programs::LINK_ARGUMENTS;
 
-const POLL_INTERVAL: Duration = Duration::from_millis(10);
-/// A killed process needs seconds to free a large heap. One that takes this long is stuck in the kernel.
-const EXIT_TIMEOUT: Duration = Duration::from_secs(120);
+pub fn is_mounted() -> bool {
+    Stat::read(getpid().as_raw_nonzero().get()).is_some()
+}
 
 /// A process, distinguished by its start time from a later one with the same PID.
 #[derive(Debug, Clone, Copy)]
-pub struct Process {
-    pub pid: i32,
+pub struct Entry {
+    pid: i32,
     start_ticks: u64,
 }
 
@@ -51,30 +47,13 @@ impl Stat {
     }
 }
 
-impl Process {
-    pub fn with_pid(pid: i32) -> Option<Self> {
+impl Entry {
+    pub fn of(pid: i32) -> Option<Self> {
         Some(Self { pid, start_ticks: Stat::read(pid)?.start_ticks })
     }
 
-    /// The process in the component's PID file, if it is running that component.
-    pub fn running(layout: &Layout, component: Component) -> Option<Self> {
-        Self::recorded(layout, component).filter(|it| it.runs(layout, component) && !it.is_exiting())
-    }
-
-    /// Waits for the component's previous process if it is exiting, including after an external signal.
-    pub async fn await_previous(layout: &Layout, component: Component) -> CliResult {
-        match Self::recorded(layout, component).filter(|process| process.is_exiting()) {
-            Some(process) => process.await_exit().await,
-            None => Ok(()),
-        }
-    }
-
-    fn recorded(layout: &Layout, component: Component) -> Option<Self> {
-        Self::with_pid(fs::read_to_string(layout.pid_file(component)).ok()?.trim().parse().ok()?)
-    }
-
     /// Whether the command line names the component's program and data directory, however that path is spelled.
-    fn runs(self, layout: &Layout, component: Component) -> bool {
+    pub fn runs(self, layout: &Layout, component: Component) -> bool {
         // The link is a `holdfast dev` command, whose `--dir` is the cluster's.
         let expected =
             if component == Component::Link { layout.dir.clone() } else { layout.data_dir(component) };
@@ -104,7 +83,7 @@ impl Process {
     }
 
     /// Whether this is a Holdfast program that has been killed or has lost its command line, but is not gone yet.
-    fn is_exiting(self) -> bool {
+    pub fn is_exiting(self) -> bool {
         Stat::read(self.pid).is_some_and(|stat| stat.name.starts_with("holdfast"))
             && !self.is_gone()
             && (self.is_kill_pending() || self.read("cmdline").is_empty())
@@ -118,48 +97,6 @@ impl Process {
         mask.is_some_and(|mask| mask & (1 << (Signal::KILL.as_raw() - 1)) != 0)
     }
 
-    /// Sends SIGTERM, and SIGKILL after `grace`. Returns when the process is gone.
-    pub async fn terminate(self, grace: Duration) -> CliResult {
-        self.signal(Signal::TERM)?;
-        if self.exits_within(grace).await { Ok(()) } else { self.kill().await }
-    }
-
-    /// Sends SIGKILL and returns when the process is gone.
-    pub async fn kill(self) -> CliResult {
-        self.signal(Signal::KILL)?;
-        self.await_exit().await
-    }
-
-    fn signal(self, signal: Signal) -> CliResult {
-        let Some(pid) = Pid::from_raw(self.pid).filter(|_| !self.is_gone()) else { return Ok(()) };
-        match kill_process(pid, signal) {
-            Ok(()) | Err(Errno::SRCH) => Ok(()),
-            Err(error) => Err(Failure::Check(format!("cannot signal process {}: {error}", self.pid))),
-        }
-    }
-
-    async fn await_exit(self) -> CliResult {
-        if self.exits_within(EXIT_TIMEOUT).await {
-            return Ok(());
-        }
-        Err(Failure::Check(format!(
-            "process {} is still exiting after {} s",
-            self.pid,
-            EXIT_TIMEOUT.as_secs()
-        )))
-    }
-
-    async fn exits_within(self, timeout: Duration) -> bool {
-        let started = Instant::now();
-        while !self.is_gone() {
-            if started.elapsed() >= timeout {
-                return false;
-            }
-            tokio::time::sleep(POLL_INTERVAL).await;
-        }
-        true
-    }
-
     fn path(self, name: &str) -> PathBuf {
         PathBuf::from(format!("/proc/{}/{name}", self.pid))
     }
@@ -167,8 +104,4 @@ impl Process {
     fn read(self, name: &str) -> Vec<u8> {
         fs::read(self.path(name)).unwrap_or_default()
     }
-}
-
-pub fn first_running(layout: &Layout) -> Option<Component> {
-    layout.all_components().into_iter().find(|component| Process::running(layout, *component).is_some())
 }
