@@ -49,11 +49,29 @@ fn expected(bug: Bug) -> &'static [&'static str] {
     }
 }
 
-/// The first seed in which an expected check catches the bug. Other failures are skipped: openraft's internal assertions, for example,
+/// The seed that caught a bug last, as the test prints it. A change to the simulation can outdate it, which only costs time.
+fn last_catching_seed(bug: Bug) -> u64 {
+    match bug {
+        Bug::ReadWithoutIndex
+        | Bug::FeedBeyondCommitted
+        | Bug::WallClockInStamp
+        | Bug::DeferredSoldAtPayment
+        | Bug::ReturnedTwice => 3,
+        Bug::ArchiveGapIgnored => 6,
+        Bug::VoteNotDurable | Bug::LeaseForgotten => 8,
+        Bug::RefusedForAHoldThatIsOver => 9,
+        Bug::PurgedBeyondOlderSnapshot => 20,
+        _ => 1,
+    }
+}
+
+/// A seed in which an expected check catches the bug. Other failures are skipped: openraft's internal assertions, for example,
 /// can make a member panic first.
 fn find(bug: Bug) -> Option<(u64, Finding)> {
     plant(Some(bug));
-    let mut findings = (1..=SEEDS).filter_map(|seed| Some((seed, run(seed, false).finding?)));
+    let first = last_catching_seed(bug);
+    let seeds = std::iter::once(first).chain((1..=SEEDS).filter(|&seed| seed != first));
+    let mut findings = seeds.filter_map(|seed| Some((seed, run(seed, false).finding?)));
     let found = findings.find(|(_, finding)| expected(bug).contains(&finding.check));
     plant(None);
     found
