@@ -1,4 +1,4 @@
-"""Fixtures. The real cluster is the one that scripts/with-cluster names in the environment."""
+"""Fixtures. The real cluster is the one that scripts/lib/with-cluster names in the environment."""
 
 import asyncio
 import os

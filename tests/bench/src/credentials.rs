@@ -5,23 +5,30 @@ use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::time::SystemTime;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use holdfast_kit::{Certificates, SigningKey};
 use ring::rand::{SystemRandom, generate};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use uuid::Uuid;
 
-use crate::failure::{During, Result, fail};
-use crate::issuer::{AUDIENCE, ISSUER, Issuer};
+use crate::failure::{During, Result};
 use crate::room::RunConfig;
 
 /// The name of the API key that load generators use. The cluster records this name as the actor of every command.
 const LOAD_KEY_NAME: &str = "storefront";
 /// The name of the API key of agents and tills, and of the file with its secret.
 const STORE_KEY_NAME: &str = "store";
+const ISSUER: &str = "https://id.shop.example/realms/retail";
+const AUDIENCE: &str = "holdfast";
+/// Longer than any run, so that a token needs no renewal.
+const TOKEN_LIFETIME_SECONDS: u64 = 24 * 3600;
 
 /// How a cluster is secured.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Security {
     /// No TLS and no authentication.
@@ -47,6 +54,7 @@ impl Security {
 #[derive(Debug)]
 pub struct Credentials {
     dir: PathBuf,
+    pub certificates: Certificates,
     admin_key_file: PathBuf,
     load_key_file: PathBuf,
     jwks_file: Option<PathBuf>,
@@ -69,38 +77,28 @@ impl Credentials {
         if dir.exists() {
             fs::remove_dir_all(&dir).during(dir.display())?;
         }
-        let mut command = Command::new(config.bin.join("holdfast"));
-        command.args(["cert", "dev", "--out"]).arg(&dir);
-        let output = command.args(hosts.iter().flat_map(|host| ["--host", host])).output();
-        let output = output.during("holdfast cert dev")?;
-        if !output.status.success() {
-            return fail(format!("holdfast cert dev: {}", String::from_utf8_lossy(&output.stderr)));
-        }
+        let certificates =
+            Certificates::make_in(&dir, &config.bin.join("holdfast"), hosts).during("holdfast cert dev")?;
         // All clusters of a run share their keys, because a restored cluster has the API keys of its backup.
         let (admin_key_file, load_key_file) = (config.dir.join("admin-key"), config.dir.join("load-key"));
         let (admin_key, mut load_bearer) = (secret(&admin_key_file)?, secret(&load_key_file)?);
         let jwks_file = (config.security == Security::Jwt).then(|| dir.join("jwks.json"));
         if let Some(file) = &jwks_file {
-            let issuer = Issuer::generate()?;
-            fs::write(file, issuer.jwks().to_string()).during(file.display())?;
-            load_bearer = issuer.access_token()?;
+            let key = SigningKey::generate("retail-signing-key-1");
+            fs::write(file, json!({"keys": [key.jwk()]}).to_string()).during(file.display())?;
+            load_bearer = access_token(&key)?;
         }
-        Ok(Some(Self { dir, admin_key_file, load_key_file, jwks_file, admin_key, load_bearer }))
+        Ok(Some(Self { dir, certificates, admin_key_file, load_key_file, jwks_file, admin_key, load_bearer }))
     }
 
     /// The CA certificate that clients trust.
     pub fn ca(&self) -> PathBuf {
-        self.dir.join("server/ca.crt")
-    }
-
-    /// The directory with the servers' `tls.crt`, `tls.key` and `ca.crt`.
-    pub fn server_dir(&self) -> PathBuf {
-        self.dir.join("server")
+        self.certificates.ca()
     }
 
     /// Adds the flags of `holdfast-node`.
     pub fn configure_node(&self, node: &mut Command) {
-        node.arg("--tls").arg(self.server_dir()).arg("--peer-tls").arg(self.dir.join("peer"));
+        node.args(self.certificates.node_flags());
         node.arg("--admin-key-file").arg(&self.admin_key_file);
         if let Some(file) = &self.jwks_file {
             node.arg("--jwks-file").arg(file).args(["--jwt-issuer", ISSUER, "--jwt-audience", AUDIENCE]);
@@ -109,19 +107,19 @@ impl Credentials {
 
     /// Adds the flags of `holdfast-order`.
     pub fn configure_service(&self, service: &mut Command) {
-        service.arg("--tls").arg(self.server_dir()).arg("--ca").arg(self.ca());
+        service.args(self.certificates.service_flags());
         service.arg("--api-key-file").arg(&self.load_key_file);
     }
 
     /// Adds the flags of `holdfast-sync`.
     pub fn configure_sync(&self, sync: &mut Command) {
-        sync.arg("--tls").arg(self.server_dir());
+        sync.arg("--tls").arg(self.certificates.server());
         self.configure_cli(sync);
     }
 
     /// Adds the flags of `holdfast-agent`. Its key is that of [`Self::create_store_key`].
     pub fn configure_agent(&self, agent: &mut Command) {
-        agent.arg("--tls").arg(self.server_dir()).arg("--ca").arg(self.ca());
+        agent.args(self.certificates.service_flags());
         agent.arg("--api-key-file").arg(self.dir.join(STORE_KEY_NAME));
     }
 
@@ -142,6 +140,16 @@ impl Credentials {
         cli.args(["key", "create", LOAD_KEY_NAME, "--role", "read", "--role", "sell", "--role", "stock"]);
         cli.arg("--secret-file").arg(&self.load_key_file);
     }
+}
+
+/// Signs a service's access token with the claims of RFC 9068. Its length matters, because every request carries it.
+fn access_token(key: &SigningKey) -> Result<String> {
+    let now = SystemTime::UNIX_EPOCH.elapsed().during("the clock")?.as_secs();
+    Ok(key.token(&json!({
+        "iss": ISSUER, "aud": AUDIENCE, "sub": Uuid::now_v7().to_string(), "client_id": "storefront",
+        "iat": now, "nbf": now, "exp": now + TOKEN_LIFETIME_SECONDS, "jti": Uuid::now_v7().to_string(),
+        "scope": "openid profile inventory", "roles": ["read", "sell", "stock"],
+    })))
 }
 
 /// Reads the secret in `file`, which is generated if it does not exist.

@@ -6,13 +6,12 @@ use std::process::Command;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
-use rustix::process::Signal;
+use holdfast_kit::{Process, Signal};
 use serde_json::{Value, json};
 
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
 use crate::load::{LoadResult, Wrk};
-use crate::process::Daemon;
 use crate::room::RunConfig;
 
 const MEMBERS: u8 = 3;
@@ -26,7 +25,7 @@ pub struct Etcd {
     dir: PathBuf,
     script: PathBuf,
     addresses: Vec<String>,
-    members: Vec<Daemon>,
+    members: Vec<Process>,
     http: Http,
     leader: usize,
     rows: u64,
@@ -79,7 +78,7 @@ impl Etcd {
         command.args(["--listen-peer-urls", &peer, "--initial-advertise-peer-urls", &peer]);
         command.arg("--data-dir").arg(&data);
         let output = data.join("output.log");
-        self.members.push(Daemon::start(command, &output, Signal::TERM, &config.registry)?);
+        self.members.push(config.registry.start(command, &output, Signal::TERM)?);
         Ok(())
     }
 

@@ -10,8 +10,8 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
+use holdfast_kit::{Process, Signal};
 use holdfast_sdk::{ApiKey, Client, Options};
-use rustix::process::Signal;
 
 pub use self::services::Service;
 use crate::credentials::Credentials;
@@ -20,7 +20,6 @@ use crate::endpoint::Endpoint;
 use crate::failure::{During, Result, fail};
 use crate::http::{Http, eventually};
 use crate::load::{LoadResult, Wrk, holdfast_bench, output};
-use crate::process::Daemon;
 use crate::room::RunConfig;
 
 /// The default cluster size.
@@ -44,9 +43,9 @@ pub struct Holdfast {
     first_address: u8,
     count: usize,
     settings: &'static [&'static str],
-    nodes: Vec<Option<Daemon>>,
+    nodes: Vec<Option<Process>>,
     delays: Option<Delays>,
-    order: Option<Daemon>,
+    order: Option<Process>,
     credentials: Option<Credentials>,
     http: Http,
     /// The duration of one run of wrk.
@@ -150,7 +149,7 @@ impl Holdfast {
         Ok(())
     }
 
-    fn start_node(&self, node: usize) -> Result<Daemon> {
+    fn start_node(&self, node: usize) -> Result<Process> {
         let dir = self.node_dir(node);
         fs::create_dir_all(&dir).during(dir.display())?;
         let mut command = Command::new(&self.config.node);
@@ -164,7 +163,7 @@ impl Holdfast {
         if let Some(delays) = &self.delays {
             command.args(["--via", delays.via(node)]).envs(delays.environment());
         }
-        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)
+        self.config.registry.start(command, &dir.join("output.log"), Signal::TERM)
     }
 
     /// The value of the `--cluster` flag.
@@ -253,7 +252,7 @@ impl Holdfast {
 
     /// A node's process ID, or `None` if it is not running.
     pub fn pid(&self, node: usize) -> Option<u32> {
-        self.nodes.get(node)?.as_ref().map(Daemon::pid)
+        self.nodes.get(node)?.as_ref().map(Process::pid)
     }
 
     /// The process IDs of the nodes and the order service, by role.
@@ -354,16 +353,16 @@ impl Holdfast {
         let term = async |this: &Self| this.status(this.leader).await?["term"].as_u64().during("a term");
         let before = term(self).await?;
         let leader = self.nodes[self.leader].as_ref().during("a leader")?;
-        leader.signal(Signal::STOP);
+        leader.signal(Signal::STOP).during("pause")?;
         tokio::time::sleep(time).await;
-        leader.signal(Signal::CONT);
+        leader.signal(Signal::CONT).during("resume")?;
         self.find_leader().await?;
         Ok(term(self).await? != before)
     }
 
     /// Kills a node with SIGKILL, without restarting it.
     pub fn kill(&mut self, node: usize) -> Result<()> {
-        self.nodes[node].take().during("a node")?.kill()
+        self.nodes[node].take().during("a node")?.blocking_kill().during("kill")
     }
 
     /// Stops all nodes and starts them again. Returns the time from their start until a leader is ready.
@@ -386,7 +385,7 @@ impl Holdfast {
     /// Stops a node gracefully and waits for it to exit.
     pub async fn stop(&mut self, node: usize) -> Result<()> {
         let daemon = self.nodes[node].take().during("a node")?;
-        // Dropping a `Daemon` blocks until the process exits, which would stall the load generators on this runtime.
+        // Dropping a `Process` blocks until the process exits, which would stall the load generators on this runtime.
         tokio::task::spawn_blocking(move || drop(daemon)).await.during("stop")
     }
 
@@ -482,8 +481,8 @@ pub fn path_of(row: u64) -> String {
 impl Drop for Holdfast {
     fn drop(&mut self) {
         self.order = None;
-        // The data is discarded, so a graceful stop is unnecessary. If the kill fails, dropping the `Daemon` stops the node.
-        self.nodes.drain(..).flatten().for_each(|node| drop(node.kill()));
+        // The data is discarded, so a graceful stop is unnecessary. If the kill fails, dropping the `Process` stops the node.
+        self.nodes.drain(..).flatten().for_each(|mut node| drop(node.blocking_kill()));
         // Anything left behind is removed with the run's directory.
         let _ = fs::remove_dir_all(&self.dir);
     }

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use serde::Serialize;
+use holdfast_kit::PostgresLauncher;
+use serde::{Deserialize, Serialize};
 
-use crate::postgres;
 use crate::room::RunConfig;
 
 /// Background load is sampled this many times, at the interval below, for one second in total.
@@ -15,7 +15,7 @@ const LOAD_SAMPLES: u32 = 50;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The hardware and software of a run. Values that cannot be determined are empty.
-#[derive(Debug, Clone, Serialize)]
+#[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Machine {
     /// When the run began, in UTC.
@@ -37,7 +37,7 @@ pub struct Machine {
 impl Machine {
     /// Inspects the current machine, which takes one second.
     pub fn detect(config: &RunConfig) -> Self {
-        let postgres = postgres::programs().map(|dir| dir.join("postgres")).unwrap_or_default();
+        let postgres = PostgresLauncher::find().map(|dir| dir.join("postgres")).unwrap_or_default();
         let postgres = postgres.display().to_string();
         let versions = [
             ("Holdfast", first_output_line("git", &["describe", "--always", "--dirty"])),

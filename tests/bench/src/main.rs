@@ -10,7 +10,6 @@ mod etcd;
 mod failure;
 mod holdfast;
 mod http;
-mod issuer;
 mod load;
 mod machine;
 mod open_loop;

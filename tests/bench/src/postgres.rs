@@ -3,22 +3,18 @@
 
 use std::ffi::OsStr;
 use std::fs;
-use std::io::Write;
 use std::net::SocketAddr;
-use std::os::unix::fs::{OpenOptionsExt, chown};
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use rustix::process::Signal;
+use holdfast_kit::{PostgresLauncher, Process, Signal, stdout_of};
 
 use crate::credentials::Credentials;
 use crate::delays::Links;
-use crate::failure::{During, Failure, Result, fail};
+use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::{LoadResult, pgbench};
-use crate::process::Daemon;
 use crate::room::RunConfig;
 
 const SCHEMA: &str = include_str!("schema.sql");
@@ -33,23 +29,15 @@ const OPENING: u64 = 1_000_000_000;
 pub const SETTINGS: &str = "synchronous_commit = on, synchronous_standby_names = 'ANY 1 (s1, s2)', shared_buffers = 1GB, \
                             max_wal_size = 4GB, max_connections = 200";
 
-/// The system user that the servers run as.
-#[derive(Debug, Clone, Copy)]
-struct User {
-    uid: u32,
-    gid: u32,
-}
-
 /// A primary and its standbys, which run until this is dropped.
 pub struct Postgres {
     dir: PathBuf,
     host: String,
     /// The password, if the servers use TLS.
     password: Option<String>,
-    programs: PathBuf,
-    user: Option<User>,
+    launcher: PostgresLauncher,
     seconds: u64,
-    servers: Vec<Daemon>,
+    servers: Vec<Process>,
     links: Option<Links>,
     /// The number of acknowledged reservations.
     pub acknowledged: u64,
@@ -68,20 +56,23 @@ impl Postgres {
         let credentials =
             Credentials::generate(config, dir.join("credentials"), std::slice::from_ref(&host))?;
         let (primary, links) = Links::to_primary(&format!("{host}:{PORT}"), round_trip)?;
+        let bin = PostgresLauncher::find().during("PostgreSQL (apt-get install postgresql)")?;
+        let launcher = PostgresLauncher::new(bin, &dir).during(dir.display())?;
         let mut cluster = Self {
             dir,
             host,
             password: credentials.as_ref().map(|credentials| credentials.load_bearer.clone()),
-            programs: programs()?,
-            user: user()?,
+            launcher,
             seconds: config.seconds,
             servers: Vec::new(),
             links,
             acknowledged: 0,
         };
-        cluster.give_to_user(&cluster.dir)?;
         if let Some(credentials) = &credentials {
-            cluster.install(credentials)?;
+            cluster
+                .launcher
+                .install(&credentials.certificates, &credentials.load_bearer)
+                .during("credentials")?;
         }
         cluster.start_primary(config).await?;
         for standby in 1..=2 {
@@ -89,23 +80,6 @@ impl Postgres {
         }
         cluster.create_rows(rows)?;
         Ok(cluster)
-    }
-
-    /// Copies the certificate, its key and the password to files that the servers' user owns.
-    fn install(&self, credentials: &Credentials) -> Result<()> {
-        for name in ["tls.crt", "tls.key", "ca.crt"] {
-            let file = self.dir.join(name);
-            fs::copy(credentials.server_dir().join(name), &file).during(file.display())?;
-            self.give_to_user(&file)?;
-        }
-        let file = self.dir.join("password");
-        let created = fs::File::options().write(true).create_new(true).mode(0o600).open(&file);
-        created.and_then(|mut it| it.write_all(credentials.load_bearer.as_bytes())).during(file.display())?;
-        self.give_to_user(&file)
-    }
-
-    fn give_to_user(&self, path: &Path) -> Result<()> {
-        self.user.map_or(Ok(()), |user| chown(path, Some(user.uid), Some(user.gid))).during(path.display())
     }
 
     async fn start_primary(&mut self, config: &RunConfig) -> Result<()> {
@@ -163,7 +137,7 @@ impl Postgres {
         command.arg("-D").arg(data);
         let output = self.dir.join(format!("{name}.log"));
         // SIGQUIT stops the server without a checkpoint. Its data is discarded anyway.
-        self.servers.push(Daemon::start(command, &output, Signal::QUIT, &config.registry)?);
+        self.servers.push(config.registry.start(command, &output, Signal::QUIT)?);
         Ok(())
     }
 
@@ -206,7 +180,7 @@ impl Postgres {
     /// The servers' process IDs by role.
     pub fn processes(&self) -> Vec<(String, u32)> {
         let roles = ["leader", "follower", "follower"].map(str::to_owned);
-        roles.into_iter().zip(self.servers.iter().map(Daemon::pid)).collect()
+        roles.into_iter().zip(self.servers.iter().map(Process::pid)).collect()
     }
 
     /// Checks that the database has exactly the acknowledged reservations, each with its hold and its movement.
@@ -230,29 +204,20 @@ impl Postgres {
     }
 
     fn program(&self, name: &str) -> Command {
-        let mut command = Command::new(self.programs.join(name));
-        command.current_dir(&self.dir).env("LC_ALL", "C");
+        let mut command = self.launcher.command(name);
         command.envs([("PGHOST", &*self.host), ("PGPORT", &PORT.to_string()), ("PGUSER", "postgres")]);
-        // libpq looks for a client certificate in the home directory, and fails if that belongs to another user.
-        command.env("HOME", &self.dir).env("PGDATABASE", "postgres").env("PGGSSENCMODE", "disable");
+        command.env("PGDATABASE", "postgres").env("PGGSSENCMODE", "disable");
         match &self.password {
             Some(password) => command
                 .envs([("PGPASSWORD", password.as_str()), ("PGSSLMODE", "verify-full")])
                 .env("PGSSLROOTCERT", self.dir.join("ca.crt")),
             None => command.env("PGSSLMODE", "disable"),
         };
-        if let Some(user) = self.user {
-            command.uid(user.uid).gid(user.gid);
-        }
         command
     }
 
     fn run(&self, name: &str, arguments: impl IntoIterator<Item = impl AsRef<OsStr>>) -> Result<String> {
-        let output = self.program(name).args(arguments).output().during(name)?;
-        if output.status.success() {
-            return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-        }
-        fail(format!("{name}: {} {}", output.status, String::from_utf8_lossy(&output.stderr).trim()))
+        stdout_of(self.program(name).args(arguments)).during(name)
     }
 }
 
@@ -264,31 +229,5 @@ impl Drop for Postgres {
         }
         self.links = None;
         let _ = fs::remove_dir_all(&self.dir);
-    }
-}
-
-/// The `bin` directory of the newest installed PostgreSQL version.
-///
-/// # Errors
-/// Fails if PostgreSQL is not installed.
-pub fn programs() -> Result<PathBuf> {
-    let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-    let mut dirs: Vec<PathBuf> = releases.map(|release| release.path().join("bin")).collect();
-    dirs.retain(|dir| dir.join("postgres").exists());
-    dirs.sort();
-    dirs.pop().ok_or_else(|| Failure("PostgreSQL is missing: apt-get install postgresql".to_owned()))
-}
-
-/// The user to run the servers as if this process is root, because PostgreSQL refuses to run as root.
-fn user() -> Result<Option<User>> {
-    if !rustix::process::geteuid().is_root() {
-        return Ok(None);
-    }
-    let users = fs::read_to_string("/etc/passwd").during("/etc/passwd")?;
-    let line = users.lines().find(|line| line.starts_with("postgres:")).during("a user named postgres")?;
-    let ids: Vec<u32> = line.split(':').skip(2).take(2).filter_map(|id| id.parse().ok()).collect();
-    match ids[..] {
-        [uid, gid] => Ok(Some(User { uid, gid })),
-        _ => fail("the user postgres has no numeric uid and gid"),
     }
 }

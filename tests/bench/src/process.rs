@@ -1,4 +1,4 @@
-//! Child processes that are stopped when their guard is dropped, and CPU and memory readings from `/proc`.
+//! The list of the servers that the benchmark starts, and CPU and memory pressure readings from `/proc`.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -6,15 +6,12 @@ use std::fs::{self, File};
 use std::io::Write;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::process::Command;
 
-use rustix::process::{Pid, Signal, kill_process};
+use holdfast_kit::{Process, Signal};
 
 use crate::failure::{During, Result};
 
-/// How long a process may take to stop gracefully before it is killed.
-const TIMEOUT: Duration = Duration::from_secs(10);
 /// Microseconds per clock tick in `/proc`. `USER_HZ` is 100 regardless of the kernel's own tick rate.
 const TICK_MICROS: u64 = 10_000;
 
@@ -32,71 +29,16 @@ impl ProcessRegistry {
         let started = Stat::of(pid).map_or(0, |stat| stat.started);
         writeln!(File::options().create(true).append(true).open(&self.0)?, "{pid} {started}")
     }
-}
 
-/// A process that runs until this is dropped.
-#[derive(Debug)]
-pub struct Daemon {
-    child: Child,
-    stop: Signal,
-}
-
-impl Daemon {
-    /// Starts the process with stdout and stderr appended to `output`. Dropping it sends `stop`, and SIGKILL after [`TIMEOUT`].
-    pub fn start(
-        mut command: Command,
-        output: &Path,
-        stop: Signal,
-        registry: &ProcessRegistry,
-    ) -> Result<Self> {
+    /// Starts and lists a process, with stdout and stderr appended to `output`. Dropping it sends `stop`.
+    pub fn start(&self, mut command: Command, output: &Path, stop: Signal) -> Result<Process> {
         let program = command.get_program().to_string_lossy().into_owned();
         let file = File::options().create(true).append(true).open(output).during(output.display())?;
-        let errors = file.try_clone().during(output.display())?;
         // A separate process group keeps Ctrl-C from reaching the child, so that this program stops its children in order.
-        command.stdin(Stdio::piped()).stdout(file).stderr(errors).process_group(0);
-        let daemon = Self { child: command.spawn().during(format!("cannot start {program}"))?, stop };
-        registry.note(daemon.pid()).during("the list of processes")?;
-        Ok(daemon)
-    }
-
-    pub fn pid(&self) -> u32 {
-        self.child.id()
-    }
-
-    /// Whether the process has exited.
-    pub fn has_ended(&mut self) -> bool {
-        !matches!(self.child.try_wait(), Ok(None))
-    }
-
-    /// Kills the process with SIGKILL and waits for it.
-    pub fn kill(mut self) -> Result<()> {
-        self.child.kill().during("kill")?;
-        self.child.wait().during("wait").map(drop)
-    }
-
-    pub fn signal(&self, signal: Signal) {
-        if let Some(pid) = i32::try_from(self.pid()).ok().and_then(Pid::from_raw) {
-            // The process may have exited already.
-            let _ = kill_process(pid, signal);
-        }
-    }
-}
-
-impl Drop for Daemon {
-    fn drop(&mut self) {
-        if self.has_ended() {
-            return;
-        }
-        self.signal(self.stop);
-        let deadline = Instant::now() + TIMEOUT;
-        while !self.has_ended() {
-            if Instant::now() > deadline {
-                self.signal(Signal::KILL);
-                let _ = self.child.wait();
-                return;
-            }
-            std::thread::sleep(Duration::from_millis(5));
-        }
+        command.stdout(file).process_group(0);
+        let process = Process::spawn(command, output, stop).during(format!("cannot start {program}"))?;
+        self.note(process.pid()).during("the list of processes")?;
+        Ok(process)
     }
 }
 
@@ -204,22 +146,6 @@ pub fn memory_stall_ms() -> f64 {
     micros.unwrap_or_default() / 1000.0
 }
 
-/// The anonymous resident memory of a process, in bytes.
-pub fn resident_bytes(pid: u32) -> u64 {
-    status_bytes(pid, "RssAnon:").unwrap_or(0)
-}
-
-/// The most memory that a process has had resident, including its program and other mapped files, in bytes.
-pub fn peak_resident_bytes(pid: u32) -> Option<u64> {
-    status_bytes(pid, "VmHWM:")
-}
-
-fn status_bytes(pid: u32, field: &str) -> Option<u64> {
-    let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-    let line = status.lines().find_map(|line| line.strip_prefix(field))?;
-    Some(line.split_whitespace().next()?.parse::<u64>().ok()? * 1024)
-}
-
 fn children(pid: u32) -> Vec<u32> {
     let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
     let pids = entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
@@ -248,14 +174,14 @@ mod tests {
         assert_eq!(CoreTime::parse("cpu0 1 2", 0), None);
     }
 
-    #[test]
-    fn dropping_a_daemon_stops_its_process() {
+    #[tokio::test]
+    async fn dropping_a_daemon_stops_its_process() {
         let dir = std::env::temp_dir().join(format!("holdfast-bench-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
         let registry = ProcessRegistry::new(dir.join("processes"));
         let mut command = Command::new("sleep");
         command.arg("600");
-        let daemon = Daemon::start(command, &dir.join("output"), Signal::TERM, &registry).unwrap();
+        let daemon = registry.start(command, &dir.join("output"), Signal::TERM).unwrap();
         let pid = daemon.pid();
         assert!(fs::read_to_string(dir.join("processes")).unwrap().starts_with(&format!("{pid} ")));
         assert!(Stat::of(pid).is_some());

@@ -10,13 +10,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::ValueEnum;
+use holdfast_kit::LinkState;
 use reqwest::Method;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
 use crate::history::History;
 use crate::probes::Progress;
-use crate::proxy::LinkState;
 use crate::site::{Environment, MEMBERS, ON_SMALL_DISK, State, TestCluster, pairs};
 use crate::wire::Request;
 

@@ -1,7 +1,7 @@
 //! The chaos harness: it runs a cluster of real `holdfast-node` processes under faults, records every request and response in a
 //! history, and checks that history.
 //!
-//! `wire` and `web` talk to the nodes, and `clients` and `consumer` generate the workload. `site`, `proxy` and `namespaces` run the
+//! `wire` and `web` talk to the nodes, and `clients` and `consumer` generate the workload. `site` and `namespaces` run the
 //! cluster and its network, and `faults` and `damage` inject the faults. `check` sees only the history and the ledger, so it can be
 //! rerun on the files of a failed round. `probes` adds light traffic through the SDK, the order service and the sync service, and
 //! `deferred` adds deferred orders, blocks and store-scoped clients. `agents` adds store agents, with tills and faults of their own.
@@ -21,7 +21,6 @@ mod kills;
 mod namespaces;
 pub mod op;
 mod probes;
-mod proxy;
 mod round;
 pub mod shelf;
 mod site;

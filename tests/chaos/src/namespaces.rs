@@ -1,18 +1,12 @@
 //! Runs each node in its own network namespace, connected by a bridge in another one. A partition is a neighbour entry with a wrong
-//! MAC address, so that packets are dropped silently and in one direction at a time.
-//!
-//! A keeper process owns each namespace and exits when its standard input closes. The namespace and its links disappear with it, so
-//! nothing is left behind even if the harness is killed. This needs root.
+//! MAC address, so that packets are dropped silently and in one direction at a time. This needs root.
 
 use std::process::Stdio;
 use std::time::Duration;
 
-use tokio::io::{AsyncBufReadExt, BufReader};
+use holdfast_kit::Namespace;
 use tokio::net::TcpStream;
-use tokio::process::{Child, Command};
-
-/// The shell script of the process that keeps a namespace alive. It prints `ready`, and then waits until its standard input closes.
-const KEEPER: &str = "ip link set lo up && echo ready && read -r _";
+use tokio::process::Command;
 
 /// A port on which nothing listens.
 const CLOSED_PORT: u16 = 1;
@@ -20,16 +14,10 @@ const CLOSED_PORT: u16 = 1;
 /// How long a node may take to refuse a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The process that keeps one namespace alive.
-struct Keeper {
-    child: Child,
-    pid: u32,
-}
-
 /// A network of namespaces.
 pub struct Namespaces {
-    /// The processes that keep the namespaces alive: one per node, in order, and then one for the bridge.
-    keepers: Vec<Keeper>,
+    /// One per node, in order, and then one for the bridge.
+    namespaces: Vec<Namespace>,
     /// The second and third octets of the addresses. They derive from the process ID, so that concurrent runs do not collide.
     net: (u32, u32),
 }
@@ -45,34 +33,10 @@ async fn run(line: &[&str]) -> Result<String, String> {
     }
 }
 
-impl Keeper {
-    async fn start() -> Result<Self, String> {
-        let mut child = Command::new("unshare")
-            .args(["--net", "sh", "-c", KEEPER])
-            .stdin(Stdio::piped())
-            .stdout(Stdio::piped())
-            .stderr(Stdio::null())
-            .kill_on_drop(true)
-            .spawn()
-            .map_err(|error| format!("unshare: {error}"))?;
-        let mut greeting = String::new();
-        let stdout = child.stdout.take().expect("stdout is piped");
-        let read = BufReader::new(stdout).read_line(&mut greeting).await;
-        match child.id() {
-            Some(pid) if read.is_ok() && greeting.trim() == "ready" => Ok(Self { child, pid }),
-            _ => Err("this user may not create network namespaces".to_owned()),
-        }
-    }
-
-    fn enter(&self) -> Vec<String> {
-        vec!["nsenter".to_owned(), format!("--net=/proc/{}/ns/net", self.pid), "--".to_owned()]
-    }
-
-    async fn run(&self, line: &str) -> Result<String, String> {
-        let enter = self.enter();
-        let line: Vec<&str> = enter.iter().map(String::as_str).chain(line.split_whitespace()).collect();
-        run(&line).await
-    }
+async fn run_in(namespace: &Namespace, line: &str) -> Result<String, String> {
+    let enter = namespace.inside();
+    let line: Vec<&str> = enter.iter().map(String::as_str).chain(line.split_whitespace()).collect();
+    run(&line).await
 }
 
 impl Namespaces {
@@ -83,16 +47,16 @@ impl Namespaces {
     pub async fn make(count: usize) -> Result<Self, String> {
         let process = std::process::id();
         let net = (64 + (process >> 8) % 128, process & 0xff);
-        let mut keepers = Vec::new();
+        let mut namespaces = Vec::new();
         for _ in 0..=count {
-            keepers.push(Keeper::start().await?);
+            namespaces.push(Namespace::create("--net", "ip link set lo up", &[]).await?);
         }
-        let network = Self { keepers, net };
-        let hub = &network.keepers[count];
-        hub.run("ip link add bridge type bridge").await?;
-        hub.run("ip link set bridge up").await?;
+        let network = Self { namespaces, net };
+        let hub = &network.namespaces[count];
+        run_in(hub, "ip link add bridge type bridge").await?;
+        run_in(hub, "ip link set bridge up").await?;
         for node in 0..count {
-            network.plug(&network.keepers[node], node).await?;
+            network.plug(&network.namespaces[node], node).await?;
         }
         network.plug_harness().await?;
         network.self_test().await?;
@@ -113,22 +77,22 @@ impl Namespaces {
         self.heal(from, to).await
     }
 
-    async fn plug(&self, keeper: &Keeper, node: usize) -> Result<(), String> {
-        let hub = &self.keepers[self.keepers.len() - 1];
+    async fn plug(&self, namespace: &Namespace, node: usize) -> Result<(), String> {
+        let hub = &self.namespaces[self.namespaces.len() - 1];
         let port = format!("port{node}");
-        hub.run(&format!("ip link add {port} type veth peer name eth0 netns {}", keeper.pid)).await?;
-        hub.run(&format!("ip link set {port} master bridge up")).await?;
-        keeper.run(&format!("ip addr add {}/24 dev eth0", self.address(node))).await?;
-        keeper.run("ip link set eth0 up").await.map(drop)
+        run_in(hub, &format!("ip link add {port} type veth peer name eth0 netns {}", namespace.pid)).await?;
+        run_in(hub, &format!("ip link set {port} master bridge up")).await?;
+        run_in(namespace, &format!("ip addr add {}/24 dev eth0", self.address(node))).await?;
+        run_in(namespace, "ip link set eth0 up").await.map(drop)
     }
 
     /// Connects the harness to the bridge. The link disappears with the bridge's namespace.
     async fn plug_harness(&self) -> Result<(), String> {
-        let hub = &self.keepers[self.keepers.len() - 1];
+        let hub = &self.namespaces[self.namespaces.len() - 1];
         let (near, far) = (format!("hf{}", std::process::id()), "harness");
         let pid = hub.pid.to_string();
         run(&["ip", "link", "add", &near, "type", "veth", "peer", "name", far, "netns", &pid]).await?;
-        hub.run(&format!("ip link set {far} master bridge up")).await?;
+        run_in(hub, &format!("ip link set {far} master bridge up")).await?;
         let own = format!("10.{}.{}.254/24", self.net.0, self.net.1);
         run(&["ip", "addr", "add", &own, "dev", &near]).await?;
         run(&["ip", "link", "set", &near, "up"]).await.map(drop)
@@ -143,7 +107,7 @@ impl Namespaces {
     /// The command prefix that runs a program in a node's namespace.
     #[must_use]
     pub fn inside(&self, node: usize) -> Vec<String> {
-        self.keepers[node].enter()
+        self.namespaces[node].inside()
     }
 
     /// Silently drops every packet from one node to another.
@@ -153,7 +117,7 @@ impl Namespaces {
     pub async fn cut(&self, from: usize, to: usize) -> Result<(), String> {
         let line =
             format!("ip neigh replace {} lladdr 02:00:00:00:00:01 dev eth0 nud permanent", self.address(to));
-        self.keepers[from].run(&line).await.map(drop)
+        run_in(&self.namespaces[from], &line).await.map(drop)
     }
 
     /// Lets packets from one node to another pass again.
@@ -163,19 +127,17 @@ impl Namespaces {
     pub async fn heal(&self, from: usize, to: usize) -> Result<(), String> {
         let entry = format!("{} dev eth0", self.address(to));
         // The entry exists only if the link was cut.
-        let known = self.keepers[from].run(&format!("ip neigh show {entry} nud permanent")).await?;
+        let known = run_in(&self.namespaces[from], &format!("ip neigh show {entry} nud permanent")).await?;
         if known.is_empty() {
             return Ok(());
         }
-        self.keepers[from].run(&format!("ip neigh del {entry}")).await.map(drop)
+        run_in(&self.namespaces[from], &format!("ip neigh del {entry}")).await.map(drop)
     }
 
-    /// Stops the process that keeps each namespace alive and waits for it to exit, which removes the namespace.
-    pub async fn remove(mut self) {
-        for keeper in &mut self.keepers {
-            drop(keeper.child.stdin.take());
-            // The process exits as soon as its standard input closes.
-            drop(keeper.child.wait().await);
+    /// Removes the namespaces, and with them their links.
+    pub async fn remove(self) {
+        for namespace in self.namespaces {
+            namespace.remove().await;
         }
     }
 }

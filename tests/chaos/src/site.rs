@@ -4,13 +4,12 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::Duration;
 
-use holdfast_kit::{Node, Requirement, SmallDisk, skip};
+use holdfast_kit::{LinkState, Links, Node, Requirement, SmallDisk, own_address, skip};
 use tokio::time::{Instant, sleep};
 
 use crate::auth;
 use crate::disk::LossyDisk;
 use crate::namespaces::Namespaces;
-use crate::proxy::{LinkState, Links};
 use crate::web::ApiClient;
 
 /// The number of nodes in the cluster.
@@ -23,12 +22,7 @@ pub const ON_SMALL_DISK: usize = 2;
 const SMALL_DISK_MIB: u32 = 256;
 
 /// The nodes' IP addresses. All rounds reuse them, because a long run would otherwise exhaust the available ones.
-static ADDRESSES: LazyLock<Vec<String>> = LazyLock::new(|| {
-    let nodes = (1..=MEMBERS as u64).map(|id| Node::new(id, Path::new("")));
-    nodes
-        .map(|node| node.http_address.rsplit_once(':').expect("the address has a port").0.to_owned())
-        .collect()
-});
+static ADDRESSES: LazyLock<Vec<String>> = LazyLock::new(|| (0..MEMBERS).map(|_| own_address()).collect());
 
 /// The timeout of a request for a node's status.
 const STATUS_TIMEOUT: Duration = Duration::from_millis(500);

@@ -1,9 +1,8 @@
 //! Drives headless Chromium through the W3C WebDriver protocol and the Chrome DevTools Protocol.
 
-use std::io::{BufRead, BufReader, Read, Write};
+use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::{Child, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
 use base64::Engine;
@@ -12,10 +11,18 @@ use reqwest::Method;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
+use crate::chromedriver::ChromeDriver;
 use crate::{Requirement, WAIT_LIMIT, eventually, skip};
 
-/// The WebDriver server that starts and controls the browser, from Debian's package chromium-driver.
-const DRIVER: &str = "chromedriver";
+const FLAGS: [&str; 5] = [
+    "--headless=new",
+    "--disable-gpu",
+    // Chromium's sandbox does not work as root, and containers often have a small /dev/shm.
+    "--no-sandbox",
+    "--disable-dev-shm-usage",
+    // Preloading the address bar's popups and a spare renderer takes a third of the processor time of a start.
+    "--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup,PreloadTopChromeWebUI,SpareRendererForSitePerProcess",
+];
 
 /// The driver's messages for a script that a page load interrupted. WebDriver has no error code of its own for that.
 const NAVIGATION_ERRORS: [&str; 3] = ["document unloaded", "aborted by navigation", "execution context"];
@@ -25,12 +32,9 @@ const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A browser, and the tab that it controls.
 pub struct Browser {
-    driver: Child,
-    address: String,
+    driver: ChromeDriver,
     session: String,
     client: reqwest::Client,
-    /// Keeps the pipe open, because the driver may write more output.
-    _stdout: BufReader<ChildStdout>,
     _profile: TempDir,
 }
 
@@ -48,25 +52,19 @@ impl Browser {
     /// # Panics
     /// If chromedriver is installed but cannot create a session.
     pub async fn start_with(more: &[String]) -> Option<Self> {
-        let started =
-            Command::new(DRIVER).arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
-        let Ok(mut driver) = started else {
-            skip(Requirement::Browser, &format!("{DRIVER} cannot be started"));
-            return None;
+        let driver = match ChromeDriver::start().await {
+            Ok(driver) => driver,
+            Err(error) => {
+                skip(Requirement::Browser, &format!("chromedriver cannot be started: {error}"));
+                return None;
+            }
         };
-        let mut stdout = BufReader::new(driver.stdout.take().expect("stdout is piped"));
-        let port = stdout.by_ref().lines().map_while(Result::ok).find_map(|line| {
-            line.split_once("started successfully on port ")?.1.trim_end_matches('.').parse::<u16>().ok()
-        });
-        let address = format!("127.0.0.1:{}", port.expect("the driver prints its port"));
         let client = reqwest::Client::builder().no_proxy().timeout(5 * WAIT_LIMIT).build().expect("a client");
         let profile = TempDir::with_prefix("holdfast-browser-").expect("a temporary directory");
-        let mut browser =
-            Self { driver, address, session: String::new(), client, _stdout: stdout, _profile: profile };
+        let mut browser = Self { driver, session: String::new(), client, _profile: profile };
         let profile = format!("--user-data-dir={}", browser._profile.path().display());
-        // Chromium's sandbox does not work as root, and containers often have a small /dev/shm.
-        let flags = ["--headless=new", "--no-sandbox", "--disable-dev-shm-usage", "--disable-gpu", &profile];
-        let flags: Vec<&str> = flags.into_iter().chain(more.iter().map(String::as_str)).collect();
+        let flags: Vec<&str> =
+            FLAGS.into_iter().chain([profile.as_str()]).chain(more.iter().map(String::as_str)).collect();
         let millis = (4 * WAIT_LIMIT).as_millis();
         let capabilities = json!({"capabilities": {"alwaysMatch": {
             "goog:chromeOptions": {"args": flags},
@@ -189,7 +187,7 @@ impl Browser {
 
     /// Returns the `value` of the driver's response, which may describe an error.
     async fn send(&self, method: Method, path: &str, body: Option<Value>) -> Value {
-        let mut request = self.client.request(method, format!("http://{}{path}", self.address));
+        let mut request = self.client.request(method, format!("http://{}{path}", self.driver.address));
         if let Some(body) = body {
             request = request.header("content-type", "application/json").body(body.to_string());
         }
@@ -200,11 +198,12 @@ impl Browser {
 
     /// Ends the session, which quits the browser. Killing the driver alone would leave the browser running.
     fn close(&self) -> std::io::Result<()> {
-        let mut stream = TcpStream::connect(&self.address)?;
+        let mut stream = TcpStream::connect(&self.driver.address)?;
         stream.set_read_timeout(Some(CLOSE_TIMEOUT))?;
-        let (session, address) = (&self.session, &self.address);
+        let (session, address) = (&self.session, &self.driver.address);
         write!(stream, "DELETE /session/{session} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n")?;
-        stream.read_to_end(&mut Vec::new()).map(drop)
+        // The driver responds once the browser has quit, but never closes the connection.
+        stream.read_exact(&mut [0])
     }
 }
 
@@ -212,8 +211,6 @@ impl Drop for Browser {
     fn drop(&mut self) {
         // The driver is killed even if the session cannot be closed.
         let _ = self.close();
-        let _ = self.driver.kill();
-        let _ = self.driver.wait();
     }
 }
 

@@ -7,7 +7,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 
 use crate::Certificates;
-use crate::node::own_address;
+use crate::own_address;
 
 /// The address and optional TLS certificates of a mock server.
 pub struct MockServer {

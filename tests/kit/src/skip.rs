@@ -14,15 +14,15 @@ const SKIP_LOG: &str = "HOLDFAST_SKIP_LOG";
 pub enum Requirement {
     /// Chromium and its driver.
     Browser,
-    /// axe-core, which `scripts/axe` installs.
+    /// axe-core, which `scripts/lib/tool axe` installs.
     Axe,
     /// A message broker's program, whose Debian package has the same name.
     Broker(&'static str),
     /// A PostgreSQL server and its client.
     Postgres,
-    /// The S3 mock, which `scripts/moto` installs.
+    /// The S3 mock, which `scripts/lib/tool moto` installs.
     S3Mock,
-    /// Prometheus's checker, which `scripts/promtool` installs.
+    /// Prometheus's checker, which `scripts/lib/tool promtool` installs.
     Promtool,
     /// Permission to mount a FUSE file system.
     Fuse,
@@ -37,15 +37,17 @@ pub enum Requirement {
 }
 
 impl Requirement {
-    /// Returns the requirement's name and the steps that provide it. `scripts/test-report` lists the names that are optional in CI.
+    /// Returns the requirement's name and the steps that provide it. `scripts/lib/test-report` lists the names that are optional in CI.
     fn name_and_remedy(self) -> (&'static str, String) {
         let (name, remedy) = match self {
             Self::Broker(program) => return (program, format!("apt-get install {program}")),
             Self::Browser => ("browser", "apt-get install chromium chromium-driver"),
-            Self::Axe => ("axe", "install npm, then run scripts/axe"),
+            Self::Axe => ("axe", "install npm, then run scripts/lib/tool axe"),
             Self::Postgres => ("postgres", "apt-get install postgresql"),
-            Self::S3Mock => ("s3-mock", "install python3 with venv, then run scripts/moto"),
-            Self::Promtool => ("promtool", "put promtool on the PATH, or run scripts/promtool on Debian"),
+            Self::S3Mock => ("s3-mock", "install python3 with venv, then run scripts/lib/tool moto"),
+            Self::Promtool => {
+                ("promtool", "put promtool on the PATH, or run scripts/lib/tool promtool on Debian")
+            }
             Self::Fuse => ("fuse", "run as root on a machine with /dev/fuse"),
             Self::MountNamespace => ("mount-namespace", "run as root, with permission to mount"),
             Self::NetworkNamespace => ("network-namespace", "run as root, with iproute2 installed"),

@@ -17,7 +17,7 @@ mod feed_text;
 mod host;
 mod log_file;
 mod many;
-#[path = "../../../cluster/replica/tests/it/memory_disk.rs"]
+#[path = "../../replica/tests/it/memory_disk.rs"]
 mod memory_disk;
 mod nemesis;
 mod network;

@@ -1,4 +1,4 @@
-// A Medusa project with its own PostgreSQL, beside the cluster that scripts/with-cluster has started.
+// A Medusa project with its own PostgreSQL, beside the cluster that scripts/lib/with-cluster has started.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { hash } from "node:crypto";

@@ -1,4 +1,4 @@
-// A real store agent for the cluster that scripts/with-cluster has started.
+// A real store agent for the cluster that scripts/lib/with-cluster has started.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The cluster that scripts/with-cluster has started for the tests, with TLS and an API key.
+// The cluster that scripts/lib/with-cluster has started for the tests, with TLS and an API key.
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { readFileSync } from "node:fs";

@@ -1,5 +1,6 @@
 //! TCP proxies between members that delay data by half a round trip, preserving its order and without limiting bandwidth. Each
-//! direction has its own threads, because the async runtime's timers have only millisecond resolution.
+//! direction has its own threads, because the async runtime's timers have only millisecond resolution. The test kit's proxy would
+//! also run on the thread that generates the load.
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};

@@ -8,8 +8,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
+use holdfast_kit::stdout_of;
+
 pub use self::links::Links;
-use crate::failure::{During, Result, fail};
+use crate::failure::{During, Result};
 
 const SOURCE: &str = include_str!("../slow_sync.c");
 /// The environment variable that names the file from which the library reads the fsync delay.
@@ -34,10 +36,7 @@ impl Delays {
         fs::write(&source, SOURCE).during(source.display())?;
         let mut compiler = Command::new("cc");
         compiler.args(["-O2", "-shared", "-fPIC", "-o"]).arg(&library).arg(&source);
-        let output = compiler.output().during("a C compiler")?;
-        if !output.status.success() {
-            return fail(format!("cc: {}", String::from_utf8_lossy(&output.stderr).trim()));
-        }
+        stdout_of(&mut compiler).during("the C compiler")?;
         fs::write(&file, 0_u64.to_ne_bytes()).during(file.display())?;
         Ok(Self { links: Links::between(peers)?, library, file })
     }

@@ -4,16 +4,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use holdfast_kit::{Process, Signal};
 use holdfast_sdk::model::StoreId;
 use holdfast_sdk::{ApiKey, Client, Options};
-use rustix::process::Signal;
 
 use super::Holdfast;
 use crate::credentials::Credentials;
 use crate::failure::{During, Result};
 use crate::http::{Http, eventually};
 use crate::load::output;
-use crate::process::Daemon;
 
 const ORDER_PORT: u16 = 8081;
 const SYNC_PORT: u16 = 8083;
@@ -21,7 +20,7 @@ const AGENT_PORT: u16 = 8084;
 
 /// A service that runs until it is dropped.
 pub struct Service {
-    pub daemon: Daemon,
+    pub daemon: Process,
     /// The scheme, host and port.
     pub url: String,
     pub dir: PathBuf,
@@ -60,8 +59,7 @@ impl Holdfast {
         if let Some(credentials) = &self.credentials {
             credentials.configure_service(&mut command);
         }
-        self.order =
-            Some(Daemon::start(command, &dir.join("output.log"), Signal::TERM, &self.config.registry)?);
+        self.order = Some(self.config.registry.start(command, &dir.join("output.log"), Signal::TERM)?);
         let url = format!("{}://{address}/readyz", self.scheme());
         eventually("the order service", async || self.http.get(&url).await).await?;
         Ok(address)
@@ -110,7 +108,7 @@ impl Holdfast {
             (format!("{}:{port}", self.host(self.count)), dir.join("data"), dir.join("output.log"));
         command.args(["--http", &address, "--stop-when-stdin-closes"]);
         command.arg("--dir").arg(&data).arg("--log-dir").arg(dir.join("log"));
-        let daemon = Daemon::start(command, &log, Signal::TERM, &self.config.registry)?;
+        let daemon = self.config.registry.start(command, &log, Signal::TERM)?;
         let url = format!("{}://{address}", self.scheme());
         let ready = eventually("a service", async || self.http.get(&format!("{url}/readyz")).await).await;
         // The directory is removed at the end of the run, so the error carries the output.

@@ -1,6 +1,6 @@
 //! The results of one benchmark, and their comparison with its goals.
 
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
 use super::Part;
 use super::trading::timeline::Point;
@@ -8,7 +8,7 @@ use crate::rounds::Series;
 use crate::stats::Spread;
 
 /// A row of the comparison table: either the per-round ratio of two measurements, or one measurement that has a target.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Serialize)]
 pub struct Ratio {
     /// The row's label, such as `a / b`.
     pub name: String,
@@ -19,7 +19,7 @@ pub struct Ratio {
 }
 
 /// The target of a measurement, usually for its median.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Goal {
     AtLeast(f64),
@@ -47,11 +47,6 @@ impl Figures {
     /// Creates results that have no comparisons yet.
     pub fn new(part: Part, series: Vec<Series>, checks: Vec<String>) -> Self {
         Self { part, series, ratios: Vec::new(), checks, timeline: Vec::new() }
-    }
-
-    /// The number of samples in the longest series.
-    pub fn rounds(&self) -> usize {
-        self.series.iter().map(|series| series.samples.len()).max().unwrap_or_default()
     }
 
     /// Adds the per-round ratio of the series `left` to the series `right`.

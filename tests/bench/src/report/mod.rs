@@ -1,27 +1,28 @@
 //! Reports a run's results as JSON files, Markdown tables and SVG plots.
 
-mod goals;
+mod conditions;
 mod marks;
+mod overview;
 mod sizing;
+mod summary;
 mod svg;
 mod table;
 mod time_series;
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
 use serde::Serialize;
 
+use self::summary::{Settings, Summaries, Summary};
 pub use self::table::figure;
-use crate::credentials::Security;
 use crate::failure::{During, Result};
 use crate::machine::{Machine, file_system};
 use crate::parts::{Figures, Part};
 use crate::room::RunConfig;
 use crate::{postgres, valkey};
 
-/// The page of a full run. It has one table of all comparisons, and then each part's measurements.
+/// The page of a full run. In `docs` it has the sections of [`overview`]; a new one has a section for each part.
 const MAIN_PAGE: &str = "performance.md";
 /// The page of the other parts with published results. Each has its own comparisons, machine and date.
 const OTHER_PAGE: &str = "performance/agent-and-planner.md";
@@ -29,32 +30,16 @@ const OTHER_PAGE: &str = "performance/agent-and-planner.md";
 const SIZING_PAGE: &str = "operating/sizing.md";
 const SIZING: &str = "sizing";
 const SIZING_YEAR: &str = "sizing-year";
-/// The name of the generated section that lists the comparisons of all parts on the main page.
-const GOALS: &str = "goals";
-/// The directory of the JSON results and plots, relative to the output directory.
+/// The directory of the JSON summaries and plots, relative to the output directory.
 const DIRECTORY: &str = "performance";
-/// The machine counts as quiet if, on average, fewer other processes than this were runnable.
-const QUIET: f64 = 0.3;
+/// The directory of the individual samples, relative to [`DIRECTORY`]. Git ignores it.
+const RAW_DIRECTORY: &str = "raw";
 
 /// The results of a run, with the machine and settings that produced them.
 #[derive(Debug)]
 pub struct Report {
     machine: Machine,
-    parts: Vec<(Figures, Settings)>,
-}
-
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Settings {
-    rounds: usize,
-    seconds: u64,
-    growth_rows: u64,
-    commands: u64,
-    file_system: String,
-    due_holds: u64,
-    security: Security,
-    postgres: &'static str,
-    valkey: BTreeMap<&'static str, &'static str>,
+    parts: Vec<(Figures, Summary)>,
 }
 
 impl Report {
@@ -69,7 +54,7 @@ impl Report {
             rounds: config.rounds,
             seconds: config.seconds,
             growth_rows: config.growth_rows,
-            commands: config.commands,
+            commands: Some(config.commands),
             file_system: file_system(if figures.part == Part::RealDisk {
                 &config.disk_dir
             } else {
@@ -77,20 +62,26 @@ impl Report {
             }),
             due_holds: config.due_holds,
             security: config.security,
-            postgres: postgres::SETTINGS,
-            valkey: valkey::SETTINGS.into(),
+            postgres: postgres::SETTINGS.to_owned(),
+            valkey: valkey::SETTINGS.map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
         };
-        self.parts.push((figures, settings));
+        let summary = Summary::new(self.machine.clone(), settings, &figures);
+        self.parts.push((figures, summary));
     }
 
     /// Prints every benchmark's tables, and the machine and versions that they were measured on.
     pub fn print(&self) {
-        for (figures, settings) in &self.parts {
-            println!("\n{}: {}\n{}", figures.part.name(), conditions(figures, settings), table::all(figures));
+        for (figures, summary) in &self.parts {
+            println!(
+                "\n{}: {}\n{}",
+                figures.part.name(),
+                conditions::of_part(figures.part, summary),
+                table::all(figures)
+            );
         }
         let versions: Vec<String> =
             self.machine.versions.iter().map(|(name, version)| format!("{name}: {version}")).collect();
-        println!("\n{}\n{}", self.time_and_machine(), versions.join("; "));
+        println!("\n{}\n{}", conditions::time_and_machine(&self.machine), versions.join("; "));
     }
 
     /// Saves the results of every measured benchmark as JSON under `out`, and updates the generated sections that the pages have for
@@ -100,104 +91,58 @@ impl Report {
     /// Fails on an I/O error, or if a section's markers are unpaired or repeated.
     pub fn write(&self, out: &Path) -> Result<()> {
         let results = out.join(DIRECTORY);
-        fs::create_dir_all(&results).during(results.display())?;
-        for (figures, settings) in &self.parts {
-            let file = ResultFile { machine: &self.machine, settings, figures };
-            let text = serde_json::to_string_pretty(&file).expect("all map keys are strings");
-            save(&results.join(format!("{}.json", figures.part.name())), &format!("{text}\n"))?;
+        let raw = results.join(RAW_DIRECTORY);
+        fs::create_dir_all(&raw).during(raw.display())?;
+        for (figures, summary) in &self.parts {
+            let name = format!("{}.json", figures.part.name());
+            save_json(&results.join(&name), summary)?;
+            save_json(&raw.join(&name), figures)?;
+            // The main page shows this plot outside its generated sections.
+            if !figures.timeline.is_empty() {
+                plot(figures, &results, "")?;
+            }
         }
-        self.write_main_page(out)?;
-        self.write_other_page(out)?;
-        write_sizing(out)?;
+        let summaries = Summaries::read(&results);
+        self.write_main_page(out, &summaries)?;
+        if let Ok(page) = fs::read_to_string(out.join(OTHER_PAGE)) {
+            save(&out.join(OTHER_PAGE), &self.with_parts(page, &results, "")?)?;
+        }
+        write_sizing(out, &summaries)?;
         eprintln!("written: {} and {}", out.join(MAIN_PAGE).display(), results.display());
         Ok(())
     }
 
-    fn write_main_page(&self, out: &Path) -> Result<()> {
-        let (file, results) = (out.join(MAIN_PAGE), out.join(DIRECTORY));
+    fn write_main_page(&self, out: &Path, summaries: &Summaries) -> Result<()> {
+        let file = out.join(MAIN_PAGE);
         let mut page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_page());
-        let shown: Vec<Part> =
-            Part::all().into_iter().filter(|part| marks::has_block(&page, part.name())).collect();
-        let mut has_changed = false;
-        for (figures, settings) in self.parts.iter().filter(|(figures, _)| shown.contains(&figures.part)) {
-            let body = if figures.timeline.is_empty() {
-                table::series(figures)
-            } else {
-                plot(figures, &results, &format!("{DIRECTORY}/"))?
-            };
-            page = marks::replace(
-                &page,
-                figures.part.name(),
-                &format!("{}\n\n{body}", conditions(figures, settings)),
-            )?;
-            has_changed = true;
+        for (name, text) in overview::blocks(summaries) {
+            if marks::has_block(&page, name) {
+                page = marks::replace(&page, name, &text)?;
+            }
         }
-        if has_changed {
-            let goals = format!("{}\n\n{}", self.time_and_machine(), goals::block(&results, &shown)?);
-            page = marks::replace(&page, GOALS, &goals)?;
-        }
-        save(&file, &page)
+        save(&file, &self.with_parts(page, &out.join(DIRECTORY), &format!("{DIRECTORY}/"))?)
     }
 
-    fn write_other_page(&self, out: &Path) -> Result<()> {
-        let file = out.join(OTHER_PAGE);
-        let Ok(mut page) = fs::read_to_string(&file) else { return Ok(()) };
-        for (figures, settings) in &self.parts {
+    /// Fills the sections of `page` that are named after a measured part. `prefix` is the path from the page to `results`.
+    fn with_parts(&self, mut page: String, results: &Path, prefix: &str) -> Result<String> {
+        for (figures, summary) in &self.parts {
             if !marks::has_block(&page, figures.part.name()) {
                 continue;
             }
             let checks: Vec<String> = figures.checks.iter().map(|check| format!("- {check}\n")).collect();
             let block = format!(
-                "{} {}\n\n{}\n\n{}\nChecks:\n\n{}",
-                conditions(figures, settings),
-                self.time_and_machine(),
-                plot(figures, &out.join(DIRECTORY), "")?,
-                table::all(figures),
+                "{} {}\n\n{}\n\n{}{}\nChecks:\n\n{}",
+                conditions::of_part(figures.part, summary),
+                conditions::time_and_machine(&summary.machine),
+                plot(figures, results, prefix)?,
+                table::published_ratios(summary),
+                table::series(figures),
                 checks.concat()
             );
             page = marks::replace(&page, figures.part.name(), &block)?;
         }
-        save(&file, &page)
+        Ok(page)
     }
-
-    /// States when and where the run took place, with a warning if the machine was busy.
-    fn time_and_machine(&self) -> String {
-        let Machine { at, processor, cores, memory_gib, kernel, busy, .. } = &self.machine;
-        let quiet = if *busy < QUIET {
-            String::new()
-        } else {
-            format!(
-                " **The machine was not quiet**: {busy:.1} other processes were runnable when the run began."
-            )
-        };
-        format!("{at} UTC, on {cores} × {processor}, {memory_gib} GiB, {kernel}.{quiet}")
-    }
-}
-
-/// The contents of a benchmark's JSON file.
-#[derive(Serialize)]
-struct ResultFile<'a> {
-    machine: &'a Machine,
-    settings: &'a Settings,
-    figures: &'a Figures,
-}
-
-/// States how a part was secured, how long it ran, and where its data was.
-fn conditions(figures: &Figures, settings: &Settings) -> String {
-    let security = match figures.part {
-        Part::Security => "secured as each row states",
-        Part::LargeState | Part::Restart => Security::Plaintext.describe(),
-        _ => settings.security.describe(),
-    };
-    // Some benchmarks take several samples per round, so the sample count is capped at the number of rounds.
-    let rounds = rounds_in_words(figures.rounds().min(settings.rounds));
-    let length = match (figures.timeline.last(), figures.part) {
-        (Some(end), _) => format!("one run of {:.0} s", end.seconds),
-        // Their measurements last as long as their work takes.
-        (None, Part::Agent | Part::LargeState | Part::Planning | Part::Restart) => rounds,
-        (None, _) => format!("{rounds} of {} s", settings.seconds),
-    };
-    format!("Holdfast {security}, {length}, data on {}.", settings.file_system)
 }
 
 /// Saves a part's plots in `results`, and returns the HTML that shows them. `prefix` is the path from the page to `results`.
@@ -218,27 +163,26 @@ fn plot(figures: &Figures, results: &Path, prefix: &str) -> Result<String> {
     ))
 }
 
-fn rounds_in_words(rounds: usize) -> String {
-    format!("{rounds} round{}", if rounds == 1 { "" } else { "s" })
-}
-
-/// The names of all generated sections that the main page can have.
+/// The names of the generated sections of a new main page.
 fn blocks() -> impl Iterator<Item = &'static str> {
-    std::iter::once(GOALS).chain(Part::all().into_iter().map(Part::name))
+    Part::all().into_iter().map(Part::name)
 }
 
 /// Regenerates the sizing page's tables from all results under `out`, including those of earlier runs.
-fn write_sizing(out: &Path) -> Result<()> {
+fn write_sizing(out: &Path, summaries: &Summaries) -> Result<()> {
     let file = out.join(SIZING_PAGE);
     if let Some(directory) = file.parent() {
         fs::create_dir_all(directory).during(directory.display())?;
     }
     let page = fs::read_to_string(&file).unwrap_or_else(|_| marks::empty_block(SIZING));
     let page = if page.contains(SIZING_YEAR) { page } else { page + &marks::empty_block(SIZING_YEAR) };
-    let directory = out.join(DIRECTORY);
-    let measured = sizing::Measured::under(&directory);
+    let measured = sizing::Measured(summaries);
     let page = marks::replace(&page, SIZING, &measured.block())?;
     save(&file, &marks::replace(&page, SIZING_YEAR, &measured.year_block())?)
+}
+
+fn save_json(file: &Path, value: &impl Serialize) -> Result<()> {
+    save(file, &(serde_json::to_string_pretty(value).during(file.display())? + "\n"))
 }
 
 fn save(file: &Path, text: &str) -> Result<()> {
@@ -283,5 +227,61 @@ impl Part {
             Self::Archive => "archive",
             Self::Baseline => "baseline",
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::parts::Goal;
+    use crate::rounds::{Sample, Series};
+
+    #[test]
+    fn published_tables_match_the_published_summaries() {
+        let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+        let summaries = Summaries::read(&docs.join(DIRECTORY));
+        let measured = sizing::Measured(&summaries);
+        let sizing = vec![(SIZING, measured.block()), (SIZING_YEAR, measured.year_block())];
+        for (file, blocks) in [(MAIN_PAGE, overview::blocks(&summaries).to_vec()), (SIZING_PAGE, sizing)] {
+            let page = fs::read_to_string(docs.join(file)).unwrap();
+            assert_eq!(page.matches("<!-- bench:").count(), blocks.len(), "{file} has an unknown block");
+            for (name, text) in blocks {
+                assert!(!text.contains(table::NOT_MEASURED), "{text}");
+                assert!(marks::replace(&page, name, &text).unwrap() == page, "{file} should have:\n{text}");
+            }
+        }
+    }
+
+    #[test]
+    fn a_run_saves_summaries_without_samples_or_goals() {
+        let series = |name: &str, values: [f64; 3]| Series {
+            samples: values.map(Sample::of).into(),
+            ..Series::new(name, "/s")
+        };
+        let all = vec![series("a", [8.0, 2.0, 4.0]), series("b", [2.0; 3])];
+        let mut figures = Figures::new(Part::Hot, all, Vec::new());
+        figures.compare("a", "b", Some(Goal::AtLeast(3.0)));
+        figures.set_goal("b", Goal::AtMost(1.0));
+        let summary = Summary::example(&figures);
+        let out = tempfile::tempdir().unwrap();
+        fs::create_dir(out.path().join(DIRECTORY)).unwrap();
+        fs::write(out.path().join("performance/reserve.json"), "an unreadable leftover").unwrap();
+        Report { machine: summary.machine.clone(), parts: vec![(figures, summary)] }
+            .write(out.path())
+            .unwrap();
+
+        let read = |file| fs::read_to_string(out.path().join(file)).unwrap();
+        let saved: Value = serde_json::from_str(&read("performance/hot.json")).unwrap();
+        assert_eq!(
+            saved["series"]["a"],
+            json!({"unit": "/s", "samples": 3, "min": 2.0, "median": 4.0, "max": 8.0})
+        );
+        assert_eq!(saved["ratios"], json!({"a / b": {"min": 1.0, "median": 2.0, "max": 4.0}}));
+        let raw: Value = serde_json::from_str(&read("performance/raw/hot.json")).unwrap();
+        assert_eq!(raw["series"][0]["samples"][0]["value"], 8.0);
+        let page = read(MAIN_PAGE);
+        assert!(page.contains("2.00 (1.00–4.00)") && !page.contains("missed"), "{page}");
     }
 }

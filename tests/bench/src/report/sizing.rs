@@ -1,15 +1,10 @@
 //! Generates the tables of `sizing.md` by extrapolating the results to larger machines. Each input value names the measurement that it
 //! comes from, and is shown as not measured if that measurement is missing.
 
-use std::fs;
-use std::path::Path;
-
-use serde_json::Value;
-
-use super::table::{figure, table};
+use super::summary::Summaries;
+use super::table::{cell, table};
 use crate::parts::Part;
 use crate::parts::requests::threads;
-use crate::stats::Spread;
 
 /// The cores of the assumed machine.
 const CORES: f64 = 16.0;
@@ -37,8 +32,8 @@ const YEAR_DAYS: f64 = 365.0;
 /// store events, so its result excludes this.
 const ROW_TIMELINE_BYTES: f64 = 80.0;
 
-/// The JSON results in a directory, including those of earlier runs.
-pub struct Measured<'a>(&'a Path);
+/// The results that the estimates are derived from.
+pub struct Measured<'a>(pub &'a Summaries);
 
 /// A measured value, if it exists, and the name of the measurement that it comes from.
 struct Constant {
@@ -47,32 +42,18 @@ struct Constant {
 }
 
 impl Measured<'_> {
-    /// Reads results from `directory`, which has one JSON file per benchmark.
-    pub fn under(directory: &Path) -> Measured<'_> {
-        Measured(directory)
-    }
-
     /// The median of a series, or of its secondary measurement named by `beside`.
     fn median(&self, part: &str, series: &str, beside: Option<&str>) -> Constant {
         let from = match beside {
             None => format!("{part}: {series}"),
             Some(name) => format!("{part}: {series}, {name}"),
         };
-        let text = fs::read_to_string(self.0.join(format!("{part}.json"))).unwrap_or_default();
-        let results: Value = serde_json::from_str(&text).unwrap_or_default();
-        let found = results["figures"]["series"].as_array().into_iter().flatten();
-        let found = found.filter(|one| one["name"] == series).flat_map(|one| one["samples"].as_array());
-        let values = found.flatten().filter_map(|sample| match beside {
-            None => sample["value"].as_f64(),
-            Some(name) => sample["beside"][name].as_f64(),
-        });
-        Constant { value: Spread::of(values).map(|spread| spread.median), from }
+        Constant { value: self.0.median(part, series, beside), from }
     }
 
     /// The number of rows of the larger cluster in the `growth` result.
     fn growth_rows(&self) -> Option<f64> {
-        let text = fs::read_to_string(self.0.join("growth.json")).ok()?;
-        serde_json::from_str::<Value>(&text).ok()?["settings"]["growthRows"].as_f64()
+        Some(self.0.part("growth")?.settings.growth_rows as f64)
     }
 
     /// Renders the section with the measured constants and the capacity estimates derived from them.
@@ -234,50 +215,33 @@ fn line(name: &str, unit: &str, value: Option<f64>, from: &str) -> Vec<String> {
     vec![name.to_owned(), cell(value), unit.to_owned(), from.to_owned()]
 }
 
-fn cell(value: Option<f64>) -> String {
-    value.map_or_else(|| "not measured yet".to_owned(), figure)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::rounds::{Sample, Series, single_value};
 
     #[test]
     fn estimates_are_derived_from_measured_medians() {
-        let dir = std::env::temp_dir().join(format!("holdfast-bench-sizing-{}", std::process::id()));
-        fs::create_dir_all(&dir).unwrap();
-        let series = |name: &str, micros: [f64; 3]| {
-            let samples =
-                micros.map(|micros| serde_json::json!({"value": 1.0, "beside": {"leaderMicros": micros}}));
-            serde_json::json!({"name": name, "samples": samples})
-        };
-        let all = [series("Holdfast, 64", [19.0, 20.0, 90.0]), series("Holdfast local read, 64", [10.0; 3])];
-        let figures = serde_json::json!({"figures": {"series": all}});
-        fs::write(dir.join("reserve.json"), figures.to_string()).unwrap();
-        let all = [(threads::RAFT, 10.0), (threads::ALL, 40.0)]
-            .map(|(name, micros)| serde_json::json!({"name": name, "samples": [{"value": micros}]}));
-        fs::write(dir.join("threads.json"), serde_json::json!({"figures": {"series": all}}).to_string())
-            .unwrap();
-        let block = Measured::under(&dir).block();
+        let sample = |micros| Sample { value: 1.0, beside: [("leaderMicros".to_owned(), micros)].into() };
+        let reserve =
+            Series { samples: [19.0, 20.0, 90.0].map(sample).into(), ..Series::new("Holdfast, 64", "/s") };
+        let threads = vec![single_value(threads::RAFT, "µs", 10.0), single_value(threads::ALL, "µs", 40.0)];
+        let summaries = Summaries::example([(Part::Reserve, vec![reserve]), (Part::Threads, threads)]);
+        let block = Measured(&summaries).block();
         let line = |start: &str| block.lines().find(|line| line.starts_with(start)).unwrap().to_owned();
         assert!(line("| leader, a single reservation ").contains(" 20.0 |"), "{block}");
         assert!(line("| single reservations ").contains(" 50,000 |"), "{block}");
         assert!(line("| the same with workers on 16 cores").contains(" 100,000 |"), "{block}");
         assert!(line("| rows in half of 64 GiB").contains("not measured yet"), "{block}");
-        fs::remove_dir_all(&dir).unwrap();
     }
 
     #[test]
     fn a_year_of_disk_is_the_sum_over_events_and_orders() {
-        let dir = tempfile::tempdir().unwrap();
         let all = ["ledger", "archive", "index"].map(|files| {
-            [("a till event", 50.0), ("an order", 1000.0)].map(|(kind, bytes)| {
-                serde_json::json!({"name": format!("{files}, {kind}"), "samples": [{"value": bytes}]})
-            })
+            [("a till event", 50.0), ("an order", 1000.0)]
+                .map(|(kind, bytes)| single_value(&format!("{files}, {kind}"), "bytes", bytes))
         });
-        let figures = serde_json::json!({"figures": {"series": all.as_flattened()}});
-        fs::write(dir.path().join("trading.json"), figures.to_string()).unwrap();
-        let block = Measured::under(dir.path()).year_block();
+        let block = Measured(&Summaries::example([(Part::Trading, all.concat())])).year_block();
         let chain = block.lines().find(|line| line.starts_with("| 5000 ")).unwrap();
         let cells: Vec<&str> = chain.split('|').map(str::trim).collect();
         assert_eq!(

@@ -1,8 +1,13 @@
 //! Renders results as aligned Markdown tables, which are also readable in a terminal.
 
+use super::summary::Summary;
 use crate::parts::{Figures, Goal, Part, Ratio};
 use crate::profiler;
 use crate::rounds::{Sample, Series};
+use crate::stats::Spread;
+
+/// The cell of a figure whose part has not been run.
+pub const NOT_MEASURED: &str = "not measured yet";
 
 /// The secondary measurements that get a column: each one's key in `Sample::beside`, and its heading.
 const BESIDE: [(&str, &str); 7] = [
@@ -21,8 +26,17 @@ pub fn all(figures: &Figures) -> String {
     if figures.ratios.is_empty() { series } else { format!("{}\n{series}", ratios(&figures.ratios)) }
 }
 
-/// The comparison table, which shows whether each goal was met.
-pub fn ratios(ratios: &[Ratio]) -> String {
+/// The comparison table of a page and the blank line after it, or nothing if there are no comparisons.
+pub fn published_ratios(summary: &Summary) -> String {
+    if summary.ratios.is_empty() {
+        return String::new();
+    }
+    let rows = summary.ratios.iter().map(|(name, &spread)| vec![name.clone(), median_and_range(spread)]);
+    table(["compared", "median (range)"].map(str::to_owned).into(), rows.collect()) + "\n"
+}
+
+/// The comparison table for the terminal, which shows a developer whether each goal was met.
+fn ratios(ratios: &[Ratio]) -> String {
     let header = ["compared", "min", "median", "max", "goal", ""].map(str::to_owned).to_vec();
     let rows = ratios.iter().map(|ratio| {
         let spread = [ratio.spread.min, ratio.spread.median, ratio.spread.max].map(figure);
@@ -75,6 +89,17 @@ fn format_goal(goal: Goal) -> String {
         Goal::AtMost(most) => format!("≤ {}", figure(most)),
         Goal::AlwaysAtMost(most) => format!("max ≤ {}", figure(most)),
     }
+}
+
+/// Formats a median, followed by the range unless all samples are equal.
+pub fn median_and_range(spread: Spread) -> String {
+    let [min, median, max] = [spread.min, spread.median, spread.max].map(figure);
+    if min == max { median } else { format!("{median} ({min}–{max})") }
+}
+
+/// Formats a figure that may not have been measured.
+pub fn cell(value: Option<f64>) -> String {
+    value.map_or_else(|| NOT_MEASURED.to_owned(), figure)
 }
 
 /// Formats a number with about three significant digits, or as an integer with thousands separators from 100 up.

@@ -13,7 +13,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
-use rustix::process::Signal;
+use holdfast_kit::{Process, Signal};
 use uuid::Uuid;
 
 use crate::credentials::Credentials;
@@ -22,7 +22,6 @@ use crate::endpoint::{self, Endpoint};
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::LoadResult;
-use crate::process::Daemon;
 use crate::room::RunConfig;
 
 type Connection = resp::Connection<endpoint::Connection>;
@@ -59,7 +58,7 @@ pub struct Valkey {
     _links: Option<Links>,
     rows: u64,
     seconds: u64,
-    servers: Vec<Daemon>,
+    servers: Vec<Process>,
     acknowledged: Cell<u64>,
 }
 
@@ -98,7 +97,7 @@ impl Valkey {
         Ok(valkey)
     }
 
-    fn start_server(&self, config: &RunConfig, server: usize, primary: SocketAddr) -> Result<Daemon> {
+    fn start_server(&self, config: &RunConfig, server: usize, primary: SocketAddr) -> Result<Process> {
         let dir = self.dir.join(format!("server-{server}"));
         fs::create_dir_all(&dir).during(dir.display())?;
         let mut command = Command::new("valkey-server");
@@ -111,7 +110,7 @@ impl Valkey {
                 ("--tls-key-file", "tls.key"),
                 ("--tls-ca-cert-file", "ca.crt"),
             ] {
-                command.arg(flag).arg(credentials.server_dir().join(file));
+                command.arg(flag).arg(credentials.certificates.server().join(file));
             }
             let password = password_of(credentials);
             command.args(["--requirepass", &password, "--masterauth", &password]);
@@ -126,7 +125,7 @@ impl Valkey {
         if server > 0 {
             command.args(["--replicaof", &primary.ip().to_string(), &primary.port().to_string()]);
         }
-        Daemon::start(command, &dir.join("output.log"), Signal::TERM, &config.registry)
+        config.registry.start(command, &dir.join("output.log"), Signal::TERM)
     }
 
     async fn connect(&self, server: usize) -> Result<Connection> {
@@ -173,7 +172,7 @@ impl Valkey {
     /// The servers' process IDs by role.
     pub fn processes(&self) -> Vec<(String, u32)> {
         let roles = ["leader", "follower", "follower"].map(str::to_owned);
-        roles.into_iter().zip(self.servers.iter().map(Daemon::pid)).collect()
+        roles.into_iter().zip(self.servers.iter().map(Process::pid)).collect()
     }
 
     /// Checks that every server has exactly the acknowledged reservations, each with its hold and its movement.

@@ -14,18 +14,18 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::Response;
 use axum::serve::ListenerExt;
 use futures_util::stream;
+use holdfast_kit::{LinkState, Proxy};
 use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::JoinSet;
-
-use crate::proxy::{self, LinkState};
 
 /// The proxies between one agent and all nodes.
 pub struct Gateway {
     /// The address at which the agent reaches each node.
     pub endpoints: Vec<String>,
     link_state: watch::Sender<LinkState>,
-    _proxies: JoinSet<()>,
+    _tcp_proxies: Vec<Proxy>,
+    _http_proxies: JoinSet<()>,
 }
 
 /// The node behind one HTTP proxy.
@@ -40,19 +40,13 @@ impl Gateway {
     /// Starts proxies for the nodes at these HTTP addresses.
     pub async fn to(nodes: &[String]) -> io::Result<Self> {
         let (link_state, mut proxies) = (watch::Sender::new(LinkState::Clear), JoinSet::new());
-        let (mut endpoints, mut listeners) = (Vec::new(), Vec::new());
+        let (mut fronts, mut listeners) = (Vec::new(), Vec::new());
         for _ in nodes {
-            let (front, back) =
-                (TcpListener::bind("127.0.0.1:0").await?, TcpListener::bind("127.0.0.1:0").await?);
-            endpoints.push(front.local_addr()?.to_string());
-            proxies.spawn(proxy::serve(
-                front,
-                back.local_addr()?,
-                link_state.subscribe(),
-                link_state.subscribe(),
-            ));
+            let back = TcpListener::bind("127.0.0.1:0").await?;
+            fronts.push(Proxy::with_faults(&back.local_addr()?.to_string(), &link_state, &link_state).await?);
             listeners.push(back);
         }
+        let endpoints: Vec<String> = fronts.iter().map(|front| front.address.clone()).collect();
         let client = reqwest::Client::builder().redirect(reqwest::redirect::Policy::none()).no_proxy();
         let client = client.build().map_err(io::Error::other)?;
         let aliases: Vec<_> = nodes.iter().cloned().zip(endpoints.iter().cloned()).collect();
@@ -62,7 +56,7 @@ impl Gateway {
             let listener = listener.tap_io(|connection| drop(connection.set_nodelay(true)));
             proxies.spawn(async move { drop(axum::serve(listener, router).await) });
         }
-        Ok(Self { endpoints, link_state, _proxies: proxies })
+        Ok(Self { endpoints, link_state, _tcp_proxies: fronts, _http_proxies: proxies })
     }
 
     /// Sets the state of the link to every node, in both directions.

@@ -1,14 +1,12 @@
 //! One `holdfast-agent` process and its directory.
 
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::path::Path;
 use std::time::Duration;
 
-use holdfast_kit::{Node, binary};
+use holdfast_kit::Agent;
 use reqwest::{Method, RequestBuilder};
 use serde_json::Value;
-use tokio::process::{Child, Command};
 use tokio::time::{Instant, sleep};
 
 use crate::disk::LossyDisk;
@@ -43,13 +41,10 @@ impl AgentClient {
     }
 }
 
-/// An agent's settings, its directory and, while it runs, its process.
+/// An agent, its client and its disk.
 pub struct AgentProcess {
     pub client: AgentClient,
-    store: String,
-    dir: PathBuf,
-    endpoints: String,
-    child: Option<Child>,
+    agent: Agent,
     disk: Option<LossyDisk>,
 }
 
@@ -57,44 +52,26 @@ impl AgentProcess {
     /// Configures an agent with its files in `base` and the API key `secret`, without starting it.
     pub fn prepare(store: &str, base: &Path, endpoints: &[String], secret: String) -> Result<Self, String> {
         let dir = base.join(store);
-        fs::write(dir.with_extension("key"), &secret)
-            .map_err(|error| format!("cannot write the key: {error}"))?;
+        let key_file = dir.with_extension("key").display().to_string();
+        fs::write(&key_file, &secret).map_err(|error| format!("cannot write the key: {error}"))?;
         let http = reqwest::Client::builder().no_proxy().build().map_err(|error| error.to_string())?;
-        // A loopback address of its own keeps the port free while the agent is down.
-        let address = format!("{}:8084", Node::new(0, base).host());
-        Ok(Self {
-            client: AgentClient { http, address, secret },
-            store: store.to_owned(),
-            dir,
-            endpoints: endpoints.join(","),
-            child: None,
-            disk: None,
-        })
+        let flags = ["--silent-after-seconds", SILENT_AFTER_SECONDS, "--api-key-file", &key_file];
+        let mut agent = Agent::prepare(endpoints, store, &flags);
+        agent.dir = dir;
+        Ok(Self { client: AgentClient { http, address: agent.address.clone(), secret }, agent, disk: None })
     }
 
     /// Puts the directory on a [`LossyDisk`].
     pub fn mount_lossy_disk(&mut self) -> Result<(), String> {
-        let disk = LossyDisk::mount(&self.dir).map_err(|error| format!("cannot mount the disk: {error}"))?;
+        let disk =
+            LossyDisk::mount(&self.agent.dir).map_err(|error| format!("cannot mount the disk: {error}"))?;
         self.disk = Some(disk);
         Ok(())
     }
 
     /// Starts the agent, and waits until it can store events.
     pub async fn start(&mut self) -> Result<(), String> {
-        let output = fs::File::options().create(true).append(true).open(self.dir.with_extension("output"));
-        let child = Command::new(binary("holdfast-agent"))
-            .args(["--store", &self.store, "--http", &self.client.address, "--endpoints", &self.endpoints])
-            .args(["--silent-after-seconds", SILENT_AFTER_SECONDS, "--stop-when-stdin-closes", "--dir"])
-            .arg(&self.dir)
-            .arg("--api-key-file")
-            .arg(self.dir.with_extension("key"))
-            .env_remove("HOLDFAST_AGENT_CONFIG")
-            .stdin(Stdio::piped())
-            .stdout(Stdio::null())
-            .stderr(output.map_err(|error| format!("cannot open the agent's output file: {error}"))?)
-            .kill_on_drop(true)
-            .spawn();
-        self.child = Some(child.map_err(|error| format!("cannot start the agent: {error}"))?);
+        self.agent.run();
         self.await_status("become ready", |status| status["ready"] == true).await.map(drop)
     }
 
@@ -116,23 +93,21 @@ impl AgentProcess {
     }
 
     fn check_running(&mut self) -> Result<(), String> {
-        match self.child.as_mut().map(Child::try_wait) {
-            Some(Ok(Some(status))) => {
-                Err(format!("the agent exited unexpectedly ({status}): {}", last_lines(&self.output())))
+        match self.agent.exit_status() {
+            Some(status) => {
+                Err(format!("the agent exited unexpectedly ({status}): {}", last_lines(&self.agent.output())))
             }
-            _ => Ok(()),
+            None => Ok(()),
         }
-    }
-
-    fn output(&self) -> String {
-        fs::read_to_string(self.dir.with_extension("output")).unwrap_or_default()
     }
 
     /// Kills the agent with SIGKILL. Fails if it has exited by itself.
     pub async fn kill(&mut self) -> Result<(), String> {
         self.check_running()?;
-        let Some(mut child) = self.child.take() else { return Ok(()) };
-        child.kill().await.map_err(|error| format!("cannot kill the agent: {error}"))
+        if self.agent.pid().is_some() {
+            self.agent.kill().await;
+        }
+        Ok(())
     }
 
     /// Drops unsynced writes from the directory of a killed agent.
@@ -147,7 +122,7 @@ impl AgentProcess {
         if let Some(disk) = self.disk.take() {
             disk.keep().map_err(|error| format!("cannot keep the agent's files: {error}"))?;
         }
-        match self.output().lines().find(|line| line.contains("panicked at")) {
+        match self.agent.output().lines().find(|line| line.contains("panicked at")) {
             Some(line) => Err(format!("the agent panicked: {line}")),
             None => killed,
         }

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use fastrand::Rng;
+use holdfast_kit::LinkState;
 use holdfast_oracles::chain::Shelf;
 use reqwest::Method;
 use serde_json::json;
@@ -20,7 +21,6 @@ use super::till::Till;
 use crate::auth;
 use crate::faults::{Fault, TIME_LIMIT};
 use crate::history::{AgentEvent, Event, History};
-use crate::proxy::LinkState;
 use crate::web::ApiClient;
 use crate::wire::Request;
 

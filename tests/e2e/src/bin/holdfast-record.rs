@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use holdfast_kit::compat::fixture;
+use holdfast_e2e::record::record;
 use holdfast_kit::compat::surface::Surface;
 
 #[tokio::main(flavor = "current_thread")]
@@ -15,7 +15,7 @@ async fn main() -> ExitCode {
         );
         return ExitCode::from(2);
     };
-    fixture::record(bin, out).await;
+    record(bin, out).await;
     if let Some(scripts) = scripts.first() {
         Surface::capture(bin, scripts).await.write(out);
     }

@@ -1,10 +1,8 @@
-//! End-to-end tests with real processes.
+//! End-to-end tests with real processes, beyond those in `tests/core`, `tests/browser` and `tests/brokers`.
 
 mod agent;
 mod api;
 mod cli;
-mod compatibility;
-mod dashboard;
 mod docs;
 mod failures;
 mod operations;

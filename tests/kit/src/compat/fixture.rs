@@ -1,23 +1,21 @@
-//! Records and loads compatibility fixtures. A fixture holds the files that a release wrote (a node's data directory, the sync
+//! Loads compatibility fixtures. A fixture holds the files that a release wrote (a node's data directory, the sync
 //! service's copy of the stock, and backups), together with the API responses that the release gave for that data.
 
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use holdfast_model::SHOP_FLOOR_VERSION;
 use reqwest::Method;
 use serde_json::{Map, Value, json};
 use tempfile::TempDir;
 
-use super::faults::{self, Fault};
-use super::history::History;
-use super::recording::Recording;
-use super::{agent, phone, read_json};
+use super::read_json;
 use crate::{ADMIN_KEY, Agent, Cluster, Http, Sync, eventually};
 
-pub(super) const ARCHIVE: &str = "data.tar.gz";
-pub(super) const EXPECTED: &str = "expected.json";
+/// The name of a fixture's packed files.
+pub const ARCHIVE: &str = "data.tar.gz";
+/// The name of a fixture's recorded responses.
+pub const EXPECTED: &str = "expected.json";
 
 /// The id of the store whose requests are sent before the snapshot. Its data is in the snapshot, the full backup and the sync
 /// service's copy of the stock.
@@ -128,122 +126,6 @@ pub async fn wait_for_view(sync: &Http, node: &Http) {
     .await;
 }
 
-/// Records the fixtures of the programs in `bin`, and writes them into the directory `out`.
-///
-/// # Panics
-/// When a program does not behave as the history expects.
-pub async fn record(bin: &Path, out: &Path) {
-    let model_version = record_cluster(bin, out).await;
-    if model_version >= SHOP_FLOOR_VERSION {
-        agent::record(bin, out).await;
-        phone::record(bin, out).await;
-    }
-    if model_version == SHOP_FLOOR_VERSION {
-        for fault in [Fault::StrandedUnits, Fault::FarDate, Fault::ZeroPayment] {
-            faults::record(fault, bin, out).await;
-        }
-    }
-}
-
-/// Records the main fixture, and returns the model version with which the release starts a cluster.
-async fn record_cluster(bin: &Path, out: &Path) -> u32 {
-    let mut recording = Recording::start(bin).await;
-    let node = recording.node.clone();
-    let mut history = History::new(node.clone()).await;
-    history.widen_windows().await;
-    if history.has_archive() {
-        history.archive_first_records().await;
-    }
-
-    // The sync service stops before the first subscription exists, so it never posts to a webhook.
-    let mut sync = recording.start_sync().await;
-    history.trade(SNAPSHOT_STORE).await;
-    let mut events = History::store_events();
-    if history.has_shop_floor() {
-        events.as_array_mut().expect("a list of events").extend(history.document_events().await);
-    }
-    let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node, events).await;
-    assert_eq!(sync.stop().await, 0);
-    history.administer(2).await;
-    compact_log(&node).await;
-    let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
-    recording.cli.json(&["backup", "full.backup"]).await;
-
-    if history.has_archive() {
-        history.archive_again().await;
-    }
-    if recording.authenticated {
-        history.api_keys().await;
-    }
-    history.trade(TAIL_STORE).await;
-    if history.has_shop_floor() {
-        report_through_an_agent(&recording, history.document_events().await).await;
-    }
-    history.administer(3).await;
-    history.read_ledger_from(3);
-    recording.cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
-    let status = node.get("/cluster").await.expect(200).body;
-    assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
-    let mut expected = json!({
-        "snapshotIndex": snapshot_index,
-        "appliedIndex": status["appliedIndex"],
-        "modelVersion": status["modelVersion"],
-        "audit": node.get("/audit").await.expect(200).body,
-        "contents": read_all(&node, &history.reads).await,
-        "view": view,
-    });
-    if history.has_archive() {
-        expected["archive"] = history.archive_bounds().await;
-    }
-    recording.kill_and_keep_node().await;
-
-    recording.restart_node().await;
-    compact_log(&node).await;
-    recording.cli.json(&["backup", "final.backup"]).await;
-    let mut backups = Vec::new();
-    for chain in BACKUP_CHAINS {
-        backups.push(recording.cli.json(&[&["backup", "verify"], chain].concat()).await);
-    }
-    expected["backups"] = json!(backups);
-    // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
-    record_retries(&node, &history, &mut expected).await;
-
-    recording.keep(&sync.dir, "sync");
-    recording.write(out, &[&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat(), expected);
-    history.model_version
-}
-
-/// Puts store events into the log tail. A sync service would also post to the webhooks that exist by then.
-async fn report_through_an_agent(recording: &Recording<'_>, events: Vec<Value>) {
-    let mut process = prepare_agent(recording.dir(), &recording.cluster, TAIL_STORE, &[]);
-    process.run_from(recording.bin);
-    let till = agent::start(&mut process).await;
-    till.post(&format!("/stores/{TAIL_STORE}/events"), json!(events)).await.expect(200);
-    agent::wait_for_delivery(&till).await;
-    assert_eq!(process.stop().await, 0);
-    recording
-        .node
-        .send(Method::DELETE, &format!("/stores/{TAIL_STORE}/heartbeat"), &[], None)
-        .await
-        .expect(200);
-}
-
-/// Retries every recorded request. Stores in `expected` the responses, the new audit result, and any reads that changed as a result.
-async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
-    let mut retries = Vec::new();
-    for request in &history.retries {
-        retries.push(json!({"request": request, "response": retry(node, request).await}));
-    }
-    expected["retries"] = json!(retries);
-
-    let audit = node.get("/audit").await.expect(200).body;
-    assert_eq!(audit["seq"], expected["audit"]["seq"], "a retry took effect again");
-    let mut contents = read_all(node, &history.reads).await;
-    let responses = contents.as_object_mut().expect("responses by path");
-    responses.retain(|path, response| *response != expected["contents"][path]);
-    expected["afterRetries"] = json!({"audit": audit, "changedContents": contents});
-}
-
 /// Compacts the log up to the applied index, so that a restart or a backup must use a snapshot.
 ///
 /// # Panics
@@ -260,17 +142,8 @@ pub async fn compact_log(node: &Http) {
         .await;
 }
 
-async fn record_view(sync: &Http, node: &Http, events: Value) -> Value {
-    let path = format!("/stores/{SNAPSHOT_STORE}/events");
-    let request = json!({"method": "POST", "path": path, "body": events});
-    sync.post(&path, request["body"].clone()).await.expect(200);
-    let response = retry(sync, &request).await;
-    wait_for_view(sync, node).await;
-    let rows = sync.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body["rows"].clone();
-    json!({"rows": rows, "retry": {"request": request, "response": response}})
-}
-
-pub(super) fn work_dir() -> TempDir {
+/// Creates a temporary directory that contains the admin key.
+pub fn work_dir() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-fixture-").expect("a temporary directory");
     std::fs::write(dir.path().join("admin-key"), ADMIN_KEY).expect("the key is written");
     dir
@@ -284,25 +157,29 @@ fn flags(work: &Path, key_flag: &str, authenticated: bool) -> Vec<String> {
     key.into_iter().chain([flag("--log-dir", work.join("logs"))]).collect()
 }
 
-pub(super) fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
+/// A cluster of one stopped node, whose key and logs are in `work`.
+pub fn prepare_cluster(work: &Path, authenticated: bool) -> Cluster {
     let flags = flags(work, "--admin-key-file", authenticated);
     let mut cluster = Cluster::prepare(1, &Vec::from_iter(flags.iter().map(String::as_str)));
     cluster.nodes[0].use_key(ADMIN_KEY);
     cluster
 }
 
-pub(super) fn prepare_sync(work: &Path, cluster: &Cluster, authenticated: bool) -> Sync {
+/// A stopped sync service, whose key and logs are in `work`.
+pub fn prepare_sync(work: &Path, cluster: &Cluster, authenticated: bool) -> Sync {
     let flags = flags(work, "--api-key-file", authenticated);
     Sync::prepare(cluster, &Vec::from_iter(flags.iter().map(String::as_str)))
 }
 
-pub(super) fn prepare_agent(work: &Path, cluster: &Cluster, store: &str, more: &[&str]) -> Agent {
+/// A stopped agent, whose key and logs are in `work`.
+pub fn prepare_agent(work: &Path, cluster: &Cluster, store: &str, more: &[&str]) -> Agent {
     let flags = flags(work, "--api-key-file", true);
     let flags = flags.iter().map(String::as_str).chain(more.iter().copied());
     Agent::prepare(&cluster.endpoints(), store, &Vec::from_iter(flags))
 }
 
-pub(super) fn tar(dir: &Path, mode: &str, archive: &Path, more: &[impl AsRef<OsStr>]) {
+/// Packs or unpacks `archive` in `dir`.
+pub fn tar(dir: &Path, mode: &str, archive: &Path, more: &[impl AsRef<OsStr>]) {
     let status = Command::new("tar").arg("-C").arg(dir).arg(mode).arg(archive).args(more).status();
     assert!(status.expect("tar runs").success(), "tar {mode} {}", archive.display());
 }

@@ -1,4 +1,4 @@
-//! Records a release's stored data and public interfaces, and checks that this build is compatible with them.
+//! Loads a release's stored data and public interfaces, and checks that this build is compatible with them.
 //!
 //! `holdfast-record` writes the records under `tests/fixtures`; the `compatibility` test reads them.
 
@@ -6,11 +6,9 @@ pub mod agent;
 pub mod faults;
 pub mod fixture;
 mod help;
-mod history;
 pub mod json;
 pub mod openapi;
 pub mod phone;
-mod recording;
 mod scripts;
 pub mod surface;
 
@@ -20,10 +18,6 @@ use reqwest::Method;
 use serde_json::{Value, json};
 
 use crate::{Http, binary, eventually};
-
-/// The clock of a device while its pending work is recorded: the start of the year 2100. A cluster refuses events and tallies that are
-/// too old, but takes a time in the future as now, so the record does not expire.
-const OFFLINE_CLOCK_MS: i64 = 4_102_444_800_000;
 
 /// The directory that holds the programs of this build.
 #[must_use]
@@ -79,13 +73,6 @@ pub async fn archive_everything(leader: &Http) {
 /// Sets how much memory completed holds, orders and other records may use before the oldest move to the on-disk archive.
 pub async fn set_recent_history(leader: &Http, bytes: &Value) {
     leader.send(Method::PUT, "/config", &[], Some(json!({"recentHistoryBytes": bytes}))).await.expect(200);
-}
-
-/// Sends every request on stock, holds, transfers and orders that the cluster's model version has, in the new store `store`.
-pub async fn trade(leader: &Http, store: &str) {
-    let mut history = history::History::new(leader.clone()).await;
-    history.widen_windows().await;
-    history.trade(store).await;
 }
 
 /// The balances of the store S1, by item.

@@ -3,18 +3,44 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+/// Helpers that releases had in `scripts` and that are now in `scripts/lib`. No release's docs told people to run them.
+const MOVED_TO_LIB: [&str; 10] = [
+    "demo-offline-store",
+    "demo-store-agent",
+    "smoke",
+    "soak-chaos",
+    "soak-fuzz",
+    "soak-simulation",
+    "soak-upgrade",
+    "test-report",
+    "with-cluster",
+    "with-kubernetes",
+];
+
+/// Installers that are now commands of `scripts/lib/tool`. No release's docs told people to run these either, and they had no flags.
+const MERGED_INTO_TOOL: [&str; 5] = ["axe", "kubernetes-tools", "moto", "previous-release", "promtool"];
+
 /// One line for each script in `dir`, and one for each of its flags, commands and variables.
+///
+/// The helpers listed above are read where they are now, and reported under their recorded names. Any other script counts only
+/// directly in `dir`, so moving it is a breaking change. `lib/steps.sh` is a part of `scripts/test`.
 pub fn facts(dir: &Path) -> BTreeSet<String> {
+    let read = |path: &Path| path.is_file().then(|| std::fs::read_to_string(path).expect("a script is text"));
+    let entries = std::fs::read_dir(dir).expect("the scripts can be listed");
+    let public = entries.map(|entry| entry.expect("a directory entry").path());
     let mut facts = BTreeSet::new();
-    for entry in std::fs::read_dir(dir).expect("the scripts can be listed") {
-        let path = entry.expect("a directory entry").path();
-        if path.is_file() {
+    for path in public.chain(MOVED_TO_LIB.map(|name| dir.join("lib").join(name))) {
+        if let Some(text) = read(&path) {
             let name = format!("scripts/{}", path.file_name().unwrap_or_default().display());
-            let text = std::fs::read_to_string(&path).expect("a script is text");
             facts.extend(interface(&text).iter().map(|word| format!("{name} {word}")));
             facts.insert(name);
         }
     }
+    let tool = read(&dir.join("lib/tool")).unwrap_or_default();
+    let merged = interface(&tool).into_iter().filter(|command| MERGED_INTO_TOOL.contains(command));
+    facts.extend(merged.map(|name| format!("scripts/{name}")));
+    let steps = read(&dir.join("lib/steps.sh")).unwrap_or_default();
+    facts.extend(interface(&steps).iter().map(|word| format!("scripts/test {word}")));
     facts
 }
 
@@ -37,7 +63,24 @@ fn interface(script: &str) -> BTreeSet<&str> {
 
 #[cfg(test)]
 mod tests {
-    use super::interface;
+    use super::{facts, interface};
+
+    #[test]
+    fn only_listed_helpers_count_in_lib() {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        std::fs::create_dir(dir.path().join("lib")).expect("a folder");
+        for (path, text) in [
+            ("soak", ""),
+            ("lib/demo", "[--base-port P]"),
+            ("lib/with-cluster", "[--insecure]"),
+            ("lib/tool", "axe) ;;\nkafka) ;;"),
+        ] {
+            std::fs::write(dir.path().join(path), text).expect("a file");
+        }
+        let expected =
+            ["scripts/axe", "scripts/soak", "scripts/with-cluster", "scripts/with-cluster --insecure"];
+        assert_eq!(Vec::from_iter(facts(dir.path())), expected);
+    }
 
     #[test]
     fn flags_of_other_programs_are_not_part_of_the_interface() {

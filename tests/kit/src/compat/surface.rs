@@ -9,7 +9,7 @@ use tempfile::TempDir;
 
 use super::help::{CommandLines, config_keys};
 use super::{openapi, read_json, scripts};
-use crate::node::own_address;
+use crate::own_address;
 use crate::{Agent, Cli, Cluster, Http, OrderService, Sync, eventually};
 
 const SERVICES: [&str; 3] = ["node", "order", "sync"];

@@ -4,6 +4,7 @@ use std::fs;
 use std::net::Ipv4Addr;
 use std::time::{Duration, Instant};
 
+use holdfast_kit::peak_resident_bytes;
 use holdfast_sdk::Client;
 use serde_json::Value;
 use tokio::net::TcpSocket;
@@ -14,7 +15,7 @@ use crate::failure::{During, Result, fail};
 use crate::holdfast::{Holdfast, Service};
 use crate::http::{Http, eventually};
 use crate::parts::state::catalog;
-use crate::process::{cpu_micros, peak_resident_bytes};
+use crate::process::cpu_micros;
 use crate::report::figure;
 use crate::room::RunConfig;
 

@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use futures_util::future::try_join_all;
+use holdfast_kit::resident_bytes;
 use holdfast_sdk::api::{BatchCommand, Problem};
 use holdfast_sdk::model::{CatalogItem, Command, ItemId, Quantity};
 
@@ -11,7 +12,6 @@ use crate::holdfast::Holdfast;
 use crate::open_loop::OpenLoop;
 use crate::parts::peers::ROWS;
 use crate::parts::{Figures, Goal, Part};
-use crate::process::resident_bytes;
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, single_value};
 

@@ -2,11 +2,12 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_kit::resident_bytes;
+
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::parts::peers::{ROWS, reserve};
 use crate::parts::{Figures, Goal, Part};
-use crate::process::resident_bytes;
 use crate::room::{RunConfig, bytes_under};
 use crate::rounds::{Sample, Series, print_sample};
 

@@ -3,6 +3,7 @@
 use std::iter::repeat_with;
 use std::time::{Duration, Instant};
 
+use holdfast_kit::resident_bytes;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::BatchCommand;
 use holdfast_sdk::model::{
@@ -17,7 +18,6 @@ use crate::holdfast::{Holdfast, STORE};
 use crate::open_loop::OpenLoop;
 use crate::parts::peers::{ROWS, reserve};
 use crate::parts::{Figures, Goal, Part};
-use crate::process::resident_bytes;
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, single_value};
 use crate::stats::Spread;

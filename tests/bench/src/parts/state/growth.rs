@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use futures_util::FutureExt;
+use holdfast_kit::resident_bytes;
 use serde_json::Value;
 
 use crate::failure::{During, Result, fail};
@@ -11,7 +12,7 @@ use crate::open_loop::OpenLoop;
 use crate::parts::peers::{ROWS, reserve};
 use crate::parts::{Figures, Goal, Part};
 use crate::pauses::PauseMeter;
-use crate::process::{memory_stall_ms, resident_bytes};
+use crate::process::memory_stall_ms;
 use crate::room::{RunConfig, bytes_under};
 use crate::rounds::{Case, Series, alternate, merge, print_sample, single_value};
 

@@ -4,10 +4,11 @@
 
 use std::time::{Duration, Instant};
 
+use holdfast_kit::resident_bytes;
+
 use super::single_node::SingleNode;
 use crate::failure::{During, Result, fail};
 use crate::parts::{Figures, Goal, Part};
-use crate::process::resident_bytes;
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, round_order, single_value};
 
@@ -51,7 +52,7 @@ pub async fn measure(config: &RunConfig) -> Result<Figures> {
 
 /// Measures an audit on a freshly started node, which has the least freed memory to reuse. The client keeps its default timeout.
 async fn audit(node: &SingleNode<'_>) -> Result<([Series; 3], String)> {
-    let daemon = node.start().await?;
+    let mut daemon = node.start().await?;
     let (before, began) = (resident_bytes(daemon.pid()), Instant::now());
     let (mut peak, mut reports) = (before, 0);
     let sample = async {
@@ -68,7 +69,7 @@ async fn audit(node: &SingleNode<'_>) -> Result<([Series; 3], String)> {
     if !audit.violations.is_empty() || [audit.rows, audit.movements] != [node.rows; 2] {
         return fail(format!("the audit failed or is incomplete: {audit:?}"));
     }
-    daemon.kill()?;
+    daemon.blocking_kill().during("kill")?;
     let series = [
         single_value(MEMORY_BEFORE, "MiB", before as f64 / MIB),
         single_value(MEMORY_DURING, "MiB", peak as f64 / MIB),

@@ -4,6 +4,7 @@
 use std::process::Stdio;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use holdfast_kit::peak_resident_bytes;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::BatchCommand;
 use holdfast_sdk::model::{
@@ -13,7 +14,6 @@ use holdfast_sdk::model::{
 use crate::failure::{During, Result, fail};
 use crate::holdfast::Holdfast;
 use crate::parts::{Figures, Goal, Part};
-use crate::process::peak_resident_bytes;
 use crate::room::RunConfig;
 use crate::rounds::{Series, merge, print_sample, round_order, single_value};
 

@@ -5,13 +5,12 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use holdfast_kit::{Process, Signal};
 use holdfast_sdk::{Client, Options};
-use rustix::process::Signal;
 
 use crate::failure::{During, Result, fail};
 use crate::http::eventually;
 use crate::load::holdfast_bench;
-use crate::process::Daemon;
 use crate::room::RunConfig;
 
 /// The data directory of a one-node cluster without TLS. The node runs only while it is filled or measured.
@@ -35,7 +34,7 @@ impl<'a> SingleNode<'a> {
     }
 
     /// Starts the node and waits until it serves linearizable reads.
-    pub async fn start(&self) -> Result<Daemon> {
+    pub async fn start(&self) -> Result<Process> {
         let probe = reqwest::Client::builder()
             .timeout(Duration::from_secs(60))
             .no_proxy()
@@ -44,8 +43,7 @@ impl<'a> SingleNode<'a> {
         let mut command = Command::new(self.program);
         command.args(["--id", "1", "--stop-when-stdin-closes", "--http", &self.http, "--peer", &self.peer]);
         command.args(["--cluster", &format!("1={}/{}", self.peer, self.http)]).arg("--dir").arg(&self.dir);
-        let daemon =
-            Daemon::start(command, &self.dir.join("output.log"), Signal::TERM, &self.config.registry)?;
+        let daemon = self.config.registry.start(command, &self.dir.join("output.log"), Signal::TERM)?;
         let url = format!("http://{}/readyz", self.http);
         let is_ready =
             async || probe.get(&url).send().await.and_then(reqwest::Response::error_for_status).during(&url);
@@ -55,7 +53,7 @@ impl<'a> SingleNode<'a> {
 
     /// Creates the rows, and takes a snapshot of them.
     pub async fn fill(&self) -> Result<()> {
-        let daemon = self.start().await?;
+        let mut daemon = self.start().await?;
         let mut command = tokio::process::Command::new(self.config.bin.join("holdfast"));
         command.args(["--endpoints", &self.http, "-o", "json", "--timeout", "600"]);
         command.args(["bench", "read", "--seconds", "1", "--rows", &self.rows.to_string()]);
@@ -63,19 +61,19 @@ impl<'a> SingleNode<'a> {
         // A snapshot can take longer than one request may.
         eventually("a snapshot", async || self.client.snapshot_of(&self.http).await.during("a snapshot"))
             .await?;
-        daemon.kill()
+        daemon.blocking_kill().during("kill")
     }
 
     /// The time from starting the killed node until it is ready.
     pub async fn restart_millis(&self) -> Result<f64> {
         let began = Instant::now();
-        let daemon = self.start().await?;
+        let mut daemon = self.start().await?;
         let elapsed = began.elapsed();
         let rows = self.client.status_of(&self.http).await.during("the status")?.rows;
         if rows != self.rows {
             return fail(format!("the node restarted with {rows} rows instead of {}", self.rows));
         }
-        daemon.kill()?;
+        daemon.blocking_kill().during("kill")?;
         Ok(elapsed.as_secs_f64() * 1000.0)
     }
 }

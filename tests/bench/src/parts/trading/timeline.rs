@@ -7,12 +7,12 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use holdfast_kit::resident_bytes;
 use serde::Serialize;
 use tokio::time::MissedTickBehavior;
 
 use super::chain::Chain;
 use crate::failure::{During, Result};
-use crate::process::resident_bytes;
 use crate::room::bytes_under;
 use crate::stats::Spread;
 

@@ -19,8 +19,9 @@ use std::process::ExitCode;
 use std::time::Instant;
 
 use futures_util::FutureExt;
-use holdfast_kit::compat::faults::transfer_from_a_removed_row;
-use holdfast_kit::compat::{current_bin, trade};
+use holdfast_e2e::record::faults::transfer_from_a_removed_row;
+use holdfast_e2e::record::trade;
+use holdfast_kit::compat::current_bin;
 use holdfast_model::MODEL_VERSION;
 use serde_json::json;
 

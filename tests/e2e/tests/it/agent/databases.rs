@@ -2,12 +2,12 @@
 
 use std::process::Stdio;
 
+use holdfast_kit::scenario::store::{EAN, Store, until};
 use holdfast_kit::{Postgres, binary};
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::process::Command;
 
 use super::folders::Sources;
-use super::store::{EAN, Store, until};
 
 const QUERY: &str = "query = 'SELECT id, sold_at AS occurredAt, ean AS code, quantity AS qty FROM lines;'";
 

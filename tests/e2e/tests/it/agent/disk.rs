@@ -3,11 +3,10 @@
 use std::path::Path;
 use std::time::Duration;
 
+use holdfast_kit::scenario::store::{OPENING, Store, sale, sales, until};
 use holdfast_kit::{SmallDisk, binary};
 use tokio::process::Command;
 use tokio::time::timeout;
-
-use super::store::{OPENING, Store, sale, sales, until};
 
 /// Runs the agent on `dir` until it exits, and returns its exit code and output.
 async fn run_once(dir: &Path, args: &[&str]) -> (Option<i32>, String) {

@@ -3,10 +3,9 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use holdfast_kit::scenario::store::{EAN, Store, now_ms, sale, time, until};
 use serde_json::json;
 use tempfile::TempDir;
-
-use super::store::{EAN, Store, now_ms, sale, time, until};
 
 /// A directory with a sources file.
 pub struct Sources(TempDir);

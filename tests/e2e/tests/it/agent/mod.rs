@@ -1,11 +1,5 @@
-//! The store agent, with real processes, a link that can be cut, and real databases.
+//! The store agent's sources and its disk.
 
-mod clocks;
 mod databases;
-mod delivery;
 mod disk;
 mod folders;
-mod heartbeats;
-mod lookups;
-mod security;
-mod store;

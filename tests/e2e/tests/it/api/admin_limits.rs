@@ -1,27 +1,12 @@
 //! Administrative commands work when a table, the disk quota or the memory budget is exhausted.
 
-use std::path::Path;
-
+use holdfast_e2e::Caller;
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::compat::fixture::Fixture;
-use holdfast_kit::{ADMIN_KEY, Caller, Cli, Cluster, Http, eventually};
+use holdfast_kit::scenario::upgrade::{recorded_cluster, upgraded_cluster};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-/// Starts a node on a data directory of release 42a3f96, which is at model version 2.
-pub async fn upgraded_cluster() -> (Fixture, Cluster) {
-    let (fixture, mut cluster) = recorded_cluster();
-    cluster.start_node(0);
-    cluster.leader().await;
-    (fixture, cluster)
-}
-
-fn recorded_cluster() -> (Fixture, Cluster) {
-    let fixture = Fixture::unpack(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../fixtures/42a3f96"));
-    let cluster = fixture.prepare_cluster();
-    std::fs::rename(fixture.dir().join("node"), &cluster.nodes[0].dir).expect("the data moves into place");
-    (fixture, cluster)
-}
 
 /// Starts two nodes at model version 5, the last version of the state machine's rules in which the idempotency key table can fill up.
 async fn cluster_at_version_5() -> (Fixture, Cluster) {

@@ -6,12 +6,12 @@ use std::time::{SystemTime, UNIX_EPOCH};
 use holdfast_api::time::rfc3339;
 use holdfast_api::{BatchCommand, OCTET_STREAM};
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid_order, put, row};
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cli, Cluster, Http, HttpResponse, OrderService, eventually};
 use holdfast_model::{ArchiveLookup, Command, Seq, UtcMillis, codec};
 use serde_json::{Value, json};
 
-use crate::api::admin_limits::upgraded_cluster;
-use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, put, row};
 use crate::security::authorization::key;
 
 const FILLER: &str = "/inventory/S1/items/filler";

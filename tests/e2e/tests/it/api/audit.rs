@@ -6,12 +6,11 @@ use axum::Router;
 use axum::routing::get;
 use futures_util::future::{join, join_all};
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::requests::create;
 use holdfast_kit::{Cli, Cluster, Http, eventually};
 use holdfast_sdk::{Client, Options};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::fulfillment::create;
 
 const BATCH_COMMANDS: u64 = 500;
 

@@ -1,10 +1,9 @@
 //! The order events of one store in the change feed, and what a store-scoped key learns from them.
 
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{ADMIN_KEY, Cluster, Http, Stream};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::admin_limits::upgraded_cluster;
 
 async fn create_rows(http: &Http) {
     for store in ["S1", "S2"] {

@@ -1,9 +1,8 @@
 //! Filtering and pagination of holds, orders, transfers and rows, including the results for a store-scoped API key.
 
+use holdfast_kit::scenario::requests::{assert_fields, create, deferred, line, paid_order, put};
 use holdfast_kit::{Cluster, Http};
 use serde_json::{Value, json};
-
-use crate::api::fulfillment::{assert_fields, create, deferred, line, paid_order, put};
 
 /// Reads `path` in pages of two, and returns the field `id` of every element of each page's array `list`.
 async fn all_pages(http: &Http, path: &str, list: &str, id: &str) -> Vec<String> {

@@ -2,21 +2,17 @@
 
 pub mod admin_limits;
 pub mod archive;
-pub mod atomic_batches;
 pub mod audit;
-pub mod basics;
 pub mod calls;
 pub mod client_ids;
 pub mod enrolments;
 pub mod extreme_values;
 pub mod feed;
 pub mod feed_orders;
-pub mod fulfillment;
 pub mod heartbeats;
 pub mod json_bodies;
 pub mod late_facts;
 pub mod lists;
-pub mod orders;
 pub mod quoted_keys;
 pub mod registry;
 pub mod retention;

@@ -1,10 +1,9 @@
 //! The quoted and the unquoted form of an `Idempotency-Key` header are the same key.
 
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cli, Cluster, Http, OrderService};
 use serde_json::json;
-
-use crate::api::admin_limits::upgraded_cluster;
 
 async fn create_row(http: &Http) {
     http.post("/admin/newSKU", json!({"storeId": "S1", "itemId": "A", "available": 100})).await.expect(201);

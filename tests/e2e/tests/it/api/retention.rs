@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use holdfast_kit::scenario::requests::{create, line, paid_order, put};
 use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
 
 use crate::api::archive::Archiving;
-use crate::api::fulfillment::{create, line, paid_order, put};
 
 const MIB: u64 = 1 << 20;
 

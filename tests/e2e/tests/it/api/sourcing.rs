@@ -1,11 +1,10 @@
 //! Tests bulk availability queries, store groups, and how a node chooses the stores when a request names a group instead of a store.
 
 use futures_util::future::join_all;
+use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, put, row};
 use holdfast_kit::{Cluster, Http, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::fulfillment::{assert_fields, create, line, new_id, put, row};
 
 fn group_line(group: &str, item: &str, qty: u64) -> Value {
     json!({"groupId": group, "itemId": item, "qty": qty})

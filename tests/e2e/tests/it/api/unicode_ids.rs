@@ -4,12 +4,11 @@ use holdfast_api::{
     BatchCommand, CALLS_PATH, OCTET_STREAM, WireAnswer, WireCall, WireCalls, WireReplies, path_segment,
 };
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Stream};
 use holdfast_model::{Command, MODEL_VERSION, Refusal, codec};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::admin_limits::upgraded_cluster;
 
 const STORES: [&str; 2] = ["Main Street", "Köln"];
 /// `A%2FB` and `A/B` are different items, which shows that a path is decoded exactly once.

@@ -3,11 +3,11 @@
 use std::process::Stdio;
 
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::requests::{create, put};
 use holdfast_kit::{Cli, Cluster, WAIT_LIMIT, eventually};
 use serde_json::json;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 
-use crate::api::fulfillment::{create, put};
 use crate::cli::support::{Shell, output, text_of};
 
 async fn shell_with_three_records() -> Shell {

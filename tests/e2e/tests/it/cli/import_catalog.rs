@@ -1,10 +1,10 @@
 //! `holdfast import` and `holdfast export` with names, barcodes and kits.
 
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use serde_json::{Value, json};
 
 use super::import_export::{Fixture, totals};
 use super::support::output;
-use crate::api::admin_limits::upgraded_cluster;
 
 const COUNTS: [&str; 4] = ["created", "changed", "unchanged", "leftOut"];
 const NAMED_STOCK: &str = "Store,SKU,Barcode,Name,On hand\nS1,A,5449000000996,Cola,48\n";

@@ -4,12 +4,11 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use holdfast_api::time::rfc3339;
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{Cli, Cluster, Http, WAIT_LIMIT};
 use holdfast_model::UtcMillis;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-
-use crate::api::admin_limits::upgraded_cluster;
 
 const HEADER: &str = "storeId,itemId,available\n";
 

@@ -1,28 +1,12 @@
 //! Silent stores and duplicate agents in the `holdfast` command. The tests post heartbeats to a node, without an agent.
 
-use holdfast_api::path_segment;
+use holdfast_kit::Cli;
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::{Cli, Http};
+use holdfast_kit::scenario::requests::{report, silence};
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use serde_json::json;
 
 use super::support::{Shell, text_of};
-use crate::api::admin_limits::upgraded_cluster;
-
-/// Makes a store silent at once, with a backlog of 42 events.
-pub async fn silence(node: &Http, store: &str) {
-    let body = json!({"completeThrough": "2020-01-01T00:00:00Z", "backlog": 42});
-    let status = node.post(&format!("/stores/{}/heartbeat", path_segment(store)), body).await.expect(200);
-    assert_eq!(status.body["silent"], true);
-}
-
-/// Sends one heartbeat from each of `agents`, which keeps the store live for an hour.
-pub async fn report(node: &Http, store: &str, agents: &[&str]) {
-    for agent in agents {
-        let body =
-            json!({"completeThrough": "2200-01-01T00:00:00Z", "silentAfterSeconds": 3600, "agentId": agent});
-        node.post(&format!("/stores/{}/heartbeat", path_segment(store)), body).await.expect(200);
-    }
-}
 
 #[tokio::test]
 async fn store_status_shows_silences_and_agents_until_the_store_is_unmonitored() {

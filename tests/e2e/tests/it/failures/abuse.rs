@@ -1,8 +1,9 @@
 //! Abusive clients hold connections open, send unbounded bodies, never read or speak another protocol. Nodes and services must stay
 //! up, keep serving other clients, and stay within the memory bound in docs/operating/deploy.md.
 
+use holdfast_e2e::Caller;
 use holdfast_http::connections_within_reach;
-use holdfast_kit::{Caller, Cluster, Http, OrderService, Requirement, Sync, WAIT_LIMIT, eventually, skip};
+use holdfast_kit::{Cluster, Http, OrderService, Requirement, Sync, WAIT_LIMIT, eventually, skip};
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tokio::time::timeout;

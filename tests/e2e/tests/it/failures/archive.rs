@@ -2,11 +2,11 @@
 //! requests fail until an operator accepts the loss.
 
 use holdfast_kit::compat::current_bin;
+use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid_order, row};
 use holdfast_kit::{Cli, Cluster, Http, HttpResponse, eventually};
 use serde_json::{Value, json};
 
 use crate::api::archive::{Archiving, metric, payment};
-use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, row};
 
 /// A three-node cluster with one paid order that has moved from memory to the on-disk archive.
 struct Archived {

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use holdfast_kit::{Cluster, Http, LazyReader, Stream, binary, eventually, seqs};
+use holdfast_e2e::LazyReader;
+use holdfast_kit::{Cluster, Http, Stream, binary, eventually, seqs};
 use serde_json::{Value, json};
 
 /// Commands per batch. The movements of one batch take several megabytes on the feed.

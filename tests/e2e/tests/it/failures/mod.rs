@@ -10,7 +10,6 @@ pub mod disk_quota;
 pub mod feed;
 pub mod forwarding;
 pub mod full_disk;
-pub mod nodes;
 pub mod outages;
 pub mod shelves;
 pub mod slow_networks;

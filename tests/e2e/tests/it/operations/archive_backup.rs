@@ -1,10 +1,9 @@
 //! Archived orders survive a backup, an incremental backup and a point-in-time restore.
 
+use holdfast_kit::scenario::backup::{Shop, run_offline};
+use holdfast_kit::scenario::requests::{assert_fields, create, line, new_id, paid_order, put, row};
 use holdfast_kit::{Cluster, Http, eventually};
 use serde_json::{Value, json};
-
-use crate::api::fulfillment::{assert_fields, create, line, new_id, paid_order, put, row};
-use crate::operations::backup::{Shop, run_offline};
 
 fn new_order() -> Value {
     json!({"orderId": new_id("O"), "lines": [line("S1", "lamp", 1)]})

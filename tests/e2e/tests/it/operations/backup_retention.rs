@@ -3,11 +3,13 @@
 
 use std::path::Path;
 
-use holdfast_kit::{Bucket, SmallDisk};
+use holdfast_e2e::Bucket;
+use holdfast_kit::SmallDisk;
+use holdfast_kit::scenario::backup::Shop;
 use serde_json::Value;
 use tokio::process::Command;
 
-use crate::operations::backup::{Schedule, Shop};
+use crate::operations::backup::Schedule;
 
 const ONLY_FULL: &[&str] = &["--full-every", "1ms"];
 

@@ -1,9 +1,11 @@
 //! How backups are stored and counted: compression, buckets with a private CA, and the time of the last full backup.
 
-use holdfast_kit::{Bucket, Certificates, Http};
+use holdfast_e2e::Bucket;
+use holdfast_kit::scenario::backup::{Shop, run_offline};
+use holdfast_kit::{Certificates, Http};
 use serde_json::json;
 
-use crate::operations::backup::{Schedule, Shop, run_offline};
+use crate::operations::backup::Schedule;
 
 #[tokio::test]
 async fn backups_are_compressed_and_a_chain_may_mix_both_forms() {

@@ -6,7 +6,7 @@ use std::process::{Command, Output, Stdio};
 use holdfast_kit::{Cluster, Http, OrderService, Requirement, Sync, eventually, skip};
 use serde_json::json;
 
-/// The exit code of `scripts/promtool` when promtool cannot be installed.
+/// The exit code of `scripts/lib/tool promtool` when promtool cannot be installed.
 const MISSING: i32 = 3;
 
 fn root() -> PathBuf {
@@ -15,7 +15,8 @@ fn root() -> PathBuf {
 
 /// Returns the path of promtool. Reports a skip and returns `None` if it is unavailable.
 fn promtool() -> Option<PathBuf> {
-    let output = Command::new(root().join("scripts/promtool")).output().expect("the script runs");
+    let output =
+        Command::new(root().join("scripts/lib/tool")).arg("promtool").output().expect("the script runs");
     if output.status.code() == Some(MISSING) {
         skip(Requirement::Promtool, &String::from_utf8_lossy(&output.stderr));
         return None;

@@ -4,9 +4,8 @@ use std::fs;
 use std::os::unix::fs::{MetadataExt, chown, lchown, symlink};
 use std::path::{Path, PathBuf};
 
+use holdfast_kit::scenario::backup::Shop;
 use holdfast_kit::{Requirement, skip};
-
-use crate::operations::backup::Shop;
 
 const SERVICE: (u32, u32) = (54_321, 54_322);
 const ROOT: (u32, u32) = (0, 0);

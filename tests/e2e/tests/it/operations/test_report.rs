@@ -1,4 +1,4 @@
-//! `scripts/test-report` never counts a skip or a failed step as passed.
+//! `scripts/lib/test-report` never counts a skip or a failed step as passed.
 
 use std::path::Path;
 use std::process::Command;
@@ -17,7 +17,7 @@ fn report(steps: &[(&str, &str, &str)], skips: &str, ci: &str) -> (i32, String) 
     }
     std::fs::write(dir.path().join("steps"), table).unwrap();
     std::fs::write(dir.path().join("skips"), skips).unwrap();
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts/test-report");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../scripts/lib/test-report");
     let output = Command::new(script).arg(dir.path()).env("CI", ci).output().unwrap();
     (output.status.code().unwrap(), String::from_utf8(output.stdout).unwrap())
 }

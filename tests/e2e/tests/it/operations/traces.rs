@@ -2,7 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_kit::{Cluster, Collector, OrderService, Receiver, Span, Sync, eventually};
+use holdfast_e2e::{Collector, Span};
+use holdfast_kit::{Cluster, OrderService, Receiver, Sync, eventually};
 use serde_json::json;
 use uuid::Uuid;
 

@@ -2,6 +2,5 @@
 
 pub mod failures;
 pub mod fulfillment;
-pub mod payments;
 pub mod relay;
 pub mod rerouting;

@@ -1,10 +1,9 @@
 //! The order service sources an order again when its row becomes oversold.
 
+use holdfast_kit::scenario::requests::{create, line};
 use holdfast_kit::{Cluster, Http, OrderService, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::fulfillment::{create, line};
 
 async fn committed(shop: &Http, line: &Value, group: Option<&str>) -> String {
     let body = json!({"lines": [line], "fulfillment": "DEFERRED", "rerouteGroupId": group});

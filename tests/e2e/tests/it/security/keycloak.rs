@@ -1,6 +1,7 @@
 //! Tokens of a real Keycloak, set up as `docs/operating/security.md` describes. `scripts/test --all` runs this test.
 
-use holdfast_kit::{Cluster, Http, HttpResponse, Keycloak, eventually};
+use holdfast_e2e::Keycloak;
+use holdfast_kit::{Cluster, Http, HttpResponse, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
 

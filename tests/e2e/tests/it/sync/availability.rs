@@ -5,11 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use holdfast_kit::compat::{current_bin, view_rebuilds};
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
 use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, HttpResponse, Receiver, Sync, eventually};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::admin_limits::upgraded_cluster;
 
 const PATH: &str = "/availability";
 pub const EARLY: &str = "2999-01-01T08:00:00.000Z";

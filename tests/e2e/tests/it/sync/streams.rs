@@ -3,7 +3,8 @@
 
 use std::time::Duration;
 
-use holdfast_kit::{Cluster, LazyReader, Stream, Sync, eventually};
+use holdfast_e2e::LazyReader;
+use holdfast_kit::{Cluster, Stream, Sync, eventually};
 use serde_json::{Value, json};
 
 /// Enough rows for the initial balances to exceed all the buffers between the service and a reader.

@@ -1,19 +1,14 @@
-//! Unicode IDs through the sync service: its view, events, store scopes, webhooks and brokers.
-
-use std::collections::BTreeSet;
+//! Unicode IDs through the sync service: its view, events, store scopes and webhooks.
 
 use holdfast_api::path_segment;
 use holdfast_kit::compat::current_bin;
-use holdfast_kit::{
-    ADMIN_KEY, Broker, Cli, Cluster, Http, NatsServer, RabbitMqServer, Receiver, Sync, eventually,
-};
+use holdfast_kit::scenario::unicode::{create_row, ids};
+use holdfast_kit::scenario::upgrade::upgraded_cluster;
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http, Receiver, Sync, eventually};
 use holdfast_model::{ItemId, StoreId};
 use holdfast_sdk::{Client, Options, SyncService};
 use reqwest::Method;
 use serde_json::{Value, json};
-
-use crate::api::admin_limits::upgraded_cluster;
-use crate::api::client_ids::{create_row, hashed, ids, longest_id};
 
 /// Returns the timestamp of a row's last change. It is recent enough for the cluster to accept as an event's `occurredAt`.
 async fn last_change(node: &Http, store: &str, item: &str) -> Value {
@@ -132,47 +127,4 @@ async fn events_that_need_a_newer_model_version_do_not_block_other_events() {
     assert_eq!(node.get("/inventory/S1/items/A").await.expect(200).body["onHand"], 7);
     create_row(&node, "Main Street", "A").await;
     http.post(path, sale("e1", "A", &at)).await.expect(200);
-}
-
-/// Publishes one record for each ID, with that ID as its store and item, and returns the keys that the broker has.
-async fn published_keys(broker: &mut impl Broker) -> BTreeSet<String> {
-    let cluster = Cluster::start(1).await;
-    let node = cluster.http(0);
-    for id in ids() {
-        create_row(&node, &id, &id).await;
-    }
-    let flags = broker.flags();
-    let sync = Sync::start(&cluster, &Vec::from_iter(flags.iter().map(String::as_str))).await;
-    let seq = node.get("/cluster").await.expect(200).body["appliedSeq"].clone();
-    let (http, suffix) = (sync.http(), format!(".{seq}"));
-    eventually("the sink has published everything", || async {
-        let sinks = http.get("/sinks").await.body;
-        sinks["sinks"][0]["cursor"].as_str()?.ends_with(&suffix).then_some(())
-    })
-    .await;
-    broker.published().await.into_iter().map(|(key, _)| key).collect()
-}
-
-#[tokio::test]
-async fn nats_subjects_are_distinct_and_have_no_wildcards() {
-    let Some(mut broker) = NatsServer::start().await else { return };
-    let subjects = published_keys(&mut broker).await;
-    assert_eq!(subjects.len(), ids().len(), "{subjects:?}");
-    let longest = hashed(&longest_id());
-    for word in
-        ["Main%20Street", "K%C3%B6ln", "TEE%2FRED%2FM", "TEE/RED/M", "BOLT%238", "%2A", longest.as_str()]
-    {
-        assert!(subjects.contains(&format!("holdfast.stock.{word}.{word}")), "{word}: {subjects:?}");
-    }
-}
-
-#[tokio::test]
-async fn a_rabbitmq_queue_can_be_bound_to_single_stores() {
-    let Some(mut broker) = RabbitMqServer::start().await else { return };
-    let words = ["Main%20Street".to_owned(), "%2A".to_owned(), hashed(&longest_id())];
-    for word in &words {
-        broker.bind(&format!("stock.{word}.*")).await;
-    }
-    let expected: BTreeSet<String> = words.iter().map(|word| format!("stock.{word}.{word}")).collect();
-    assert_eq!(published_keys(&mut broker).await, expected);
 }

@@ -1,4 +1,4 @@
-//! Replaces volumes, scales and runs the services under the settings of the Kubernetes manifests. `scripts/kubernetes` applies the
+//! Replaces volumes, scales and runs the services under the settings of the Kubernetes manifests. `scripts/check-kubernetes` applies the
 //! manifests to a real API server.
 
 mod manifests;

@@ -33,7 +33,7 @@ public final class Programs {
     }
   }
 
-  /** The directory of the cluster that scripts/with-cluster started. Tests must never fall back to the default endpoints. */
+  /** The directory of the cluster that scripts/lib/with-cluster started. Tests must never fall back to the default endpoints. */
   public static Path clusterDirectory() {
     return Path.of(Objects.requireNonNull(System.getenv("HOLDFAST_CURL"), "run the tests with scripts/sdk-java test")).getParent();
   }

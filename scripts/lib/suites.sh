@@ -1,0 +1,112 @@
+# shellcheck shell=bash
+# What each suite of scripts/test needs and runs.
+
+# shellcheck source=scripts/lib/build.sh
+. scripts/lib/build.sh
+# shellcheck source=scripts/lib/steps.sh
+. scripts/lib/steps.sh
+
+# Prints the packages with a suite's Rust tests. The default suite has all the others, so a new crate cannot be left out.
+packages_of() {
+  case $1 in
+    e2e | simulation | chaos) echo "holdfast-$1" ;;
+    browser) echo holdfast-browser-tests ;;
+    brokers) echo holdfast-broker-tests ;;
+    benchmarks) echo holdfast-bench holdfast-promises ;;
+  esac
+}
+
+# A test that needs one of these tools reports it if the installation failed.
+install_tools_of() {
+  local system=scripts/lib/system-packages tool=scripts/lib/tool language
+  case $1 in
+    lints) $system shellcheck; quietly $tool actionlint; quietly $tool cargo-deny; quietly scripts/lint-dashboard install ;;
+    e2e) $system curl ip postgres; quietly $tool moto; quietly $tool promtool ;;
+    browser) $system chromedriver; quietly $tool axe ;;
+    brokers) $system kcat nats-server rabbitmq-server ;;
+    chaos) $system ip ;;
+    sdks) $system curl javac mvn; for language in typescript python java; do quietly "scripts/sdk-$language" install; done ;;
+    openapi) $system curl javac mvn; quietly scripts/generators install ;;
+    install) $system curl ;;
+    kafka | keycloak) $system javac mvn ;;
+    medusa) $system postgres ;;
+  esac
+}
+
+# Runs what a suite has besides its Rust tests.
+run_steps_of() {
+  case $1 in
+    lints)
+      run_quick_lints
+      step --optional dependencies scripts/deny --offline
+      step --optional workflows lint_workflows
+      step --optional "dashboard lints" scripts/lint-dashboard
+      RUSTDOCFLAGS="-D warnings" step documentation cargo doc --workspace --no-deps --locked --quiet --lib --bins --examples
+      ;;
+    chaos) step chaos limited scripts/soak chaos --minutes 3 --fault mixed ;;
+    sdks)
+      step --optional "TypeScript SDK" limited scripts/sdk-typescript test
+      step --optional "Python SDK" limited scripts/sdk-python test
+      step --optional "Java SDK" limited scripts/sdk-java test
+      step --optional "SDK conformance" limited scripts/conformance
+      ;;
+    openapi)
+      HOLDFAST_EXAMPLES=1 step --optional "generated requests" limited scripts/schemathesis
+      step --optional "Postman collection" limited scripts/newman
+      step --optional "generated clients" limited scripts/generators
+      ;;
+    install)
+      step "smoke test" limited scripts/lib/smoke
+      step installation limited scripts/check-install --tarball
+      ;;
+    kafka) step --optional "Apache Kafka" run_with_server kafka holdfast-broker-tests sinks_apache_kafka:: ;;
+    keycloak) step --optional Keycloak run_with_server keycloak holdfast-e2e security::keycloak:: ;;
+    kubernetes) step --optional Kubernetes limited scripts/check-kubernetes ;;
+    medusa)
+      step --optional "Medusa lints" scripts/medusa lint
+      step --optional Medusa scripts/lib/time-limit 3600 scripts/medusa test
+      ;;
+    upgrade) step --optional "rolling upgrade" scripts/lib/time-limit 3600 scripts/soak upgrade ;;
+  esac
+}
+
+quietly() { "$@" >/dev/null 2>&1 || true; }
+
+# The time after which a script, or a test program under `cargo test`, counts as hung. nextest has a limit for each test.
+time_limit_seconds=1500
+limited() { scripts/lib/time-limit "$time_limit_seconds" "$@"; }
+
+run_quick_lints() {
+  step format cargo fmt --all --check
+  step --buffered features scripts/lib/check-features
+  step clippy cargo clippy --workspace --all-targets --locked -- -D warnings
+  step --optional scripts scripts/lib/lint-scripts
+}
+
+lint_workflows() {
+  local actionlint
+  actionlint=$(scripts/lib/tool actionlint) && "$actionlint" .github/workflows/*.yml
+}
+
+cargo_test() {
+  cargo test "${build_flags[@]}" --no-fail-fast \
+    --config "target.'cfg(all())'.runner = ['scripts/lib/time-limit', '$time_limit_seconds']" "$@"
+}
+
+run_tests() {
+  # End-to-end tests often wait for other processes, so two run on each core.
+  local threads=$((2 * $(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN))) nextest
+  if nextest=$(scripts/lib/tool nextest 2>/dev/null); then
+    PATH=$nextest:$PATH cargo nextest run "${build_flags[@]}" --status-level pass --test-threads "$threads" "$@"
+  else
+    echo "scripts/test: using cargo test, which runs one crate at a time; cargo-nextest is faster"
+    RUST_TEST_THREADS=$threads cargo_test "$@" | tee "$work/cargo-test" || return
+    grep -q '^running [1-9]' "$work/cargo-test" || { echo "scripts/test: no test matches the arguments"; return 1; }
+  fi
+}
+
+# run_with_server SERVER PACKAGE FILTER: installs a server, and runs the ignored tests that need it.
+run_with_server() {
+  scripts/lib/tool "$1" >/dev/null || return
+  cargo_test --package holdfast-workspace-hack --package "$2" --test it -- --ignored --test-threads 1 "$3"
+}

@@ -1,0 +1,3 @@
+//! The data that earlier releases have stored in a browser.
+
+mod devices;

@@ -1,0 +1,5 @@
+//! End-to-end tests that need Chromium.
+
+mod compatibility;
+mod dashboard;
+mod security;

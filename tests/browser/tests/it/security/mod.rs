@@ -1,0 +1,3 @@
+//! Access rules that a browser enforces.
+
+mod cors;

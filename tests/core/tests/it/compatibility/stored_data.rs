@@ -1,0 +1,162 @@
+//! This build opens the data directories, sync views and backups of earlier releases without losing data.
+
+use holdfast_kit::compat::fixture::{BACKUP_CHAINS, Fixture, SNAPSHOT_STORE, read_all, retry, wait_for_view};
+use holdfast_kit::compat::json::assert_contains;
+use holdfast_kit::compat::{current_bin, view_rebuilds};
+use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
+use holdfast_kit::{ADMIN_KEY, Cli, Cluster, Http};
+use holdfast_model::MODEL_VERSION;
+use reqwest::Method;
+use serde_json::{Value, json};
+
+macro_rules! releases {
+    ($($module:ident = $commit:literal,)*) => {$(
+        mod $module {
+            #[tokio::test]
+            async fn the_data_directory_opens_intact_and_recognises_retries() {
+                super::data_directory($commit).await;
+            }
+
+            #[tokio::test]
+            async fn retries_are_recognised_if_the_model_version_is_raised_first() {
+                super::retries_after_raise($commit).await;
+            }
+
+            #[tokio::test]
+            async fn the_backups_verify_and_restore() {
+                super::backups($commit).await;
+            }
+
+            #[tokio::test]
+            async fn the_sync_view_is_reused() {
+                super::sync_view($commit).await;
+            }
+        }
+    )*};
+}
+
+releases! {
+    written_by_9c8d1cd = "9c8d1cd",
+    written_by_42a3f96 = "42a3f96",
+    written_by_6adace1 = "6adace1",
+    written_by_0bb03c7 = "0bb03c7",
+}
+
+async fn data_directory(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let expected = &fixture.expected;
+    let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    let status = node.get("/cluster").await.expect(200).body;
+    assert_eq!(status["snapshotIndex"], expected["snapshotIndex"], "the state must come from the log tail");
+    assert_eq!(status["modelVersion"], expected["modelVersion"], "startup changed the model version");
+    check_state(&node, expected).await;
+    check_archive(&node, expected).await;
+    let retried = fixture.state_after_retries();
+    check_retries(&node, expected).await;
+    check_state(&node, &retried).await;
+    check_model_version(&node, expected).await;
+
+    raise_model_version(&fixture, &cluster).await;
+    check_retries(&node, expected).await;
+    check_state(&node, &retried).await;
+
+    // A snapshot that this build writes of the old state must load as the same state.
+    node.post("/cluster/snapshot", json!({})).await.expect(200);
+    cluster.nodes[0].kill().await;
+    cluster.start_node(0);
+    check_state(&cluster.leader_http().await, &retried).await;
+}
+
+/// Checks that retries are still deduplicated after an upgrade. The model version is raised before the first retry, so the newest
+/// state machine rules must find the old release's records in the on-disk archive.
+async fn retries_after_raise(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    raise_model_version(&fixture, &cluster).await;
+    check_state(&node, &fixture.expected).await;
+    check_retries(&node, &fixture.expected).await;
+    check_state(&node, &fixture.state_after_retries()).await;
+}
+
+async fn backups(commit: &str) {
+    for (index, chain) in BACKUP_CHAINS.into_iter().enumerate() {
+        let fixture = Fixture::unpack(&fixture_dir(commit));
+        let cluster = fixture.prepare_cluster();
+        let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
+        // `backup verify` runs offline, where no leader advances the clock, so the whole digest is reproducible.
+        let verified = cli.json(&[&["backup", "verify"], chain].concat()).await;
+        assert_contains("backup verify", &fixture.expected["backups"][index], &verified);
+
+        cli.json(&[&["restore", "--cluster", &cluster.listing(), "--into", "restored"], chain].concat())
+            .await;
+        let (_cluster, node) = start(&fixture, cluster, "restored/node-1").await;
+        check_state(&node, &fixture.expected).await;
+        check_archive(&node, &fixture.expected).await;
+        check_retries(&node, &fixture.expected).await;
+    }
+}
+
+async fn sync_view(commit: &str) {
+    let fixture = Fixture::unpack(&fixture_dir(commit));
+    let view = &fixture.expected["view"];
+    let (cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    remove_subscriptions(&node).await;
+    let mut sync = fixture.prepare_sync(&cluster);
+    std::fs::rename(fixture.dir().join("sync"), &sync.dir).expect("the view moves into place");
+    let views = sync.views();
+    sync.run();
+    sync.ready().await;
+    let http = sync.http().with_key(Some(ADMIN_KEY));
+
+    // The sync service's data in the fixture is older than the node's, so the service must first catch up through the change feed.
+    wait_for_view(&http, &node).await;
+    let state = http.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body;
+    assert_contains("the view", &view["rows"], &state["rows"]);
+    let cli = Cli::new(&current_bin(), &cluster, fixture.dir());
+    assert_eq!(cli.json(&["compare", "--sync", &sync.address]).await["different"], 0);
+
+    check_retry(&http, &view["retry"]).await;
+    raise_model_version(&fixture, &cluster).await;
+    check_retry(&http, &view["retry"]).await;
+    assert_eq!((view_rebuilds(&http).await, sync.views()), (0, views), "the view was rebuilt");
+}
+
+pub async fn check_state(node: &Http, expected: &Value) {
+    let paths = expected["contents"].as_object().expect("responses by path").keys();
+    assert_contains("the contents", &expected["contents"], &read_all(node, paths).await);
+    // The leader advances the clock, which changes the `config` and `total` digests, so the comparison skips those two.
+    let mut audit = expected["audit"].clone();
+    audit["digest"].as_object_mut().expect("a digest").retain(|part, _| part != "config" && part != "total");
+    assert_contains("the audit", &audit, &node.get("/audit").await.expect(200).body);
+}
+
+/// Checks the positions of the archive's oldest and newest records. If the release had no archive, the archive must be empty.
+async fn check_archive(node: &Http, expected: &Value) {
+    let bounds = expected.get("archive").cloned().unwrap_or_else(|| json!({"last": 0}));
+    assert_contains("the archive", &bounds, &node.get("/archive").await.expect(200).body);
+}
+
+pub async fn check_retries(node: &Http, expected: &Value) {
+    for recorded in expected["retries"].as_array().expect("a list of retries") {
+        check_retry(node, recorded).await;
+    }
+}
+
+async fn check_retry(http: &Http, recorded: &Value) {
+    let request = &recorded["request"];
+    assert_contains(&format!("the retry of {request}"), &recorded["response"], &retry(http, request).await);
+}
+
+pub async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
+    Cli::new(&current_bin(), cluster, fixture.dir()).text(&["cluster", "raise-model-version"]).await;
+    assert_eq!(cluster.http(0).get("/cluster").await.body["modelVersion"], MODEL_VERSION);
+}
+
+/// Deletes the fixture's webhook subscriptions. Otherwise the sync service would post to their URLs, where nothing listens.
+async fn remove_subscriptions(node: &Http) {
+    let page = node.get("/subscriptions").await.expect(200).body;
+    for subscription in page["subscriptions"].as_array().expect("subscriptions") {
+        let path = format!("/subscriptions/{}", subscription["subscriptionId"].as_str().expect("an id"));
+        node.send(Method::DELETE, &path, &[], None).await.expect(200);
+    }
+}

@@ -1,0 +1,3 @@
+//! Nodes that are killed, restarted, wiped and replaced.
+
+mod nodes;

@@ -1,0 +1,3 @@
+//! The order service.
+
+mod payments;

@@ -1,0 +1,3 @@
+//! The sync service: its view, store events and webhooks.
+
+mod basics;

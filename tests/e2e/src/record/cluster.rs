@@ -1,0 +1,123 @@
+//! Records a node's data directory, a sync view and backups, with the responses that the release gives for them.
+
+use std::path::Path;
+
+use holdfast_kit::compat::agent;
+use holdfast_kit::compat::fixture::{
+    BACKUP_CHAINS, SNAPSHOT_STORE, TAIL_STORE, compact_log, prepare_agent, read_all, retry, wait_for_view,
+};
+use holdfast_kit::{ADMIN_KEY, Http};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use super::history::History;
+use super::recording::Recording;
+
+/// Records the main fixture, and returns the model version with which the release starts a cluster.
+pub(super) async fn record(bin: &Path, out: &Path) -> u32 {
+    let mut recording = Recording::start(bin).await;
+    let node = recording.node.clone();
+    let mut history = History::new(node.clone()).await;
+    history.widen_windows().await;
+    if history.has_archive() {
+        history.archive_first_records().await;
+    }
+
+    // The sync service stops before the first subscription exists, so it never posts to a webhook.
+    let mut sync = recording.start_sync().await;
+    history.trade(SNAPSHOT_STORE).await;
+    let mut events = History::store_events();
+    if history.has_shop_floor() {
+        events.as_array_mut().expect("a list of events").extend(history.document_events().await);
+    }
+    let view = record_view(&sync.http().with_key(Some(ADMIN_KEY)), &node, events).await;
+    assert_eq!(sync.stop().await, 0);
+    history.administer(2).await;
+    compact_log(&node).await;
+    let snapshot_index = node.get("/cluster").await.body["snapshotIndex"].clone();
+    recording.cli.json(&["backup", "full.backup"]).await;
+
+    if history.has_archive() {
+        history.archive_again().await;
+    }
+    if recording.authenticated {
+        history.api_keys().await;
+    }
+    history.trade(TAIL_STORE).await;
+    if history.has_shop_floor() {
+        report_through_an_agent(&recording, history.document_events().await).await;
+    }
+    history.administer(3).await;
+    history.read_ledger_from(3);
+    recording.cli.json(&["backup", "incremental.backup", "--since", "full.backup"]).await;
+    let status = node.get("/cluster").await.expect(200).body;
+    assert_eq!(status["snapshotIndex"], snapshot_index, "a second snapshot has replaced the log tail");
+    let mut expected = json!({
+        "snapshotIndex": snapshot_index,
+        "appliedIndex": status["appliedIndex"],
+        "modelVersion": status["modelVersion"],
+        "audit": node.get("/audit").await.expect(200).body,
+        "contents": read_all(&node, &history.reads).await,
+        "view": view,
+    });
+    if history.has_archive() {
+        expected["archive"] = history.archive_bounds().await;
+    }
+    recording.kill_and_keep_node().await;
+
+    recording.restart_node().await;
+    compact_log(&node).await;
+    recording.cli.json(&["backup", "final.backup"]).await;
+    let mut backups = Vec::new();
+    for chain in BACKUP_CHAINS {
+        backups.push(recording.cli.json(&[&["backup", "verify"], chain].concat()).await);
+    }
+    expected["backups"] = json!(backups);
+    // Retries load archived records back into memory, so they run only after the data directory and the backups have been copied.
+    record_retries(&node, &history, &mut expected).await;
+
+    recording.keep(&sync.dir, "sync");
+    recording.write(out, &[&["node", "sync"][..], &BACKUP_CHAINS.concat()].concat(), expected);
+    history.model_version
+}
+
+/// Puts store events into the log tail. A sync service would also post to the webhooks that exist by then.
+async fn report_through_an_agent(recording: &Recording<'_>, events: Vec<Value>) {
+    let mut process = prepare_agent(recording.dir(), &recording.cluster, TAIL_STORE, &[]);
+    process.run_from(recording.bin);
+    let till = agent::start(&mut process).await;
+    till.post(&format!("/stores/{TAIL_STORE}/events"), json!(events)).await.expect(200);
+    agent::wait_for_delivery(&till).await;
+    assert_eq!(process.stop().await, 0);
+    recording
+        .node
+        .send(Method::DELETE, &format!("/stores/{TAIL_STORE}/heartbeat"), &[], None)
+        .await
+        .expect(200);
+}
+
+/// Retries every recorded request. Stores in `expected` the responses, the new audit result, and any reads that changed as a result.
+async fn record_retries(node: &Http, history: &History, expected: &mut Value) {
+    let mut retries = Vec::new();
+    for request in &history.retries {
+        retries.push(json!({"request": request, "response": retry(node, request).await}));
+    }
+    expected["retries"] = json!(retries);
+
+    let audit = node.get("/audit").await.expect(200).body;
+    assert_eq!(audit["seq"], expected["audit"]["seq"], "a retry took effect again");
+    let mut contents = read_all(node, &history.reads).await;
+    let responses = contents.as_object_mut().expect("responses by path");
+    responses.retain(|path, response| *response != expected["contents"][path]);
+    expected["afterRetries"] = json!({"audit": audit, "changedContents": contents});
+}
+
+async fn record_view(sync: &Http, node: &Http, events: Value) -> Value {
+    let path = format!("/stores/{SNAPSHOT_STORE}/events");
+    let request = json!({"method": "POST", "path": path, "body": events});
+    sync.post(&path, request["body"].clone()).await.expect(200);
+    let response = retry(sync, &request).await;
+    wait_for_view(sync, node).await;
+    let rows = sync.get(&format!("/state/{SNAPSHOT_STORE}")).await.expect(200).body["rows"].clone();
+    json!({"rows": rows, "retry": {"request": request, "response": response}})
+}

@@ -1,0 +1,5 @@
+//! TLS certificates and JWT issuers.
+
+pub mod certificates;
+pub mod identity_provider;
+pub mod issuer;
