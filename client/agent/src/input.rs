@@ -1,4 +1,4 @@
-//! What a till or a source hands to `intake`.
+//! The input of `intake`, from a till or a source.
 
 use serde_json::value::RawValue;
 

@@ -40,7 +40,7 @@ pub async fn wait_for_delivery(agent: &Http) {
     .await;
 }
 
-/// What an agent tells its tills: its backlog, its rows, and the item of a barcode.
+/// An agent's responses to its tills: its backlog, its rows, and the item of a barcode.
 pub async fn local_state(agent: &Http) -> Value {
     json!({
         "backlog": agent.get("/status").await.expect(200).body["backlog"],

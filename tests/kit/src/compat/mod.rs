@@ -86,7 +86,7 @@ fn balances_in(page: &Value) -> Value {
     rows.map(|row| (row["itemId"].as_str().expect("an id"), balances(row))).collect()
 }
 
-/// What a device's work has left in the cluster, without the parts that depend on when and in which order it was delivered.
+/// The cluster's state after a device's work, without the parts that depend on when and in which order it was delivered.
 ///
 /// # Panics
 /// When the node does not respond.

@@ -1,4 +1,4 @@
-//! What nodes, services and agents share: a process that can be restarted on the same directory and log.
+//! The launcher of nodes, services and agents: a process that can be restarted on the same directory and log.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};

@@ -30,7 +30,7 @@ pub struct Process {
     identity: Identity,
 }
 
-/// What distinguishes a process from a later one with the same PID.
+/// The identity of a process, which guards against PID reuse.
 #[derive(Debug)]
 enum Identity {
     /// Preferred where it exists. It recognises the processes that releases up to 0.3 started, which hold no lock, and shows that
