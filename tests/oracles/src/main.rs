@@ -1,10 +1,12 @@
 //! The command generator's command line. It runs seeds, and prints their coverage and their failures by kind.
 
+use std::error::Error;
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Parser;
 use holdfast_model::MODEL_VERSION;
-use holdfast_oracles::commands::{Rules, Run, search};
+use holdfast_oracles::commands::{Recording, Rules, Run, search};
 
 /// The checks allocate heavily, and this allocator is faster than the C library's.
 #[global_allocator]
@@ -37,26 +39,43 @@ struct Args {
     /// Propose every request, as a leader of release 0.3 does. This shows the faults of older model versions.
     #[arg(long)]
     no_admission: bool,
+    /// Write the seeds' entries to this file, with checksums of their replies, ledger records and digests.
+    #[arg(long, value_name = "FILE", conflicts_with = "trace")]
+    record: Option<PathBuf>,
+    /// Apply the entries that --record wrote, and fail if a checksum differs.
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["trace", "record"])]
+    replay: Option<PathBuf>,
 }
 
-fn main() -> ExitCode {
+fn main() -> Result<ExitCode, Box<dyn Error>> {
     let args = Args::parse();
     let rules = |seed| {
         let rules = args.model_version.map_or(Rules::of_seed(seed), Rules::at);
         Rules { has_admission: !args.no_admission, steps: args.steps.unwrap_or(rules.steps), ..rules }
     };
-    let has_passed = if let Some(seed) = args.trace {
+    let seeds = args.from..args.from.saturating_add(args.seeds);
+    let has_passed = if let Some(path) = &args.record {
+        let recordings = Vec::from_iter(seeds.map(|seed| Recording::of(seed, rules(seed))));
+        std::fs::write(path, Recording::encode_all(&recordings))?;
+        true
+    } else if let Some(path) = &args.replay {
+        let recordings = Recording::decode_all(&std::fs::read(path)?)?;
+        let changed = Vec::from_iter(recordings.iter().filter(|it| !it.replays_alike()).map(|it| it.seed));
+        let entries: usize = recordings.iter().map(|it| it.entries.len()).sum();
+        println!("{} seeds, {entries} entries; seeds that differ: {changed:?}", recordings.len());
+        changed.is_empty()
+    } else if let Some(seed) = args.trace {
         let mut run = Run::new(seed, rules(seed));
         run.is_traced = true;
         let failure = run.play().err();
         println!("seed {seed}: {}", failure.as_ref().map_or("passed".to_owned(), ToString::to_string));
         failure.is_none()
     } else {
-        let summary = search(args.from..args.from.saturating_add(args.seeds), args.jobs, rules);
+        let summary = search(seeds, args.jobs, rules);
         println!("{summary}");
         let must_cover =
             args.seeds >= COVERING_SEEDS && args.model_version.is_none_or(|it| it == MODEL_VERSION);
         summary.failures.is_empty() && (!must_cover || summary.never_accepted().is_empty())
     };
-    if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    Ok(if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }

@@ -8,6 +8,7 @@ mod checks;
 mod draw;
 mod generator;
 mod kind;
+mod recording;
 mod run;
 mod search;
 
@@ -16,5 +17,6 @@ pub use checks::{Checker, Failure, check_encodings, check_replayed, is_stored, v
 pub use draw::{ITEMS, parsed};
 pub use generator::{Generator, attach_lookups, keyless};
 pub use kind::Kind;
+pub use recording::Recording;
 pub use run::{Rules, Run};
 pub use search::{Summary, search};

@@ -4,6 +4,7 @@ mod admission;
 mod commands;
 #[cfg(feature = "planted-bugs")]
 mod planted;
+mod recordings;
 mod shelves;
 
 /// The oracles allocate heavily, and this allocator is faster than the C library's.
