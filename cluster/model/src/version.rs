@@ -1,12 +1,7 @@
 //! The model versions, which select the rules that `apply` uses. An entry always replays under the version that it was logged with.
 
-/// The highest model version (version of the state machine's rules) that this release supports. Version 2 adds API keys. Version 3
-/// orders sales, receipts and counts by when they occurred, reactivates rows, and stops an expired hold from reserving its stock
-/// again on a retired row. Version 4 accepts Unicode ids. Version 5 adds deferred fulfillment, returns, groups, blocks,
-/// expected deliveries, stock signals and atomic batches. Version 6 archives ended records instead of forgetting them. Version 7
-/// dates every movement of goods, reverses mistakes, and checks a caller's stores in `apply`. It also adds pre-orders, order edits,
-/// picks, deposits and the catalog, and sources from shelves first.
-/// Version 8 corrects rules that could corrupt the state.
+/// The highest model version that this release supports. Version 2 adds API keys, and version 4 Unicode ids. `Rules` has the changes
+/// to existing commands, and [`crate::Properties::model_version`] the version that adds each command.
 pub const MODEL_VERSION: u32 = 8;
 
 /// The first model version to which only an operator raises a cluster.
@@ -27,3 +22,76 @@ pub const UNICODE_IDS_VERSION: u32 = 4;
 /// The first model version that orders sales, receipts and stock counts by when they occurred. Entries that were logged before it
 /// replay under the older rules, so that their digests still verify.
 pub const TIMED_FACTS_VERSION: u32 = 3;
+
+macro_rules! rules {
+    ($($(#[$doc:meta])* $name:ident: $since:literal,)*) => {
+        /// The changes of rule that are in force. A rule asks for a change by name, and never compares version numbers.
+        #[derive(Clone, Copy)]
+        pub struct Rules {
+            $($(#[$doc])* pub $name: bool,)*
+        }
+
+        impl Rules {
+            #[inline]
+            pub const fn for_version(version: u32) -> Self {
+                Self { $($name: version >= $since,)* }
+            }
+        }
+    };
+}
+
+// Each change, with the first model version that has it.
+rules! {
+    /// Sales, receipts and counts take effect in the order in which they occurred.
+    timed_facts: 3,
+    /// A retired row can be reactivated, and until then an expired hold cannot reacquire its stock.
+    rows_reactivate: 3,
+    /// Movements carry stock signals.
+    stock_signals: 5,
+    /// A transfer's movements state what is still in transit.
+    incoming_on_movements: 5,
+    /// Ended records are archived instead of forgotten, so the dedup tables are never full.
+    archive: 6,
+    /// An atomic batch has an idempotency key of its own.
+    atomic_batch_has_key: 7,
+    /// A retry may list its lines in another order.
+    line_order_ignored: 7,
+    /// API keys, dead letters and orders store their times in UTC.
+    fixed_creation_times: 7,
+    /// A decision cannot sell blocked units, write off more than is on hand, or extend a block.
+    blocked_units_protected: 7,
+    /// A cart can be emptied.
+    carts_can_be_empty: 7,
+    /// Checkout never shortens a cart's deadline, and does not count its released units as cancelled.
+    checkout_keeps_cart: 7,
+    /// A store without a row for a returned item gets one.
+    returns_create_rows: 7,
+    /// A late count remembers which undated movements it includes.
+    counts_keep_position: 7,
+    /// Sourcing prefers shelves to incoming units, and those to backorders.
+    shelves_first: 7,
+    /// An order keeps its place in the queue for each row's goods.
+    orders_queue: 7,
+    /// An order event lists the order's stores.
+    events_list_stores: 7,
+    /// An order records each replacement of its lines, so equal lines alone are no retry.
+    replacements_recorded: 7,
+    /// An expired order can be cancelled.
+    expired_orders_cancel: 7,
+    /// A cancellation that names a refund is refused if its order has ended otherwise.
+    named_refunds_checked: 7,
+    /// A refund is shared among an order's payments.
+    refunds_share_payments: 7,
+    /// A refund's id and key derive from its request, so they survive a restore.
+    derived_refund_keys: 7,
+    /// Goods that come back to a removed row create it again.
+    removed_rows_return: 8,
+    /// Expiry stops at a number of ledger records per entry.
+    bounded_sweep: 8,
+    /// Forced lines and pre-orders cannot take a row's shortage beyond the largest total.
+    bounded_shortage: 8,
+    /// A replacement that only ends an order's rerouting is not reported as a retry.
+    ending_rerouting_is_change: 8,
+    /// A keyed retry gets its first reply even where kits, groups or options shaped it.
+    exact_stored_replies: 8,
+}

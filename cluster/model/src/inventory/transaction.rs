@@ -61,7 +61,7 @@ impl Inventory {
         }
 
         // Each command recognises its own retry. Only the marker's key can tell that the batch has gained or lost a command.
-        let key = marker.key.filter(|_| self.has_version_7());
+        let key = marker.key.filter(|_| self.rules().atomic_batch_has_key);
         let known =
             key.and_then(|key| self.keys.find(key.id).cloned().or_else(|| self.archived_key(step, key.id)));
         if known.as_ref().zip(key).is_some_and(|(known, key)| known.fingerprint != key.fingerprint) {

@@ -12,7 +12,7 @@ use crate::{
 impl Admission<'_> {
     /// `earlier` are the requests before the command in its atomic batch.
     pub(super) fn hazard(&self, command: &Command, earlier: &[Request]) -> Option<Refusal> {
-        if self.inventory.has_version_8() {
+        if self.inventory.rules().removed_rows_return {
             return None;
         }
         if let Command::CancelTransfer { transfer, .. } = command.plain() {

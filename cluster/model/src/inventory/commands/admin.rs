@@ -5,7 +5,7 @@ use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
-use crate::version::{MODEL_VERSION, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
+use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
 use crate::{
     Cause, Config, ConfigChange, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting,
 };
@@ -91,7 +91,7 @@ impl Inventory {
         by: Attribution<'_>,
         name: RowName<'_>,
     ) -> Decision {
-        if self.clock.model_version < TIMED_FACTS_VERSION {
+        if !self.rules().rows_reactivate {
             return Err(self.needs_newer_model());
         }
         let ix = self.known_row(name)?;
@@ -165,7 +165,7 @@ impl Inventory {
         if before > self.clock.ledger_start {
             self.clock.ledger_start = before;
             step.trim_before = Some(before);
-            if self.clock.model_version >= TIMED_FACTS_VERSION {
+            if self.rules().timed_facts {
                 self.timeline.note_trim(&mut self.sums.keys, self.clock.utc().0);
             }
         }
@@ -177,12 +177,13 @@ impl Inventory {
         if to < current || to > MODEL_VERSION {
             return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
         }
+        let (old, new) = (self.rules(), Rules::for_version(to));
         self.clock.model_version = to;
-        if current < SHOP_FLOOR_VERSION && self.has_version_7() {
+        if new.fixed_creation_times && !old.fixed_creation_times {
             self.pin_letter_times();
             self.pin_api_key_times();
         }
-        if current == SHOP_FLOOR_VERSION && self.has_version_8() {
+        if current == SHOP_FLOOR_VERSION && new.removed_rows_return {
             self.restore_stranded_units(step, by);
         }
         let outcome = Outcome::ModelVersion(to);

@@ -91,7 +91,7 @@ impl Inventory {
             return Err(Refusal::ApiKeysFull { limit: MAX_API_KEYS });
         }
         let stores = stores.map(<[StoreId]>::to_vec);
-        let at_utc = self.has_version_7().then(|| self.clock.utc().0);
+        let at_utc = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
         let key = ApiKey { name: name.clone(), secret, roles, stores, at: self.clock.now, at_utc };
         // Two keys with the same secret would make the caller's identity ambiguous.
         if !self.api_keys.can_insert(&key) {

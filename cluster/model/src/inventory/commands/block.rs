@@ -166,7 +166,7 @@ impl Inventory {
         lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
-        if self.has_version_7() && !step.is_fact() {
+        if self.rules().blocked_units_protected && !step.is_fact() {
             self.check_on_hand(&parts)?;
         }
         for part in &parts {

@@ -27,7 +27,8 @@ impl Inventory {
         self.check_open(ix)?;
         let bound = self.source(&step.options, lines, Some(ix), false)?;
         // An emptied cart keeps its id and its deadline.
-        let merged = if lines.is_empty() && self.has_version_7() { LineVec::new() } else { merge(&bound)? };
+        let merged =
+            if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
         if self.reserves_exactly(ix, &merged) {
             return Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
         }

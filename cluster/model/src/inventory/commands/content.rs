@@ -64,7 +64,7 @@ impl Inventory {
     /// The content hash to store for a request with `lines`.
     #[inline]
     pub(super) fn content<L: Sortable>(&self, lines: &[L], hash: impl Fn(&[L]) -> u64) -> u64 {
-        if !self.has_version_7() || lines.is_sorted_by(|one, next| one.compare(next).is_le()) {
+        if !self.rules().line_order_ignored || lines.is_sorted_by(|one, next| one.compare(next).is_le()) {
             return hash(lines);
         }
         let mut sorted = lines.to_vec();

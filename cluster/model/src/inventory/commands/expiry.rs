@@ -27,7 +27,7 @@ impl Inventory {
     pub(crate) fn sweep(&mut self, step: &mut Step) {
         for _ in 0..self.config.expiries_per_entry {
             match self.holds.next_due() {
-                _ if self.has_version_8() && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
+                _ if self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
                 Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
                 _ => return,
             }

@@ -13,7 +13,6 @@ use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::types::fact::FactRef;
-use crate::version::TIMED_FACTS_VERSION;
 use crate::{
     Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
     Quantity, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
@@ -40,7 +39,7 @@ impl Inventory {
         let fact = command.fact().expect("only facts are routed here");
         let by = Attribution { reason: fact.reason, reference: fact.reference, ..by };
         let name = RowName { store: fact.store, item: fact.item };
-        if self.clock.model_version < TIMED_FACTS_VERSION {
+        if !self.rules().timed_facts {
             return match command {
                 Command::Count { counted, as_of, .. } => {
                     self.count_in_arrival_order(step, by, name, *counted, as_of.as_ref(), fact.event)
@@ -62,7 +61,7 @@ impl Inventory {
         }
         // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
         let takes_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return))
-            && self.has_version_7()
+            && self.rules().returns_create_rows
             && self.items.find(fact.item.as_str()).is_some();
         let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
@@ -155,7 +154,7 @@ impl Inventory {
             CountLookup::Past(past) => {
                 let occurred_at = fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)));
                 let time = match past.time {
-                    CountTime::Stated(at) if self.has_version_7() => CountTime::Placed {
+                    CountTime::Stated(at) if self.rules().counts_keep_position => CountTime::Placed {
                         at,
                         through: as_of_seq.unwrap_or(past.read_at),
                         is_named: as_of_seq.is_some(),

@@ -116,7 +116,7 @@ impl Inventory {
         }
         if request.lines.is_none() && !order.awaits_fulfillment() {
             let names_refund = request.refund.is_some() || request.amount.is_some();
-            if self.has_version_7() && names_refund {
+            if self.rules().named_refunds_checked && names_refund {
                 return self.cancel_without_refund(step, by, ix, request);
             }
             return self.cancel_order(step, by, id);
@@ -183,7 +183,7 @@ impl Inventory {
             return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
         }
         let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
-        let shares = if self.has_version_7() {
+        let shares = if self.rules().refunds_share_payments {
             let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
             plan_refunds(order, request.amount, takes_all && is_unfulfilled)?
         } else {
@@ -196,11 +196,11 @@ impl Inventory {
         };
         let id = match request.refund {
             Some(id) => id.clone(),
-            None if self.has_version_7() => self.generated_refund_id(order, request, &lines),
+            None if self.rules().derived_refund_keys => self.generated_refund_id(order, request, &lines),
             None => numbered_refund_id(order),
         };
         let content = self.content(request.lines.unwrap_or_default(), |lines| request.hash(lines));
-        if self.has_version_7() && request.refund.is_some() {
+        if self.rules().derived_refund_keys && request.refund.is_some() {
             // The merged lines, so that the key does not depend on how the request spells them.
             let merged_content = self.content(&lines, |lines| request.hash(lines));
             self.assign_refund_key(ix, Owed::Refund(id.clone()), merged_content);

@@ -10,7 +10,6 @@ use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
-use crate::version::TIMED_FACTS_VERSION;
 use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.
@@ -85,7 +84,7 @@ impl Inventory {
         let found = self.find_and_expire_hold(step, id);
         self.check_ttl(ttl_ms)?;
         let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
-        if self.has_version_7() && self.holds.get(ix).kind == HoldKind::Block {
+        if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
             return Err(Refusal::HoldIsBlock { hold: id });
         }
         self.check_open(ix)?;
@@ -207,7 +206,7 @@ impl Inventory {
         self.prefetch_rows(parts.iter().map(|part| part.row));
         self.check_sold_total(&parts)?;
         let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
-        if self.has_version_7() && !step.is_fact() && !step.options.force {
+        if self.rules().blocked_units_protected && !step.is_fact() && !step.options.force {
             self.check_not_blocked(&parts, kind)?;
         }
         for part in &parts {
@@ -385,7 +384,7 @@ impl Inventory {
 
     /// Refuses to reacquire stock on a retired row, because that makes a new reservation. Model versions 1 and 2 allowed it.
     fn check_not_retired(&self, parts: &[LinePart]) -> Result<(), Refusal> {
-        if self.clock.model_version < TIMED_FACTS_VERSION {
+        if !self.rules().rows_reactivate {
             return Ok(());
         }
         let retired = parts.iter().filter(|part| self.rows.get(part.row).retired);

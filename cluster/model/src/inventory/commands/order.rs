@@ -221,10 +221,10 @@ impl Inventory {
         let rows = self.holds.get(ix).reserved_lines();
         self.check_live(&step.options, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
         let place = self.holds.get(ix).last_seq;
-        let (has_version_7, old_deadline) = (self.has_version_7(), self.holds.get(ix).deadline());
+        let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {
             // On an order, released units mean cancelled ones.
-            if has_version_7 {
+            if keeps_cart {
                 let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
                 let without_released = |line: HoldLine| HoldLine {
                     requested: line.requested - line.released,
@@ -237,7 +237,7 @@ impl Inventory {
             hold.order = ask.order;
             hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
         });
-        let may_set = |new: &ClusterTime| !has_version_7 || old_deadline.is_none_or(|old| old < *new);
+        let may_set = |new: &ClusterTime| !keeps_cart || old_deadline.is_none_or(|old| old < *new);
         let wanted = if old_deadline.is_some() {
             self.deadline_of(ask.ttl_ms)
         } else {
@@ -278,7 +278,7 @@ impl Inventory {
             made_seq: seq.0,
             status_seq: seq.0,
             ended_at: None,
-            extension: self.has_version_7().then(|| {
+            extension: self.rules().orders_queue.then(|| {
                 Box::new(OrderExtension {
                     created_at: Some(self.clock.utc().0),
                     place: Some(place),
@@ -302,7 +302,7 @@ impl Inventory {
 
     /// Moves an order to the end of the queues of the rows that `is_claimed` selects. It keeps its place on its other rows.
     pub(super) fn queue_order(&mut self, ix: u32, is_claimed: impl Fn(u32) -> bool) {
-        if !self.has_version_7() {
+        if !self.rules().orders_queue {
             return;
         }
         self.claims.remove(ix);
@@ -363,7 +363,9 @@ impl Inventory {
                 return Err(Refusal::OrderConflict { order: id, state });
             }
             OrderStatus::Committed => return self.cancel_committed(step, by, ix, CancelRequest::default()),
-            OrderStatus::Expired if self.has_version_7() => return self.cancel_expired(step, by, ix),
+            OrderStatus::Expired if self.rules().expired_orders_cancel => {
+                return self.cancel_expired(step, by, ix);
+            }
             OrderStatus::Cancelled | OrderStatus::Expired => {
                 return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
             }
@@ -465,7 +467,8 @@ impl Inventory {
         let seq = self.clock.last_seq.next();
         self.clock.last_seq = seq;
         self.index_claims(ix);
-        let stores = if self.has_version_7() { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
+        let stores =
+            if self.rules().events_list_stores { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
         let (at, order) = (self.clock.now, self.orders.get(ix));
         step.records.push(Record::Order(OrderEvent {
             seq,

@@ -92,7 +92,11 @@ impl Inventory {
         still_applies: impl Fn(&Rerouting) -> bool,
     ) -> Success {
         let has_ended = self.end_rerouting_unless(ix, still_applies);
-        if has_ended && self.has_version_8() { Success::applied(OutcomeRef::Order(ix)) } else { success }
+        if has_ended && self.rules().ending_rerouting_is_change {
+            Success::applied(OutcomeRef::Order(ix))
+        } else {
+            success
+        }
     }
 
     /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
@@ -171,7 +175,7 @@ impl Inventory {
             return self.check_totals(ix, requested).map(|()| None);
         }
         // Before model version 7, equal lines were taken for a retry, although a group may now bind them to other stores.
-        Ok(retry_of(self.hold_of(ix)).filter(|_| !self.has_version_7()))
+        Ok(retry_of(self.hold_of(ix)).filter(|_| !self.rules().replacements_recorded))
     }
 
     fn replace_and_record(
@@ -183,7 +187,7 @@ impl Inventory {
         merged: LineVec<MergedLine<'_>>,
     ) -> Decision {
         let success = self.swap_hold(step, by, ix, request, merged)?;
-        if self.has_version_7() {
+        if self.rules().replacements_recorded {
             let seq = success.repeats.unwrap_or(self.clock.last_seq);
             let replacement = Replacement { hold: request.hold, content: request.content, seq };
             self.change_order(ix, |order| {
@@ -243,7 +247,8 @@ impl Inventory {
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
         let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
         // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
-        let may_keep = order.detail.is_some() || (self.has_version_7() && request.matches(had.content));
+        let may_keep =
+            order.detail.is_some() || (self.rules().replacements_recorded && request.matches(had.content));
         if may_keep && self.reserves_exactly(old, &merged) {
             return Ok(Success::replayed(
                 OutcomeRef::Order(ix),
@@ -316,7 +321,9 @@ impl Inventory {
         self.queue_order(ix, |row| claimed.contains(&row));
         self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
         // A store that loses the order must hear of it too.
-        if let Some(Record::Order(event)) = step.records.last_mut().filter(|_| self.has_version_7()) {
+        if let Some(Record::Order(event)) =
+            step.records.last_mut().filter(|_| self.rules().events_list_stores)
+        {
             event.stores = self.stores_of(&[old, new]);
         }
         Ok(Success::applied(OutcomeRef::Order(ix)))

@@ -92,7 +92,7 @@ impl Inventory {
             if status == OrderStatus::Expired {
                 self.queue_order(ix, |_| true);
             }
-            let paid_at = self.has_version_7().then(|| self.clock.utc().0);
+            let paid_at = self.rules().fixed_creation_times.then(|| self.clock.utc().0);
             let payment = paying.in_state(PaymentState::Accepted);
             let (now, seq) = (self.clock.now, self.clock.last_seq.next());
             self.change_order(ix, |order| {
@@ -109,7 +109,7 @@ impl Inventory {
             });
             self.emit_order_event(step, by, ix, OrderEventKind::Paid, Some(&payment));
         } else {
-            if self.has_version_7() {
+            if self.rules().derived_refund_keys {
                 self.claim_payment_key(step, ix, paying.payment);
             }
             let payment = paying.in_state(PaymentState::RefundDue);

@@ -93,7 +93,7 @@ impl Inventory {
                     body: body.clone(),
                     at: self.clock.now,
                     number: 0,
-                    at_utc: self.has_version_7().then(|| self.clock.utc().0),
+                    at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
                 };
                 match found {
                     Some(ix) => self.keep_again(ix, &letter),

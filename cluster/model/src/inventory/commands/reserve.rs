@@ -286,7 +286,7 @@ impl Inventory {
     pub(super) fn reserved_total_fits(&mut self, row: u32, qty: u64) -> bool {
         let mut total = self.rows.get(row).reserved + qty;
         // A forced line or a pre-order is not bounded by the backorder limit.
-        if self.has_version_8() && qty > 0 {
+        if self.rules().bounded_shortage && qty > 0 {
             total = total.max(qty.saturating_add_signed(-self.rows.get(row).available));
         }
         total <= MAX_TOTAL || total - self.due_on(row) <= MAX_TOTAL

@@ -43,8 +43,11 @@ impl Inventory {
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
         // From model version 7 on, a store without a row for the item gets one.
-        let stocked: Vec<_> =
-            arriving.iter().filter(|merged| !self.has_version_7() || has_row(merged)).copied().collect();
+        let stocked: Vec<_> = arriving
+            .iter()
+            .filter(|merged| !self.rules().returns_create_rows || has_row(merged))
+            .copied()
+            .collect();
         for (row, qty) in self.units_on_rows(&stocked)? {
             self.check_overflow(row, signed(qty), self.rows.get(row).received.get() + qty)?;
             if block.is_some() {

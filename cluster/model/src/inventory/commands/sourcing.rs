@@ -216,7 +216,8 @@ impl Inventory {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
         let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(options, ix));
         let limit = row.backorder_limit.get();
-        let beyond_shelf = if self.has_version_7() { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
+        let beyond_shelf =
+            if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
         let is_silent = self.monitors.has_silent() && self.is_silent(self.stores.text(row.store));
         let most = if row.retired || (is_silent && options.live_only) { own } else { MAX_TOTAL };
         let mut supply = beyond_shelf.map(|more| {

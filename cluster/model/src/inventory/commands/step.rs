@@ -17,7 +17,6 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::detail::MovementExtension;
 use crate::types::qualified::Scope;
 use crate::types::values::signal::StockLevel;
-use crate::version::FULFILLMENT_VERSION;
 use crate::{
     Actor, ArchiveId, ArchivedRecord, Cause, Command, CommandOptions, ItemId, Movement, MovementDetail,
     MovementKind, Original, Reason, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
@@ -193,7 +192,7 @@ impl Inventory {
         }
         let row = self.rows.get(ix);
         let level = StockLevel::of(extra.signalled(row), extra.low_stock_at);
-        if level != level_before && self.clock.model_version >= FULFILLMENT_VERSION {
+        if level != level_before && self.rules().stock_signals {
             step.crossings.push(Crossing {
                 row: row.number,
                 record: step.records.len(),

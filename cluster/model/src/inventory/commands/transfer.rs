@@ -11,7 +11,6 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
-use crate::version::FULFILLMENT_VERSION;
 use crate::{
     BlockedGoods, Cause, HoldId, HoldKind, ItemId, Line, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal,
     Seq, ShortLine, StoreId, TransferId, TransferStatus, UtcMillis, codec,
@@ -108,7 +107,7 @@ impl Inventory {
     /// shipping books nothing on the destination row.
     pub(super) fn annotate_incoming(&self, step: &mut Step, ix: u32) {
         let transfer = self.transfers.get(ix);
-        if self.clock.model_version >= FULFILLMENT_VERSION && transfer.blocked().is_none() {
+        if self.rules().incoming_on_movements && transfer.blocked().is_none() {
             step.annotate(|detail| {
                 detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store));
             });
@@ -387,7 +386,7 @@ impl Inventory {
             self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
         } else {
             // The source row can have been removed before the receipt was reversed.
-            if self.has_version_8() {
+            if self.rules().removed_rows_return {
                 self.create_if_removed(step, by, from);
             }
             self.check_arrival(ix, from, qty)?;

@@ -2,6 +2,7 @@
 //!
 //! It is a trait because `Inventory` owns the dedup tables, so this folder cannot depend on that type.
 
+use crate::version::Rules;
 use crate::{
     Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, StocktakeId, StocktakeView, StoreId,
     StoreView, TransferId, TransferView,
@@ -9,7 +10,7 @@ use crate::{
 
 /// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
 pub trait StateReader {
-    fn has_version_8(&self) -> bool;
+    fn rules(&self) -> Rules;
     fn config(&self) -> &Config;
 
     fn hold(&self, hold: HoldId) -> Option<HoldView>;

@@ -79,7 +79,7 @@ impl Inventory {
             Command::Order {
                 action: OrderAction::Pay { payment, .. } | OrderAction::PayForHold { payment, .. },
                 ..
-            } if self.has_version_7() => Some(payment_refund_id(payment)),
+            } if self.rules().derived_refund_keys => Some(payment_refund_id(payment)),
             _ => None,
         };
         let reversals = command.originals().iter().map(|original| reversal_id(original.seq));

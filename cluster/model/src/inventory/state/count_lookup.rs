@@ -8,7 +8,6 @@ use std::collections::BTreeMap;
 
 use super::Inventory;
 use crate::inventory::tables::timeline::RowTimes;
-use crate::version::TIMED_FACTS_VERSION;
 use crate::{
     ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, MovementKind, PastCount, Record,
     RowHistory, Seq, StoreEventKind, StoreId, UtcMillis,
@@ -48,7 +47,7 @@ impl Inventory {
     /// None for other commands, and before model version 3, where a count carries a [`crate::CountBasis`] instead.
     #[must_use]
     pub fn count_query(&self, command: &Command, now: UtcMillis) -> Option<CountQuery> {
-        if self.clock.model_version < TIMED_FACTS_VERSION || !command.needs_lookup() {
+        if !self.rules().timed_facts || !command.needs_lookup() {
             return None;
         }
         let (store, item, kind) = if let Command::StoreEvent(event) = command {

@@ -53,7 +53,7 @@ use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
 use crate::inventory::tables::catalog::Catalog;
 use crate::inventory::tables::claims::Claims;
-use crate::version::SHOP_FLOOR_VERSION;
+use crate::version::Rules;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
 /// The replicated state, which is the same on every member that has applied the same entries.
@@ -132,14 +132,9 @@ impl Inventory {
         }
     }
 
-    /// Whether the rules of [`SHOP_FLOOR_VERSION`] are in force.
     #[inline]
-    pub(super) const fn has_version_7(&self) -> bool {
-        self.clock.model_version >= SHOP_FLOOR_VERSION
-    }
-
-    pub(super) const fn has_version_8(&self) -> bool {
-        self.clock.model_version >= crate::VERSION_8
+    pub(super) const fn rules(&self) -> Rules {
+        Rules::for_version(self.clock.model_version)
     }
 
     pub(super) fn row_names(&self, ix: u32) -> RowNames {

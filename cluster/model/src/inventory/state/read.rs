@@ -16,7 +16,7 @@ use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::rows;
 use crate::inventory::tables::transfers::Transfer;
-use crate::version::ARCHIVE_VERSION;
+use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
     ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
     ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
@@ -392,8 +392,8 @@ impl Inventory {
 }
 
 impl StateReader for Inventory {
-    fn has_version_8(&self) -> bool {
-        Inventory::has_version_8(self)
+    fn rules(&self) -> Rules {
+        Inventory::rules(self)
     }
 
     fn stocktake(&self, id: crate::StocktakeId) -> Option<crate::StocktakeView> {

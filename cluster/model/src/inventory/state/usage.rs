@@ -1,8 +1,6 @@
 //! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
 
 use super::Inventory;
-use crate::version::ARCHIVE_VERSION;
-
 use crate::inventory::tables::registry::letter_bytes;
 use crate::{Key, LetterBody, StoreId};
 
@@ -22,7 +20,7 @@ impl Inventory {
     /// Whether old records move to the archive. Otherwise they are forgotten, and a full dedup table refuses new ones.
     #[inline]
     pub(crate) fn archives(&self) -> bool {
-        self.clock.model_version >= ARCHIVE_VERSION
+        self.rules().archive
     }
 
     /// The number of dead letters, and the bytes that they count against their size limit. With a `store`, only its letters are

@@ -40,7 +40,7 @@ impl StoredOutcome {
             }
             // The row that stands in for a kit shows its components' latest movement, which may be newer than a retried event.
             (Ok(Outcome::Row(row)), _)
-                if state.has_version_8() && ![Seq(0), row.last_seq].contains(&reply.seq) =>
+                if state.rules().exact_stored_replies && ![Seq(0), row.last_seq].contains(&reply.seq) =>
             {
                 return Some(Self::resolved(reply.seq, reply.seq));
             }

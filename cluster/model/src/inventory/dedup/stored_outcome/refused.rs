@@ -204,13 +204,13 @@ impl Refused {
             Refusal::ExceedsHold { hold, lines, .. } if command.hold().is_none() => {
                 Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
             }
-            Refusal::InsufficientStock { lines, .. } if state.has_version_8() => {
+            Refusal::InsufficientStock { lines, .. } if state.rules().exact_stored_replies => {
                 let is_bound =
                     |line: &ShortLine| ![0, line.requested].contains(&requested(command.plain(), &line.row));
                 let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
                 first.flatten().map(Self::BoundInsufficientStock)
             }
-            _ if state.has_version_8() => Self::of_option(refusal, command.options()),
+            _ if state.rules().exact_stored_replies => Self::of_option(refusal, command.options()),
             _ => None,
         }
     }
