@@ -1,40 +1,31 @@
 //! Administrative commands: set a row's policy, retire or reactivate a row, change settings, trim the ledger and raise the model
 //! version. Called by [`Inventory::perform`].
 
-use super::step::{Attribution, RowName, Step};
+use super::op::requests::PolicyChange;
+use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
-use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION, TIMED_FACTS_VERSION};
+use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION};
 use crate::{
     Cause, Config, ConfigChange, MAX_TOTAL, MovementKind, Outcome, Policy, Refusal, RowView, Seq, Setting,
 };
-
-/// The fields of a row's policy that a command sets. `None` leaves a field unchanged.
-#[derive(Clone, Copy)]
-pub struct PolicyChange {
-    pub safety_stock: Option<u64>,
-    pub backorder_limit: Option<u64>,
-    /// `Some(None)` removes the level.
-    pub low_stock_at: Option<Option<u64>>,
-}
 
 impl Inventory {
     pub(super) fn set_policy(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        name: RowName<'_>,
-        PolicyChange { safety_stock, backorder_limit, low_stock_at }: PolicyChange,
-        expected_version: Option<u64>,
+        ix: u32,
+        change: PolicyChange,
     ) -> Decision {
-        let ix = self.known_row(name)?;
+        let PolicyChange { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = change;
         self.check_version(ix, expected_version)?;
         let old = self.rows.get(ix).policy();
         let old_buffer = self.extras.get(ix).planned_buffer;
         // A safety stock that is set directly is the minimum for every later plan.
         let minimum = safety_stock.unwrap_or(old.safety_stock.saturating_sub(old_buffer));
-        let planned = step.options.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
+        let planned = change.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
         let buffer = planned.saturating_sub(minimum);
         let policy = Policy {
             safety_stock: minimum + buffer,
@@ -46,18 +37,12 @@ impl Inventory {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix)) });
         }
         let old_basis = self.extras.get(ix).signal_basis;
-        let basis = step.options.signal_basis.unwrap_or(old_basis);
+        let basis = change.signal_basis.unwrap_or(old_basis);
         if (policy, level, basis, buffer) != (old, old_level, old_basis, old_buffer) {
-            self.book_with_extra(
-                step,
-                by,
-                ix,
-                (MovementKind::Policy, 0, Cause::Policy(policy)),
-                |row, extra| {
-                    row.set_policy(policy);
-                    (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
-                },
-            );
+            self.book_with(step, by, ix, (MovementKind::Policy, 0, Cause::Policy(policy)), |row, extra| {
+                row.set_policy(policy);
+                (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
+            });
         }
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
@@ -66,47 +51,24 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        name: RowName<'_>,
+        ix: u32,
         remove: bool,
     ) -> Decision {
-        let ix = self.known_row(name)?;
         if remove {
             self.check_empty(step, ix)?;
         }
-        let row = self.rows.get(ix);
-        let (was_retired, last_seq) = (row.retired, Seq(row.last_seq));
-        if !was_retired {
-            self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |row| row.retired = true);
+        if !self.rows.get(ix).retired {
+            self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row));
         }
-        match (remove, was_retired) {
-            (true, _) => Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix)))),
-            (false, true) => Ok(Success::replayed(OutcomeRef::Row(ix), last_seq)),
-            (false, false) => Ok(Success::applied(OutcomeRef::Row(ix))),
+        if remove {
+            return Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix))));
         }
-    }
-
-    pub(super) fn reactivate_sku(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        name: RowName<'_>,
-    ) -> Decision {
-        if !self.rules().rows_reactivate {
-            return Err(self.needs_newer_model());
-        }
-        let ix = self.known_row(name)?;
-        let row = self.rows.get(ix);
-        if !row.retired {
-            return Ok(Success::replayed(OutcomeRef::Row(ix), Seq(row.last_seq)));
-        }
-        self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row), |row| row.retired = false);
         Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
-    /// Builds the refusal for a command that needs model version 3 in an older cluster. The refusal can be stored under an
-    /// idempotency key and so enter the digest, which is why it does not follow [`MODEL_VERSION`].
-    pub(super) fn needs_newer_model(&self) -> Refusal {
-        Refusal::ModelVersion { current: self.clock.model_version, supported: TIMED_FACTS_VERSION }
+    pub(super) fn reactivate_sku(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+        self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row));
+        Ok(Success::applied(OutcomeRef::Row(ix)))
     }
 
     fn check_empty(&mut self, step: &mut Step, ix: u32) -> Result<(), Refusal> {
@@ -127,7 +89,7 @@ impl Inventory {
     /// Removes a retired row, and records the removal with a second `Retired` movement. The row's net transferred quantity is added
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
-        self.book_with_extra(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
+        self.book_with(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
             (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = Default::default();
         });
         step.ignore_last_crossing();
@@ -186,8 +148,7 @@ impl Inventory {
         if current == SHOP_FLOOR_VERSION && new.removed_rows_return {
             self.restore_stranded_units(step, by);
         }
-        let outcome = Outcome::ModelVersion(to);
-        Ok(if to == current { Success::replayed(outcome, Seq(0)) } else { Success::applied(outcome) })
+        Ok(Success::applied(Outcome::ModelVersion(to)))
     }
 }
 

@@ -6,7 +6,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::{
     Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, Outcome, Refusal,
-    Role, Roles, SecretHash, Seq, StoreId,
+    Role, Roles, SecretHash, StoreId,
 };
 
 impl Inventory {
@@ -31,9 +31,6 @@ impl Inventory {
             }
             EnrolmentAction::Redeem { code, secret } => {
                 let key = self.api_keys.get(name).ok_or(Refusal::InvalidEnrolment)?;
-                if key.secret == *secret {
-                    return Ok(Success::replayed(Outcome::ApiKeyCreated(name.clone()), Seq(0)));
-                }
                 let (now, _) = self.clock.utc();
                 let is_fresh =
                     key.at_utc.is_some_and(|at| now.0 <= at.0.saturating_add_unsigned(ENROLMENT_TTL_MS));
@@ -78,14 +75,8 @@ impl Inventory {
         if stores.is_some_and(|stores| stores.len() > MAX_KEY_STORES) {
             return Err(Refusal::TooManyStores { limit: MAX_KEY_STORES as u64 });
         }
-        if let Some(known) = self.api_keys.get(name) {
-            let is_same = (known.secret, known.roles, known.stores.as_deref()) == (secret, roles, stores);
-            let exists = Refusal::ApiKeyExists { name: name.clone() };
-            return if is_same {
-                Ok(Success::replayed(Outcome::ApiKeyCreated(name.clone()), Seq(0)))
-            } else {
-                Err(exists)
-            };
+        if self.api_keys.get(name).is_some() {
+            return Err(Refusal::ApiKeyExists { name: name.clone() });
         }
         if self.api_keys.len() >= MAX_API_KEYS {
             return Err(Refusal::ApiKeysFull { limit: MAX_API_KEYS });

@@ -2,9 +2,10 @@
 //!
 //! Called by [`Inventory::perform`], and by `returns` and `transfer` for units that arrive unsellable.
 
-use super::hold::{LinePart, part_lines};
+use super::hold::LinePart;
 use super::lines::{MergedLine, merge};
-use super::reserve::hash_of;
+use super::op::Timing;
+use super::op::requests::{BlockRequest, Conditions, Part};
 use super::step::{Attribution, Step};
 use super::stock::out_of_range;
 use super::success::{Decision, OutcomeRef, Success};
@@ -12,24 +13,16 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{BlockReason, EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::undo::Undo;
-use crate::{
-    Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine,
-};
+use crate::{Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, ShortLine};
 
 impl Inventory {
     pub(super) fn block(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: HoldId,
-        lines: &[Line],
-        reason: &Reason,
+        request: &BlockRequest<'_>,
     ) -> Decision {
-        let hash = |lines: &[Line]| hash_of(&(lines, reason, by.reference));
-        if let Some(ix) = self.find_and_expire_hold(step, id) {
-            return self.replay_hold(ix, self.has_content(self.holds.get(ix).content, lines, hash));
-        }
-        let content = self.content(lines, hash);
+        let (BlockRequest { hold: id, lines, reason, .. }, content) = (*request, self.content(request));
         let merged = merge(lines)?;
         self.check_hold_limits(merged.len(), None)?;
         let units = self.units_on_rows(&merged)?;
@@ -108,11 +101,7 @@ impl Inventory {
         (row, qty): (u32, u64),
     ) {
         let cause = Cause::Hold { hold: id, expires_at: None, order: None };
-        self.book_with_extra(step, by, row, (MovementKind::Blocked, signed(qty), cause), |row, extra| {
-            row.available -= signed(qty);
-            row.reserved += qty;
-            extra.blocked += qty;
-        });
+        self.book(step, by, row, (MovementKind::Blocked, signed(qty), cause));
     }
 
     /// Releases or writes off blocked units.
@@ -120,27 +109,24 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: HoldId,
-        lines: Option<&[Line]>,
-        write_off: bool,
-        has_key: bool,
+        ix: u32,
+        (part, end): (&Part<'_>, EndedBy),
+        conditions: Conditions,
+        timing: Timing,
     ) -> Decision {
-        let found = self.find_and_expire_hold(step, id);
-        let merged = part_lines(lines, has_key)?;
-        let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
-        if self.holds.get(ix).kind != HoldKind::Block {
-            return Err(Refusal::NotABlock { hold: id });
+        let hold = self.holds.get(ix);
+        if hold.kind != HoldKind::Block {
+            return Err(Refusal::NotABlock { hold: hold.id });
         }
-        let end = if write_off { EndedBy::Confirm } else { EndedBy::Release };
-        if self.holds.get(ix).ended_by == Some(end) {
-            return self.replay_or_exceed(ix, merged.as_deref());
+        // A part of a block that has ended in the same way is refused below, for exceeding it.
+        if hold.ended_by != Some(end) {
+            self.check_open(ix)?;
+            self.check_conditions(conditions, ix, part.lines)?;
         }
-        self.check_open(ix)?;
-        self.check_conditions(step, ix, lines)?;
-        if write_off {
-            self.write_off(step, by, ix, merged.as_deref())
+        if end == EndedBy::Confirm {
+            self.write_off(step, by, ix, part.merged()?, timing)
         } else {
-            self.release_parts(step, by, ix, merged.as_deref(), end)
+            self.release_parts(step, by, ix, part.merged()?, end)
         }
     }
 
@@ -158,15 +144,16 @@ impl Inventory {
     }
 
     /// Removes blocked units from on hand. They count as an adjustment, so that a row's released totals still add up to on hand.
-    fn write_off(
+    pub(super) fn write_off(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
+        timing: Timing,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
-        if self.rules().blocked_units_protected && !step.is_fact() {
+        if self.rules().blocked_units_protected && !timing.is_fact() {
             self.check_on_hand(&parts)?;
         }
         for part in &parts {
@@ -179,17 +166,7 @@ impl Inventory {
         let (cause, block_reason) = (self.cause_of_hold(ix), self.block_reason(self.holds.get(ix)).cloned());
         let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
         for part in &parts {
-            self.book_with_extra(
-                step,
-                by,
-                part.row,
-                (MovementKind::WrittenOff, signed(part.qty), cause.clone()),
-                |row, extra| {
-                    row.reserved -= part.qty;
-                    row.adjusted -= signed(part.qty);
-                    extra.blocked -= part.qty;
-                },
-            );
+            self.book(step, by, part.row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
         }
         self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
             line.reserved -= qty;

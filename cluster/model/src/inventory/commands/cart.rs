@@ -3,13 +3,14 @@
 use std::collections::BTreeMap;
 
 use super::lines::{LineVec, MergedLine, merge};
+use super::op::requests::Terms;
 use super::reserve::Claim;
 use super::step::{Attribution, Step};
 use super::stock::out_of_range;
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
-use crate::{HoldId, HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, Seq, SourcedLine};
+use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, Seq, SourcedLine};
 
 /// The reason on the movements that release a hold's replaced lines.
 const LINES_REPLACED: &str = "the hold's lines were replaced";
@@ -19,23 +20,23 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: HoldId,
+        ix: u32,
         lines: &[SourcedLine],
+        terms: &Terms<'_>,
     ) -> Decision {
-        let ix = self.find_and_expire_hold(step, id).ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_is_cart(ix)?;
         self.check_open(ix)?;
-        let bound = self.source(&step.options, lines, Some(ix), false)?;
+        let bound = self.source(terms, lines, Some(ix), false)?;
         // An emptied cart keeps its id and its deadline.
         let merged =
             if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
         if self.reserves_exactly(ix, &merged) {
-            return Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
+            return Ok(Success::unchanged(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
         }
         self.check_hold_limits(merged.len(), None)?;
-        let mut claims = self.claims(merged, Some(ix))?;
+        let mut claims = self.claims(&merged, Some(ix))?;
         self.check_hold_limits(self.with_history(ix, &claims)?.len(), None)?;
-        self.grant(step, &mut claims, false)?;
+        self.grant(step, terms, &mut claims, false)?;
         let new_lines = self.with_history(ix, &claims)?;
         self.rebook(step, by, ix, &claims);
         let last_seq = self.clock.last_seq.0;
@@ -47,7 +48,7 @@ impl Inventory {
 
     /// Books the difference between what hold `ix` reserves and `claims`. A line that grows is released and reserved anew, so that
     /// a `Reserved` movement always states the whole line, even to a reader that starts in the middle of the ledger.
-    fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, claims: &[Claim<'_>]) {
+    fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, claims: &[Claim]) {
         let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
         let releasing = Attribution { reason: reason.as_ref(), ..by };
         let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
@@ -86,7 +87,7 @@ impl Inventory {
     ///
     /// # Errors
     /// If a combined line would exceed [`MAX_TOTAL`].
-    pub(super) fn with_history(&self, old: u32, claims: &[Claim<'_>]) -> Result<Vec<HoldLine>, Refusal> {
+    pub(super) fn with_history(&self, old: u32, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
         let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
         let positions: BTreeMap<u32, usize> =
             lines.iter().enumerate().map(|(position, line)| (line.row, position)).collect();

@@ -9,18 +9,13 @@ use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::{
     CatalogItem, CatalogRefusal, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, Outcome,
-    Seq,
 };
 
 impl Inventory {
     pub(super) fn put_catalog_item(&mut self, item: &CatalogItem) -> Decision {
-        let outcome = Outcome::CatalogItem(Box::new(item.clone()));
-        if self.catalog.get(&item.item).as_ref() == Some(item) {
-            return Ok(Success::replayed(outcome, Seq(0)));
-        }
         self.check_catalog_item(item)?;
         self.set_catalog_entry(&item.item, Some(item));
-        Ok(Success::applied(outcome))
+        Ok(Success::applied(Outcome::CatalogItem(Box::new(item.clone()))))
     }
 
     pub(super) fn delete_catalog_item(&mut self, item: &ItemId) -> Decision {

@@ -7,7 +7,7 @@ use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
 use crate::types::movement::ALREADY_COUNTED;
-use crate::{Cause, EventId, FactCause, Reason, Record, Seq, UtcMillis};
+use crate::{Cause, EventId, FactCause, MovementKind, Reason, Record, Seq, UtcMillis};
 
 impl Inventory {
     /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
@@ -33,7 +33,7 @@ impl Inventory {
             let is_counted = self.is_counted(ix, time);
             #[cfg(feature = "planted-bugs")]
             let is_counted = is_counted
-                && !(movement.kind == crate::MovementKind::Confirmed
+                && !(movement.kind == MovementKind::Confirmed
                     && crate::planted::is(crate::planted::Bug::LateFulfillmentSubtractedAfterCount));
             let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
             self.note_change(ix, seq, time, delta);
@@ -83,7 +83,8 @@ impl Inventory {
     ) {
         if self.check_overflow(ix, -delta, (self.rows.get(ix).counted - delta).unsigned_abs()).is_ok() {
             let reason = Reason::new(ALREADY_COUNTED).ok();
-            self.book_correction(step, Attribution { reason: reason.as_ref(), ..by }, ix, -delta, Cause::Row);
+            let by = Attribution { reason: reason.as_ref(), ..by };
+            self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
             self.restore_preorders(step, ix, seq);
         }
     }

@@ -2,52 +2,36 @@
 
 use std::collections::BTreeMap;
 
-use super::fulfillment::replay_part;
-use super::lines::merge;
-use super::order_lines::ReplaceRequest;
+use super::op::requests::{Conditions, Terms};
 use super::refunds::{plan_refunds, unused_refund_id};
-use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::{
-    Edit, EditRequest, Line, MAX_RECORDED_LINES, OrderEventDetail, OrderEventKind, OrderId, OrderPart,
-    Refusal, SourcedLine,
-};
+use crate::{Edit, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart};
 
 impl Inventory {
     pub(super) fn edit_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
+        ix: u32,
         request: &EditRequest,
+        terms: &Terms<'_>,
+        conditions: Conditions,
     ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let (order, old, terms) = (self.orders.get(ix), self.hold_of(ix), step.terms());
-        let hash = |lines: &[SourcedLine]| terms.mix(hash_of(&(id, &request.id, lines, request.refund)));
-        let (content, part) = (self.content(&request.lines, hash), OrderPart::Edit(request.id.clone()));
-        if let Some(known) = order.progress().edits.iter().find(|known| known.id == request.id) {
-            return replay_part(ix, part, (known.content == content).then_some(known.seq));
-        }
-        if !order.awaits_fulfillment() {
-            self.check_placed(ix)?;
-        }
-        self.check_conditions(step, old, None)?;
-        if order.progress().edited_lines() as u64 >= MAX_RECORDED_LINES {
-            return Err(Refusal::OrderHistoryFull);
-        }
+        let (order, old) = (self.orders.get(ix), self.hold_of(ix));
+        let (content, part) =
+            (self.content(&(order.id, request, terms)), OrderPart::Edit(request.id.clone()));
+        self.check_changeable(ix, conditions, order.progress().edited_lines())?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) => plan_refunds(order, Some(amount), false)?,
             None => Vec::new(),
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
         let before: BTreeMap<u32, u64> = self.holds.get(old).reserved_lines().collect();
-        let bound = self.source(&step.options, &request.lines, Some(old), false)?;
-        let replacement = ReplaceRequest { hold: request.hold, content, as_sent: content };
-        self.swap_hold(step, by, ix, replacement, merge(&bound)?)?;
-        self.end_rerouting_unless(ix, |rerouting| rerouting.covers(&request.lines));
-
+        let bound = self.source(terms, &request.lines, Some(old), false)?;
+        self.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
+        self.end_rerouting_unless_covering(ix, &request.lines);
         let after: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
         let (added, removed) = (self.excess_over(&after, &before), self.excess_over(&before, &after));
         let seq = self.clock.last_seq.next();

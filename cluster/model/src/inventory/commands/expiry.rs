@@ -93,11 +93,7 @@ impl Inventory {
         qty: u64,
         (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {
-        self.book_with_extra(step, by, row, (kind, signed(qty), cause), |row, extra| {
-            extra.unreserve(held_as, qty);
-            row.reserved -= qty;
-            row.available += signed(qty);
-        });
+        self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| extra.unreserve(held_as, qty));
     }
 
     /// Evicts dedup records and ended holds, transfers and orders that are past their retention window, up to the per-entry limit.

@@ -1,9 +1,9 @@
-//! Sales, receipts and counts, called by [`Inventory::perform`]. Under model version 3, a balance depends on when facts occurred
+//! Sales, receipts and counts. A balance depends on when facts occurred
 //! and not on their arrival order:
 //!
 //! > on hand = what the latest count saw + every change that occurred after that count
 //!
-//! `state::count_lookup` is the leader's part of a late count. `stock` keeps the rules of versions 1 and 2 for replay.
+//! `state::count_lookup` is the leader's part of a late count.
 
 use super::step::{Attribution, RowName, Step};
 use super::stock::out_of_range;
@@ -14,8 +14,8 @@ use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::types::fact::FactRef;
 use crate::{
-    Cause, Command, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount,
-    Quantity, ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
+    Cause, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount, Quantity,
+    ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
 };
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
@@ -29,33 +29,16 @@ pub(super) enum Placement {
 }
 
 impl Inventory {
-    /// Applies a command that reports a sale, receipt or stock count, under the rules of the cluster's current model version.
     pub(super) fn report_fact(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        command: &Command,
+        fact: &FactRef<'_>,
     ) -> Decision {
-        let fact = command.fact().expect("only facts are routed here");
-        let by = Attribution { reason: fact.reason, reference: fact.reference, ..by };
         let name = RowName { store: fact.store, item: fact.item };
-        if !self.rules().timed_facts {
-            return match command {
-                Command::Count { counted, as_of, .. } => {
-                    self.count_in_arrival_order(step, by, name, *counted, as_of.as_ref(), fact.event)
-                }
-                Command::RecordSale { qty, .. } => {
-                    self.sell_in_arrival_order(step, by, name, *qty, fact.event)
-                }
-                Command::Receive { qty, .. } => {
-                    self.receive_in_arrival_order(step, by, name, *qty, fact.event)
-                }
-                _ => Err(self.needs_newer_model()),
-            };
-        }
         if self.catalog.count() > 0
             && self.find_row(fact.store, fact.item).is_none()
-            && let Some(success) = self.report_goods(step, by, &fact)?
+            && let Some(success) = self.report_goods(step, by, fact)?
         {
             return Ok(success);
         }
@@ -66,10 +49,10 @@ impl Inventory {
         let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
         match fact.kind {
-            FactKind::Sale(qty) => self.book_change(step, by, ix, &fact, qty, None)?,
-            FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, &fact, qty, Some(kind))?,
+            FactKind::Sale(qty) => self.book_change(step, by, ix, fact, qty, None)?,
+            FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, fact, qty, Some(kind))?,
             FactKind::Count { counted, as_of_seq } => {
-                self.book_count(step, by, ix, &fact, counted, as_of_seq)?;
+                self.book_count(step, by, ix, fact, counted, as_of_seq)?;
             }
         }
         Ok(Success::applied(OutcomeRef::Row(ix)))
@@ -94,10 +77,7 @@ impl Inventory {
             Some(_) => (MovementKind::Received, signed(qty)),
         };
         let cause = self.cause_of_fact(ix, fact, occurred_at, receipt_kind);
-        self.book(step, by, ix, (kind, signed(qty), cause), |row| {
-            row.available += delta;
-            *(if delta < 0 { &mut row.sold } else { &mut row.received }) += qty;
-        });
+        self.book(step, by, ix, (kind, signed(qty), cause));
         if let Some(time) = occurred_at {
             let row = (ix, self.row_names(ix));
             self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
@@ -178,7 +158,7 @@ impl Inventory {
         let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix)))?;
         self.check_overflow(ix, correction, row.counted.saturating_add(correction).unsigned_abs())?;
         let cause = self.cause_of_fact(ix, fact, occurred_at, None);
-        self.book_correction(step, by, ix, correction, cause);
+        self.book(step, by, ix, (MovementKind::Counted, correction, cause));
         if let Some(time) = time {
             let row = (ix, self.row_names(ix));
             self.timeline.set_latest_count(&mut self.sums.keys, row, time);
@@ -216,20 +196,6 @@ impl Inventory {
         };
         let changed_after = i128::from(row.net_changes()) - seen - seen_since;
         Ok(Placement::Latest { time: past.time, changed_after })
-    }
-
-    pub(super) fn book_correction(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        correction: i64,
-        cause: Cause,
-    ) {
-        self.book(step, by, ix, (MovementKind::Counted, correction, cause), |row| {
-            row.available += correction;
-            row.counted += correction;
-        });
     }
 
     /// The time at which the store says that a sale or receipt occurred, or `None` if it gave no time or a future one.

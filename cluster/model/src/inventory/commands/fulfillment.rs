@@ -2,9 +2,11 @@
 //!
 //! The order's hold has the quantities: `reserved` is open, `confirmed` is fulfilled and `released` is cancelled. Called by `order`.
 
+use super::chargebacks::new_chargebacks;
 use super::lines::{MergedLine, merge};
+use super::op::content::hash_of;
+use super::op::requests::{CancelRequest, Conditions, FulfilRequest};
 use super::refunds::{Share, check_amount, plan_refunds, unused_refund_id};
-use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
@@ -12,27 +14,10 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::rows::signed;
 use crate::{
-    Amount, Cancellation, Cause, Fulfillment, FulfillmentId, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES,
-    MovementKind, OrderEventDetail, OrderEventKind, OrderId, OrderPart, OrderStatus, Owed, Payment,
-    PaymentState, Quantity, Refund, RefundId, Refusal, RowKey, Seq,
+    Cancellation, Cause, Fulfillment, HoldKind, HoldStatus, Line, MAX_RECORDED_LINES, MovementKind,
+    OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed, Payment, PaymentState, Quantity, Refund,
+    RefundId, Refusal, RowKey, Seq,
 };
-
-/// The fields of [`crate::OrderAction::CancelLines`].
-#[derive(Clone, Copy, Default)]
-pub struct CancelRequest<'a> {
-    pub refund: Option<&'a RefundId>,
-    pub lines: Option<&'a [Line]>,
-    pub amount: Option<Amount>,
-    /// The id of the request's idempotency key.
-    pub key: Option<u128>,
-}
-
-impl CancelRequest<'_> {
-    /// The hash of the request with its lines in the given order.
-    pub(super) fn hash(self, lines: &[Line]) -> u64 {
-        hash_of(&(self.lines.map(|_| lines), self.amount))
-    }
-}
 
 impl Inventory {
     /// Commits the units of an open hold: it loses its deadline, and they stay on hand and reserved.
@@ -41,13 +26,7 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: None, order: hold.order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            self.book_with_extra(
-                step,
-                by,
-                row,
-                (MovementKind::Committed, signed(qty), cause.clone()),
-                |_, extra| extra.committed += qty,
-            );
+            self.book(step, by, row, (MovementKind::Committed, signed(qty), cause.clone()));
         }
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
@@ -59,24 +38,18 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        order: OrderId,
-        id: &FulfillmentId,
-        lines: Option<&[Line]>,
+        ix: u32,
+        request @ FulfilRequest { id, lines, taking }: FulfilRequest<'_>,
+        conditions: Conditions,
     ) -> Decision {
-        let ix = self.known_order(step, order)?;
-        let (sent, part) = (lines.unwrap_or_default(), OrderPart::Fulfillment(id.clone()));
-        let hash = |sorted: &[Line]| hash_of(&lines.map(|_| sorted));
-        let earlier = self.orders.get(ix).fulfillments();
-        if let Some(known) = earlier.iter().find(|known| known.id == *id) {
-            return replay_part(ix, part, self.has_content(known.content, sent, hash).then_some(known.seq));
-        }
+        let (earlier, part) = (self.orders.get(ix).fulfillments(), OrderPart::Fulfillment(id.clone()));
         self.check_awaits_fulfillment(ix)?;
-        self.check_conditions(step, self.hold_of(ix), lines)?;
-        let (merged, content) = (lines.map(merge).transpose()?, self.content(sent, hash));
+        self.check_conditions(conditions, self.hold_of(ix), lines)?;
+        let (merged, content) = (lines.map(merge).transpose()?, self.content(&request));
         // A reversed fulfillment keeps its place in the list.
         let recorded = earlier.iter().map(|known| known.lines.len().max(1)).sum();
         let lines = self.open_units(ix, merged.as_deref(), recorded)?;
-        self.sell_parts(step, by, self.hold_of(ix), merged.as_deref())?;
+        self.sell_parts(step, by, self.hold_of(ix), merged.as_deref(), taking)?;
         let seq = self.clock.last_seq.next();
         let fulfillment = Fulfillment { id: id.clone(), lines: lines.clone(), seq, content };
         self.change_order(ix, |order| order.detail.get_or_insert_default().fulfillments.push(fulfillment));
@@ -93,70 +66,66 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    pub(super) fn cancel_lines(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        request: CancelRequest<'_>,
-    ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let order = self.orders.get(ix);
-        if let Some(known) = order.refunds().iter().find(|known| Some(&known.id) == request.refund) {
-            let is_same = self
-                .has_content(known.content, request.lines.unwrap_or_default(), |lines| request.hash(lines));
-            let is_same = is_same && !step.options.no_refund;
-            return replay_part(ix, OrderPart::Refund(known.id.clone()), is_same.then_some(known.seq));
-        }
-        if let Some(known) =
-            order.progress().cancellations.iter().find(|known| Some(&known.id) == request.refund)
-        {
-            let is_same = known.content == self.unrefunded_content(step, request);
-            return replay_part(ix, OrderPart::Refund(known.id.clone()), is_same.then_some(known.seq));
-        }
-        if request.lines.is_none() && !order.awaits_fulfillment() {
-            let names_refund = request.refund.is_some() || request.amount.is_some();
-            if self.rules().named_refunds_checked && names_refund {
-                return self.cancel_without_refund(step, by, ix, request);
-            }
-            return self.cancel_order(step, by, id);
-        }
-        self.check_awaits_fulfillment(ix)?;
-        self.cancel_committed(step, by, ix, request)
-    }
-
-    /// Handles a request with a refund id or an amount for an order that has no committed units. An unpaid order is cancelled and owes
-    /// nothing. An ended order accepts only a retry, because a success would tell the caller that a refund is on its way.
-    fn cancel_without_refund(
+    /// Cancels units of an order. The request's chargebacks are recorded first, where the rules for refunds find them.
+    pub(super) fn cancel(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         request: CancelRequest<'_>,
+        conditions: Conditions,
     ) -> Decision {
-        let (order, content) = (self.orders.get(ix), hash_of(&(request.refund, request.amount)));
-        if matches!(order.status, OrderStatus::Placed | OrderStatus::Expired) {
-            // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
-            if request.amount.is_some() && order.accepted().next().is_some() {
-                return Err(Refusal::OrderConflict { order: order.id, state: order.status });
+        let order = self.orders.get(ix);
+        let (new, is_committed) = (new_chargebacks(order, request.charged_back)?, order.awaits_fulfillment());
+        let before = (!new.is_empty()).then(|| order.extension.clone());
+        if before.is_some() {
+            self.change_order(ix, |order| order.progress_mut().charged_back.extend(new));
+        }
+        let cancel = if is_committed { Self::cancel_committed } else { Self::cancel_unpaid };
+        cancel(self, step, by, ix, request, conditions).inspect_err(|_| {
+            if let Some(before) = before {
+                self.change_order(ix, |order| order.extension = before);
             }
-            let success = self.cancel_order(step, by, order.id)?;
-            self.change_order(ix, |order| {
-                order.extension.get_or_insert_default().cancellation = Some(content);
+        })
+    }
+
+    /// Cancels an order that awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
+    fn cancel_unpaid(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: CancelRequest<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let (order, hold, content) =
+            (self.orders.get(ix), self.hold_of(ix), request.unpaid_hash(self.rules()));
+        // Its deposits go back whole, so the caller must not believe that it has refunded another amount.
+        let is_partial =
+            request.lines.is_some() || (request.amount.is_some() && order.accepted().next().is_some());
+        let kind = match order.status {
+            OrderStatus::Placed if !is_partial => OrderEventKind::Cancelled,
+            OrderStatus::Expired if !is_partial => OrderEventKind::CancelledAfterExpiry,
+            _ => return Err(order.conflict()),
+        };
+        self.check_conditions(conditions, hold, None)?;
+        if kind == OrderEventKind::Cancelled {
+            self.release_parts(step, by, hold, None, EndedBy::Release)?;
+        } else {
+            self.change_hold(hold, |hold| {
+                hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
+                hold.ended_by = Some(EndedBy::Release);
             });
-            return Ok(success);
         }
-        let refunds = order.refunds().iter().map(|known| (known.seq.0, known.content == request.hash(&[])));
-        let unrefunded = self.unrefunded_content(step, request);
-        let others =
-            order.progress().cancellations.iter().map(|known| (known.seq.0, known.content == unrefunded));
-        let ended_by_request = refunds.chain(others).any(|found| found == (order.status_seq, true));
-        if (request.refund.is_none() && ended_by_request)
-            || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(content))
-        {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
+        self.set_status(ix, OrderStatus::Cancelled);
+        self.emit_order_event(step, by, ix, kind, None);
+        if kind == OrderEventKind::Cancelled && !request.no_refund {
+            self.refund_deposits(step, by, ix);
         }
-        Err(Refusal::OrderConflict { order: order.id, state: order.status })
+        if content.is_some() {
+            self.change_order(ix, |order| order.extension.get_or_insert_default().cancellation = content);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
     /// Releases open units of an order that awaits fulfillment, and records the refund for them.
@@ -166,15 +135,16 @@ impl Inventory {
         by: Attribution<'_>,
         ix: u32,
         request: CancelRequest<'_>,
+        conditions: Conditions,
     ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
-        self.check_conditions(step, hold, request.lines)?;
+        self.check_conditions(conditions, hold, request.lines)?;
         let merged = request.lines.map(merge).transpose()?;
         let refunded = order.refunds().iter().map(|known| known.lines.len());
         let recorded =
             refunded.chain(order.progress().cancellations.iter().map(|known| known.lines.len())).sum();
         let lines = self.open_units(ix, merged.as_deref(), recorded)?;
-        let is_waived = step.options.no_refund;
+        let is_waived = request.no_refund;
         #[cfg(feature = "planted-bugs")]
         let is_waived = is_waived && !crate::planted::is(crate::planted::Bug::RefundAfterChargeback);
         let has_money = order.refundable().next().is_some();
@@ -199,11 +169,9 @@ impl Inventory {
             None if self.rules().derived_refund_keys => self.generated_refund_id(order, request, &lines),
             None => numbered_refund_id(order),
         };
-        let content = self.content(request.lines.unwrap_or_default(), |lines| request.hash(lines));
+        let content = self.content(&request);
         if self.rules().derived_refund_keys && request.refund.is_some() {
-            // The merged lines, so that the key does not depend on how the request spells them.
-            let merged_content = self.content(&lines, |lines| request.hash(lines));
-            self.assign_refund_key(ix, Owed::Refund(id.clone()), merged_content);
+            self.assign_refund_key(ix, Owed::Refund(id.clone()), request.merged_hash(&lines));
         }
 
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
@@ -224,7 +192,7 @@ impl Inventory {
     ) -> Decision {
         let order = self.orders.get(ix);
         let id = request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, &lines));
-        let (content, was_paid) = (self.unrefunded_content(step, request), order.is_paid());
+        let (content, was_paid) = (request.unrefunded_hash(), order.is_paid());
         self.release_parts(step, by, self.hold_of(ix), merged, EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         let seq = self.clock.last_seq.next();
@@ -232,17 +200,11 @@ impl Inventory {
         self.change_order(ix, |order| order.progress_mut().cancellations.push(record));
         let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
         self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
-        if self.orders.get(ix).status == OrderStatus::Cancelled && !step.options.no_refund {
+        if self.orders.get(ix).status == OrderStatus::Cancelled && !request.no_refund {
             self.refund_deposits(step, by, ix);
         }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
-    fn unrefunded_content(&self, step: &Step, request: CancelRequest<'_>) -> u64 {
-        self.content(request.lines.unwrap_or_default(), |lines| {
-            hash_of(&(request.hash(lines), step.options.no_refund))
-        })
     }
 
     /// Ends an order whose last open units were just released. The event with the cancelled units must follow. A cancelled order emits
@@ -282,15 +244,11 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        order: OrderId,
+        ix: u32,
         id: &RefundId,
     ) -> Decision {
-        let ix = self.known_order(step, order)?;
         let found = self.orders.get(ix).refunds().iter().enumerate().find(|(_, known)| known.id == *id);
         let (position, refund) = found.ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
-        if let Some(seq) = refund.refunded_seq {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), seq));
-        }
         let (refund, now, seq) = (refund.clone(), self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| {
             order.detail.get_or_insert_default().refunds[position].refunded_seq = Some(seq);
@@ -322,11 +280,7 @@ impl Inventory {
 
     pub(super) fn check_awaits_fulfillment(&self, ix: u32) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
-        if order.awaits_fulfillment() {
-            Ok(())
-        } else {
-            Err(Refusal::OrderConflict { order: order.id, state: order.status })
-        }
+        if order.awaits_fulfillment() { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// The requested open units of order `ix`, or all of them. `recorded` is the number of lines in the list that they will join.
@@ -363,11 +317,6 @@ impl Inventory {
         let now = self.clock.now;
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
-}
-
-/// Handles a reused fulfillment, refund or return id. `same` is the original's sequence number if the content is the same.
-pub(super) fn replay_part(ix: u32, part: OrderPart, same: Option<Seq>) -> Decision {
-    same.map(|seq| Success::replayed(OutcomeRef::Order(ix), seq)).ok_or(Refusal::PartExists { part })
 }
 
 /// An unused refund id under model versions 5 and 6. Its number can repeat after a restore.

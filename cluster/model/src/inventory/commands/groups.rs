@@ -6,16 +6,12 @@ use std::sync::Arc;
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::groups;
-use crate::{GroupId, GroupView, MAX_GROUP_STORES, MAX_GROUPS, Outcome, Refusal, Seq, StoreId};
+use crate::{GroupId, GroupView, MAX_GROUPS, Outcome, Refusal, StoreId};
 
 impl Inventory {
     pub(super) fn set_group(&mut self, id: &GroupId, stores: &[StoreId]) -> Decision {
-        if stores.is_empty() || stores.len() > MAX_GROUP_STORES {
-            return Err(Refusal::GroupSize { got: stores.len() as u64 });
-        }
         let view = GroupView::new(id, stores);
         let before = match self.group(id) {
-            Some(old) if old == view.stores => return Ok(Success::replayed(Outcome::Group(view), Seq(0))),
             Some(old) => groups::digest(id, old),
             None if self.groups.len() as u64 >= MAX_GROUPS => return Err(Refusal::GroupsFull),
             None => 0,

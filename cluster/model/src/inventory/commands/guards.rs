@@ -1,39 +1,21 @@
-//! Runs a command that has options or guards, and checks the conditions that a caller can set. Called by [`Inventory::perform`].
-//!
-//! A handler checks the caller's conditions only after it has ruled out a retry, because the first attempt has usually changed
-//! what they test.
+//! Checks the guards that the leader adds to a command, and the conditions that its caller can set.
 
 use std::collections::BTreeSet;
 
-use super::step::{Attribution, Step};
-use super::success::Decision;
+use super::op::requests::Conditions;
+use super::step::Step;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
-use crate::{Command, CommandOptions, Line, Qualified, Refusal, RowKey, StoreId};
+use crate::{Command, CommandOptions, Line, Qualified, Refusal, Request, RowKey, StoreId};
 
 impl Inventory {
-    pub(super) fn perform_qualified(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        qualified: &Qualified,
-        key: Option<u128>,
-    ) -> Decision {
-        let Qualified { command, options, scope, only_row } = qualified;
+    #[inline]
+    pub(super) fn check_guards(&self, step: &Step, request: &Request) -> Result<(), Refusal> {
+        let Command::Qualified(qualified) = &request.command else { return Ok(()) };
+        let Qualified { command, options, scope, only_row } = &**qualified;
         if scope.is_some() {
-            self.check_scope(command, options, step.scope_of(by.actor))?;
+            self.check_scope(command, options, step.scope_of(request.actor.as_ref()))?;
         }
-        if let Some(row) = only_row {
-            self.check_only_row(command, row)?;
-        }
-        let first = step.records.len();
-        step.options = options.clone();
-        let decision = self.dispatch(step, by, command, key);
-        step.options = CommandOptions::default();
-        // A reversal takes the time of its original.
-        if let Some(occurred_at) = options.occurred_at.filter(|_| !matches!(command, Command::Reverse(_))) {
-            self.date_movements(step, first, None, occurred_at);
-        }
-        decision
+        only_row.as_ref().map_or(Ok(()), |row| self.check_only_row(command, row))
     }
 
     fn check_scope(
@@ -70,21 +52,21 @@ impl Inventory {
     /// Checks the caller's conditions on the hold of an order, or on a block. `lines` are those of the command.
     pub(super) fn check_conditions(
         &self,
-        step: &Step,
+        conditions: Conditions,
         ix: u32,
         lines: Option<&[Line]>,
     ) -> Result<(), Refusal> {
         let hold = self.holds.get(ix);
-        if step.options.if_hold.is_some_and(|expected| expected != hold.id) {
+        if conditions.hold.is_some_and(|expected| expected != hold.id) {
             return Err(Refusal::HoldChanged { hold: hold.id });
         }
-        if step.options.if_open_qty.is_none() {
+        if conditions.open_qty.is_none() {
             return Ok(());
         }
         let named: Option<BTreeSet<u32>> = lines
             .map(|lines| lines.iter().filter_map(|line| self.row_slot(&line.store, &line.item)).collect());
         let open =
             hold.reserved_lines().filter(|(row, _)| named.as_ref().is_none_or(|rows| rows.contains(row)));
-        step.check_open_qty(open.fold(0, |sum: u64, (_, qty)| sum.saturating_add(qty)))
+        conditions.check_open_qty(open.fold(0, |sum: u64, (_, qty)| sum.saturating_add(qty)))
     }
 }

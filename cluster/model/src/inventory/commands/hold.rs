@@ -4,13 +4,15 @@
 
 use std::collections::BTreeMap;
 
-use super::lines::{LineVec, MergedLine, merge};
+use super::lines::MergedLine;
+use super::op::Timing;
+use super::op::requests::Taking;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::rows::signed;
-use crate::{Cause, ClusterTime, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Refusal, Seq, ShortLine};
+use crate::{Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine};
 
 /// The quantity to confirm or release on one line of a hold.
 pub(super) struct LinePart {
@@ -25,31 +27,21 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: HoldId,
-        lines: Option<&[Line]>,
+        ix: u32,
+        lines: Option<&[MergedLine<'_>]>,
         reacquire: bool,
-        has_key: bool,
+        taking: Taking,
     ) -> Decision {
-        #[cfg(feature = "planted-bugs")]
-        if let Some(ix) = self.holds.find(id).filter(|&ix| self.holds.get(ix).ended_by.is_none())
-            && crate::planted::is(crate::planted::Bug::ConfirmedAfterExpiry)
-        {
-            let merged = part_lines(lines, has_key)?;
-            return self.sell_parts(step, by, ix, merged.as_deref());
-        }
-        let found = self.find_and_expire_hold(step, id);
-        let merged = part_lines(lines, has_key)?;
-        let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_is_cart(ix)?;
-        match self.holds.get(ix).ended_by {
-            None if self.holds.get(ix).is_emptied() => Err(Refusal::NoLines),
-            None => self.sell_parts(step, by, ix, merged.as_deref()),
-            Some(EndedBy::Expiry) if reacquire || step.is_fact() => {
-                self.reacquire(step, by, ix, merged.as_deref())
+        let hold = self.holds.get(ix);
+        match hold.ended_by {
+            None if hold.is_emptied() => Err(Refusal::NoLines),
+            None | Some(EndedBy::Confirm) => self.sell_parts(step, by, ix, lines, taking),
+            Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
+                self.reacquire(step, by, ix, lines, taking.timing)
             }
-            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: id }),
-            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: id }),
-            Some(EndedBy::Confirm) => self.replay_or_exceed(ix, merged.as_deref()),
+            Some(EndedBy::Expiry) => Err(Refusal::HoldExpired { hold: hold.id }),
+            Some(EndedBy::Release | EndedBy::Replacement) => Err(Refusal::HoldReleased { hold: hold.id }),
         }
     }
 
@@ -57,35 +49,20 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: HoldId,
-        lines: Option<&[Line]>,
-        has_key: bool,
+        ix: u32,
+        lines: Option<&[MergedLine<'_>]>,
     ) -> Decision {
-        let found = self.find_and_expire_hold(step, id);
-        let merged = part_lines(lines, has_key)?;
-        let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
         self.check_is_cart(ix)?;
-        match self.holds.get(ix).ended_by {
-            None => self.release_parts(step, by, ix, merged.as_deref(), EndedBy::Release),
-            Some(EndedBy::Confirm) => Err(Refusal::HoldConfirmed { hold: id }),
-            Some(EndedBy::Release | EndedBy::Replacement | EndedBy::Expiry) => {
-                self.replay_or_exceed(ix, merged.as_deref())
-            }
+        let hold = self.holds.get(ix);
+        if hold.ended_by == Some(EndedBy::Confirm) {
+            return Err(Refusal::HoldConfirmed { hold: hold.id });
         }
+        self.release_parts(step, by, ix, lines, EndedBy::Release)
     }
 
-    pub(super) fn extend(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: HoldId,
-        ttl_ms: u64,
-    ) -> Decision {
-        let found = self.find_and_expire_hold(step, id);
-        self.check_ttl(ttl_ms)?;
-        let ix = found.ok_or(Refusal::UnknownHold { hold: id })?;
+    pub(super) fn extend(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, ttl_ms: u64) -> Decision {
         if self.rules().blocked_units_protected && self.holds.get(ix).kind == HoldKind::Block {
-            return Err(Refusal::HoldIsBlock { hold: id });
+            return Err(Refusal::HoldIsBlock { hold: self.holds.get(ix).id });
         }
         self.check_open(ix)?;
         self.postpone(step, by, ix, ttl_ms);
@@ -122,7 +99,7 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
-            self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()), |_| {});
+            self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()));
         }
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
@@ -186,27 +163,19 @@ impl Inventory {
         }
     }
 
-    /// Handles a confirm or release of a hold that has already ended. Without `lines`, the command is treated as a retry and
-    /// succeeds. With `lines`, it is refused for exceeding what the hold reserves.
-    pub(super) fn replay_or_exceed(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Decision {
-        if lines.is_some() {
-            self.parts(ix, lines, |line| line.reserved)?;
-        }
-        Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)))
-    }
-
     pub(super) fn sell_parts(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
+        Taking { timing, force }: Taking,
     ) -> Decision {
         let parts = self.parts(ix, lines, |line| line.reserved)?;
         self.prefetch_rows(parts.iter().map(|part| part.row));
         self.check_sold_total(&parts)?;
         let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
-        if self.rules().blocked_units_protected && !step.is_fact() && !step.options.force {
+        if self.rules().blocked_units_protected && !timing.is_fact() && !force {
             self.check_not_blocked(&parts, kind)?;
         }
         for part in &parts {
@@ -247,8 +216,9 @@ impl Inventory {
         by: Attribution<'_>,
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
+        timing: Timing,
     ) -> Decision {
-        let parts = self.reserve_expired(step, by, ix, lines)?;
+        let parts = self.reserve_expired(step, by, ix, lines, timing)?;
         let cause = self.cause_of_hold(ix);
         for part in &parts {
             self.sell(step, by, part, cause.clone(), HoldKind::Reservation);
@@ -262,8 +232,14 @@ impl Inventory {
     }
 
     /// Reserves all expired quantities of a hold again, and reopens it. Its deadline has passed, so the caller must remove that.
-    pub(super) fn reopen(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Result<(), Refusal> {
-        let parts = self.reserve_expired(step, by, ix, None)?;
+    pub(super) fn reopen(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        timing: Timing,
+    ) -> Result<(), Refusal> {
+        let parts = self.reserve_expired(step, by, ix, None, timing)?;
         self.change_hold(ix, |hold| {
             hold.lines.change(|lines| parts.iter().for_each(|part| lines[part.line].reserved += part.qty));
             (hold.ended_by, hold.ended_at) = (None, ClusterTime(0));
@@ -278,10 +254,11 @@ impl Inventory {
         by: Attribution<'_>,
         ix: u32,
         lines: Option<&[MergedLine<'_>]>,
+        timing: Timing,
     ) -> Result<Vec<LinePart>, Refusal> {
         let parts = self.parts(ix, lines, HoldLine::expired)?;
         self.check_rows_exist(&parts)?;
-        if step.is_fact() {
+        if timing.is_fact() {
             parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
         } else {
             self.check_not_retired(&parts)?;
@@ -299,7 +276,7 @@ impl Inventory {
         }
         let cause = self.cause_of_hold(ix);
         for part in &parts {
-            self.reserve_units(step, by, part.row, part.qty, cause.clone());
+            self.book(step, by, part.row, (MovementKind::Reserved, signed(part.qty), cause.clone()));
         }
         Ok(parts)
     }
@@ -312,17 +289,9 @@ impl Inventory {
         cause: Cause,
         held_as: HoldKind,
     ) {
-        self.book_with_extra(
-            step,
-            by,
-            part.row,
-            (MovementKind::Confirmed, signed(part.qty), cause),
-            |row, extra| {
-                extra.unreserve(held_as, part.qty);
-                row.reserved -= part.qty;
-                row.sold += part.qty;
-            },
-        );
+        self.book_with(step, by, part.row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
+            extra.unreserve(held_as, part.qty)
+        });
     }
 
     /// Applies `change` to the given lines of a hold, and ends the hold if it no longer reserves anything.
@@ -407,17 +376,5 @@ impl Inventory {
     pub(super) fn cause_of_hold(&self, ix: u32) -> Cause {
         let hold = self.holds.get(ix);
         Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order: hold.order }
-    }
-}
-
-/// Merges the lines of a partial confirm or release. It requires an idempotency key, because a retry would otherwise apply twice.
-pub(super) fn part_lines(
-    lines: Option<&[Line]>,
-    has_key: bool,
-) -> Result<Option<LineVec<MergedLine<'_>>>, Refusal> {
-    match lines {
-        None => Ok(None),
-        Some(_) if !has_key => Err(Refusal::KeyRequired),
-        Some(lines) => merge(lines).map(Some),
     }
 }

@@ -6,14 +6,15 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::op::requests::{Basket, Terms};
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
 use crate::types::fact::FactRef;
 use crate::{
-    Code, Command, CommandOptions, CountLookup, Fact, FactKind, ItemId, ItemRef, Line, Occurred, Outcome,
-    Quantity, ReceiptKind, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreEvent, StoreId,
+    Code, CountLookup, FactKind, ItemId, ItemRef, Line, Outcome, Quantity, ReceiptKind, Refusal, RowKey,
+    ShortLine, Source, SourcedLine, StoreEvent, StoreId,
 };
 
 #[derive(Default)]
@@ -26,21 +27,24 @@ impl ForcedRows {
 }
 
 impl Inventory {
-    /// Replaces the kits among `lines` with their components. Returns `None` if there is no kit.
+    /// Binds the groups and kits of a basket to rows. Returns `None` if it has neither.
     #[inline]
-    pub(super) fn bind_kits(
+    pub(super) fn bind(
         &mut self,
-        options: &CommandOptions,
-        lines: &[Line],
+        basket: &Basket<'_>,
         old: Option<u32>,
         allow_partial: bool,
     ) -> Result<Option<Vec<Line>>, Refusal> {
+        let terms = &basket.terms;
+        let Some(lines) = basket.fixed.lines else {
+            return self.source(terms, basket.sourced, old, allow_partial).map(Some);
+        };
         if !self.catalog.has_kits() || lines.iter().all(|line| self.catalog.components(&line.item).is_none())
         {
             return Ok(None);
         }
         let lines: Vec<SourcedLine> = lines.iter().cloned().map(SourcedLine::from).collect();
-        self.source(options, &lines, old, allow_partial).map(Some).map_err(|refusal| {
+        self.source(terms, &lines, old, allow_partial).map(Some).map_err(|refusal| {
             // A command without groups has the released refusal.
             let Refusal::Unsourced { lines, omitted } = refusal else { return refusal };
             let short = lines.into_iter().filter_map(|line| {
@@ -53,9 +57,9 @@ impl Inventory {
     }
 
     /// The rows whose lines the caller has forced, with the components of forced kits.
-    pub(super) fn forced_rows(&self, options: &CommandOptions) -> ForcedRows {
+    pub(super) fn forced_rows(&self, terms: &Terms<'_>) -> ForcedRows {
         let mut forced = ForcedRows::default();
-        for RowKey { store, item } in &options.forced {
+        for RowKey { store, item } in terms.forced {
             let parts = self.catalog.components(item).into_iter().flat_map(|parts| parts.iter());
             forced
                 .0
@@ -69,13 +73,13 @@ impl Inventory {
     /// Replaces the forced kits with their components, because they need no stock.
     pub(super) fn open_forced_kits<'a>(
         &self,
-        options: &CommandOptions,
+        terms: &Terms<'_>,
         lines: &'a [SourcedLine],
     ) -> Result<Cow<'a, [SourcedLine]>, Refusal> {
-        if options.forced.is_empty() || !self.catalog.has_kits() {
+        if terms.forced.is_empty() || !self.catalog.has_kits() {
             return Ok(Cow::Borrowed(lines));
         }
-        let (forced, mut opened) = (self.forced_rows(options), Vec::new());
+        let (forced, mut opened) = (self.forced_rows(terms), Vec::new());
         for line in lines {
             match &line.source {
                 Source::Store(store) if forced.contains(store, &line.item) => {
@@ -162,12 +166,16 @@ impl Inventory {
         if matches!(event.count_lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
             return Err(Refusal::StaleLookup);
         }
-        let fact = Fact {
-            reason: event.reason.clone(),
-            reference: event.reference.clone(),
-            lookup: event.count_lookup,
-            ..Fact::new(event.store.clone(), item, kind, Occurred::Event(event.event.clone()))
+        let fact = FactRef {
+            store: &event.store,
+            item: &item,
+            kind,
+            occurred_at: Some(event.event.occurred_at),
+            event: Some(&event.event),
+            reason: by.reason,
+            reference: by.reference,
+            lookup: event.count_lookup.as_ref(),
         };
-        self.report_fact(step, by, &Command::Fact(Box::new(fact)))
+        self.report_fact(step, by, &fact)
     }
 }

@@ -5,199 +5,49 @@
 
 use std::collections::BTreeMap;
 
-use xxhash_rust::xxh3::Xxh3;
-
-use super::fulfillment::CancelRequest;
-use super::lines::{MergedLine, merge};
-use super::payments::PaymentReport;
-use super::reserve::{HoldRequest, content_hash, hash_of};
+use super::op::content::OrderedLines;
+use super::op::requests::{HoldRequest, OrderRequest, Terms};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::holds::{EndedBy, HoldLine};
+use crate::inventory::tables::holds::HoldLine;
 use crate::inventory::tables::orders::{Order, OrderExtension, RowPlace};
 use crate::inventory::tables::undo::Undo;
 use crate::{
-    Checkout, ClusterTime, Goods, HoldId, OrderAction, OrderDetail, OrderEvent, OrderEventDetail,
-    OrderEventKind, OrderId, OrderStatus, Payment, Record, Reference, Refusal, Seq, SourcedLine, StoreId,
+    ClusterTime, HoldId, OrderDetail, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus,
+    Payment, Record, Refusal, StoreId,
 };
 
-/// The fields of [`OrderAction::Place`].
-struct PlaceOrderArgs<'a> {
-    ask: HoldRequest<'a>,
-    reference: Option<&'a Reference>,
-}
-
 impl Inventory {
-    pub(super) fn act_on_order(
+    pub(super) fn place_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
-        action: &OrderAction,
-        key: Option<u128>,
+        request: &OrderRequest<'_>,
     ) -> Decision {
-        match action {
-            OrderAction::Place { hold, lines, ttl_ms, owner, reference } => {
-                let (hold, ttl_ms, owner) = (*hold, *ttl_ms, owner.as_ref());
-                let ask = HoldRequest { hold, lines, ttl_ms, allow_partial: false, owner, order: Some(id) };
-                self.place_order(step, by, id, &PlaceOrderArgs { ask, reference: reference.as_ref() })
+        let OrderRequest { id, hold, basket, .. } = request;
+        if request.fulfillment.is_some() {
+            self.check_hold_limits(0, hold.ttl_ms)?;
+            if let Some(rerouting) = basket.terms.rerouting.filter(|it| self.group(&it.group).is_none()) {
+                return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
             }
-            OrderAction::ReplaceLines { hold, lines } => self.replace_lines(step, by, id, *hold, lines),
-            OrderAction::Pay { payment, outcome, amount, reacquire } => {
-                let (outcome, amount, reacquire) = (*outcome, *amount, *reacquire);
-                self.pay_order(
-                    step,
-                    by,
-                    id,
-                    &PaymentReport { payment, outcome, amount, reacquire, hold: None },
-                )
-            }
-            OrderAction::PayForHold { hold, payment, outcome, amount, reacquire } => {
-                let (outcome, amount, reacquire) = (*outcome, *amount, *reacquire);
-                self.pay_order(
-                    step,
-                    by,
-                    id,
-                    &PaymentReport { payment, outcome, amount, reacquire, hold: Some(*hold) },
-                )
-            }
-            OrderAction::Checkout(checkout) => self.check_out(step, by, id, checkout),
-            OrderAction::ReplaceSourced { hold, lines } => self.replace_sourced(step, by, id, *hold, lines),
-            OrderAction::Extend { ttl_ms } => self.extend_order(step, by, id, *ttl_ms),
-            OrderAction::Fulfil { fulfillment, lines } => {
-                self.fulfil(step, by, id, fulfillment, lines.as_deref())
-            }
-            OrderAction::CancelLines { refund: None, lines: Some(_), .. } if key.is_none() => {
-                Err(Refusal::KeyRequired)
-            }
-            OrderAction::CancelLines { refund, lines, amount, reason } => {
-                let request =
-                    CancelRequest { refund: refund.as_ref(), lines: lines.as_deref(), amount: *amount, key };
-                let by = Attribution { reason: reason.as_ref(), ..by };
-                self.with_chargebacks(step, id, |this, step| this.cancel_lines(step, by, id, request))
-            }
-            OrderAction::Reroute { hold } => self.reroute(step, by, id, *hold),
-            OrderAction::Commit => self.commit_order(step, by, id),
-            OrderAction::Edit(request) => {
-                self.edit_order(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
-            }
-            OrderAction::Pick { lines, cleared } => self.pick(step, by, id, (lines.as_deref(), cleared)),
-            OrderAction::RefundLines { refund } => self.refund_lines(step, by, id, refund),
-            OrderAction::Return(request) => {
-                self.take_back(step, Attribution { reason: request.reason.as_ref(), ..by }, id, request)
-            }
-            OrderAction::Cancel { reason } => {
-                let by = Attribution { reason: reason.as_ref(), ..by };
-                self.with_chargebacks(step, id, |this, step| this.cancel_order(step, by, id))
-            }
-            OrderAction::Refund { payment } => self.refund(step, by, id, payment),
         }
-    }
-
-    fn place_order(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        placing: &PlaceOrderArgs<'_>,
-    ) -> Decision {
-        let PlaceOrderArgs { ask, reference } = placing;
-        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
-        let bound;
-        let (merged, terms) = (merge(ask.lines), step.terms());
-        let hash =
-            |merged: &[MergedLine<'_>]| terms.mix(order_content(content_hash(ask, merged), *reference));
-        if let Some(ix) = self.find_and_expire_order(step, id) {
-            let known = self.orders.get(ix).content;
-            return self.replay_order(ix, merged.is_ok_and(|merged| self.has_content(known, &merged, hash)));
-        }
-        self.check_new_hold(step, ask.hold)?;
-        let merged = merged?;
-        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        let (content, goods) =
-            (self.content(&merged, hash), self.content(&merged, |merged| goods_content(ask, merged)));
-        bound = self.bind_kits(&step.options, ask.lines, None, false)?;
-        let merged = bound.as_deref().map_or(Ok(merged), |bound| self.merge_within_limit(bound))?;
-        let mut claims = self.claims(merged, None)?;
-        self.grant(step, &mut claims, false)?;
-        self.make_hold(step, by, ask, (goods, self.order_deadline(ask.ttl_ms)), &claims);
-        let by = Attribution { reference: *reference, ..by };
-        Ok(self.add_order(step, by, (id, content), (ask.hold, self.clock.last_seq.0), None))
+        let place = if request.is_cart {
+            self.adopt_cart(step, by, hold, &basket.terms)?
+        } else {
+            self.check_new_hold(step, hold.hold)?;
+            let claims = self.claim_basket(step, hold, basket)?;
+            let made = (self.content(&OrderedLines(*id, basket)), self.order_deadline(hold.ttl_ms));
+            self.make_hold(step, by, hold, made, &claims);
+            self.clock.last_seq.0
+        };
+        Ok(self.add_order(step, Attribution { reference: request.reference, ..by }, request, place))
     }
 
     /// The default is no part of the request's content, so a retry is recognised after the setting has changed.
     fn order_deadline(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
         let default_ms = self.config.retention.unpaid_order_ms.min(self.config.max_ttl_ms);
         self.deadline_of(ttl_ms.or((default_ms > 0).then_some(default_ms)))
-    }
-
-    /// Handles a reused order id: the same content is a retry, and different content is refused.
-    fn replay_order(&self, ix: u32, same_content: bool) -> Decision {
-        let known = self.orders.get(ix);
-        if same_content {
-            Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq)))
-        } else {
-            Err(Refusal::OrderExists { order: known.id, state: known.status })
-        }
-    }
-
-    fn check_out(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        checkout: &Checkout,
-    ) -> Decision {
-        let Checkout { goods, fulfillment, ttl_ms, owner, reference } = checkout;
-        // The id of a new hold may be generated, so it differs between retries.
-        let (lines, cart) = match goods {
-            Goods::Lines { lines, .. } => (&lines[..], None),
-            Goods::Cart(cart) => (&[][..], Some(cart)),
-        };
-        let terms = step.terms();
-        let hash = |lines: &[SourcedLine]| {
-            terms.mix(hash_of(&(cart.map_or(Ok(lines), Err), fulfillment, ttl_ms, owner, reference)))
-        };
-        if let Some(ix) = self.find_and_expire_order(step, id) {
-            return self.replay_order(ix, self.has_content(self.orders.get(ix).content, lines, hash));
-        }
-        let content = self.content(lines, hash);
-        self.check_hold_limits(0, *ttl_ms)?;
-        if let Some(rerouting) =
-            step.options.rerouting.as_ref().filter(|it| self.groups.get(&it.group).is_none())
-        {
-            return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
-        }
-        let (Goods::Lines { hold, .. } | Goods::Cart(hold)) = *goods;
-        let ask = HoldRequest {
-            hold,
-            lines: &[],
-            ttl_ms: *ttl_ms,
-            allow_partial: false,
-            owner: owner.as_ref(),
-            order: Some(id),
-        };
-        let place = match goods {
-            Goods::Lines { lines, .. } => {
-                self.check_new_hold(step, hold)?;
-                let bound = self.source(&step.options, lines, None, false)?;
-                let mut claims = self.claims(self.merge_within_limit(&bound)?, None)?;
-                self.grant(step, &mut claims, false)?;
-                let goods = self.content(lines, |lines| hash_of(&(id, lines)));
-                self.make_hold(step, by, &ask, (goods, self.order_deadline(*ttl_ms)), &claims);
-                self.clock.last_seq.0
-            }
-            Goods::Cart(_) => self.adopt_cart(step, by, &ask)?,
-        };
-        let detail = OrderDetail { fulfillment: *fulfillment, ..OrderDetail::default() };
-        Ok(self.add_order(
-            step,
-            Attribution { reference: reference.as_ref(), ..by },
-            (id, content),
-            (hold, place),
-            Some(Box::new(detail)),
-        ))
     }
 
     /// Makes an open hold the hold of a new order. Its units stay reserved throughout. Returns the sequence number of the
@@ -207,6 +57,7 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ask: &HoldRequest<'_>,
+        terms: &Terms<'_>,
     ) -> Result<u64, Refusal> {
         let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
         self.check_is_cart(ix)?;
@@ -219,7 +70,7 @@ impl Inventory {
             return Err(Refusal::NoLines);
         }
         let rows = self.holds.get(ix).reserved_lines();
-        self.check_live(&step.options, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
+        self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
         let place = self.holds.get(ix).last_seq;
         let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {
@@ -249,30 +100,35 @@ impl Inventory {
         Ok(place)
     }
 
-    fn extend_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId, ttl_ms: u64) -> Decision {
-        let ix = self.known_order(step, id)?;
+    pub(super) fn extend_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        ttl_ms: u64,
+    ) -> Decision {
         self.check_ttl(ttl_ms)?;
         self.check_placed(ix)?;
         self.postpone(step, by, self.hold_of(ix), ttl_ms);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Creates an order for `hold`, with the reference of `by`. `content` is the request's hash, by which retries are recognised.
+    /// Creates an order, with this `place` in the queues for its goods.
     fn add_order(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        (id, content): (OrderId, u64),
-        (hold, place): (HoldId, u64),
-        detail: Option<Box<OrderDetail>>,
+        request: &OrderRequest<'_>,
+        place: u64,
     ) -> Success {
-        let seq = self.clock.last_seq.next();
+        let (seq, hold, terms) = (self.clock.last_seq.next(), request.hold.hold, request.basket.terms);
+        let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
         let mut order = Order {
-            id,
-            content,
+            id: request.id,
+            content: self.content(request),
             reference: by.reference.cloned(),
             hold,
-            detail,
+            detail: request.fulfillment.map(detail),
             status: OrderStatus::Placed,
             payments: Vec::new(),
             made_seq: seq.0,
@@ -287,11 +143,11 @@ impl Inventory {
                 })
             }),
         };
-        if !step.options.metadata.is_empty() {
-            order.progress_mut().metadata = step.options.metadata.clone();
+        if !terms.metadata.is_empty() {
+            order.progress_mut().metadata = terms.metadata.clone();
         }
-        if step.options.rerouting.is_some() {
-            order.progress_mut().rerouting = step.options.rerouting.clone();
+        if terms.rerouting.is_some() {
+            order.progress_mut().rerouting = terms.rerouting.cloned();
         }
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);
@@ -353,60 +209,6 @@ impl Inventory {
         }
     }
 
-    pub(super) fn cancel_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let order = self.orders.get(ix);
-        let ended_with_refund = order.refunds().iter().any(|refund| refund.seq.0 == order.status_seq);
-        match order.status {
-            // A success would tell the caller that nothing is owed.
-            state if step.options.no_refund && ended_with_refund => {
-                return Err(Refusal::OrderConflict { order: id, state });
-            }
-            OrderStatus::Committed => return self.cancel_committed(step, by, ix, CancelRequest::default()),
-            OrderStatus::Expired if self.rules().expired_orders_cancel => {
-                return self.cancel_expired(step, by, ix);
-            }
-            OrderStatus::Cancelled | OrderStatus::Expired => {
-                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
-            }
-            OrderStatus::Paid if order.is_deferred() => {
-                return self.cancel_committed(step, by, ix, CancelRequest::default());
-            }
-            // Cancelling the last open units of a partly fulfilled order made it fulfilled, so this is a retry.
-            OrderStatus::Fulfilled
-                if ended_with_refund
-                    || order
-                        .progress()
-                        .cancellations
-                        .last()
-                        .is_some_and(|last| last.seq.0 == order.status_seq) =>
-            {
-                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
-            }
-            OrderStatus::Paid | OrderStatus::Placed | OrderStatus::Fulfilled => self.check_placed(ix)?,
-        }
-        self.check_conditions(step, self.hold_of(ix), None)?;
-        self.release_parts(step, by, self.hold_of(ix), None, EndedBy::Release)?;
-        self.set_status(ix, OrderStatus::Cancelled);
-        self.emit_order_event(step, by, ix, OrderEventKind::Cancelled, None);
-        if !step.options.no_refund {
-            self.refund_deposits(step, by, ix);
-        }
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
-    /// Cancels an expired order, so that a late payment can no longer buy it. Its stock is free already.
-    fn cancel_expired(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
-        self.check_conditions(step, self.hold_of(ix), None)?;
-        self.change_hold(self.hold_of(ix), |hold| {
-            hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.released += line.expired()));
-            hold.ended_by = Some(EndedBy::Release);
-        });
-        self.set_status(ix, OrderStatus::Cancelled);
-        self.emit_order_event(step, by, ix, OrderEventKind::CancelledAfterExpiry, None);
-        Ok(Success::applied(OutcomeRef::Order(ix)))
-    }
-
     /// Marks an order as expired after its hold has expired.
     pub(super) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
         if let Some(ix) = self.orders.find(id) {
@@ -418,14 +220,10 @@ impl Inventory {
 
     /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
     /// open.
-    fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
+    pub(super) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
         let ix = self.orders.find(id)?;
         self.expire_if_due(step, self.hold_of(ix));
         Some(ix)
-    }
-
-    pub(super) fn known_order(&mut self, step: &mut Step, id: OrderId) -> Result<u32, Refusal> {
-        self.find_and_expire_order(step, id).ok_or(Refusal::UnknownOrder { order: id })
     }
 
     /// The slot of an order's hold.
@@ -438,18 +236,11 @@ impl Inventory {
 
     pub(super) fn check_placed(&self, ix: u32) -> Result<(), Refusal> {
         let order = self.orders.get(ix);
-        match order.status {
-            OrderStatus::Placed => Ok(()),
-            state @ (OrderStatus::Paid
-            | OrderStatus::Committed
-            | OrderStatus::Cancelled
-            | OrderStatus::Expired
-            | OrderStatus::Fulfilled) => Err(Refusal::OrderConflict { order: order.id, state }),
-        }
+        if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
     }
 
     /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
-    fn set_status(&mut self, ix: u32, status: OrderStatus) {
+    pub(super) fn set_status(&mut self, ix: u32, status: OrderStatus) {
         let (now, seq) = (self.clock.now, self.clock.last_seq.next());
         self.change_order(ix, |order| order.set_status(status, now, seq));
     }
@@ -522,18 +313,4 @@ impl Inventory {
         let after = self.orders.get(ix).digest();
         self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
     }
-}
-
-/// Hashes the goods that an order's hold requests. The hash excludes the owner and the time to live, so that a request to replace
-/// the order's lines can be compared with the current hold.
-pub(super) fn goods_content(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
-    content_hash(&HoldRequest { ttl_ms: None, owner: None, ..*ask }, merged)
-}
-
-/// The hash that distinguishes a retried `Place` request from a reuse of the order id. `hold` is the hash of its hold request.
-fn order_content(hold: u64, reference: Option<&Reference>) -> u64 {
-    let mut hash = Xxh3::new();
-    hash.update(&hold.to_le_bytes());
-    hash.update(reference.map_or(&[], |reference| reference.as_str().as_bytes()));
-    hash.digest()
 }

@@ -3,17 +3,18 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::lines::{LineVec, MergedLine, merge};
-use super::order::goods_content;
-use super::reserve::{Claim, HoldRequest, hash_of};
+use super::lines::merge;
+use super::op::content::{Content, NewLines, hash_of};
+use super::op::requests::{Basket, Conditions, HoldRequest, Terms};
+use super::reserve::Claim;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::{
-    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, OrderId, Reason, Record, Refusal,
-    Rerouting, RowKey, Seq, SourcedLine,
+    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, Record, Refusal, RowKey,
+    Seq, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
@@ -21,82 +22,28 @@ const LINES_REPLACED: &str = "the order's lines were replaced";
 /// The reason on the order event and the new reservations of a rerouted order.
 const REROUTED: &str = "rerouted";
 
-/// The id of a replacement hold, and the content hashes of its request: the one to store, and the one of its lines as they were sent.
-#[derive(Clone, Copy)]
-pub struct ReplaceRequest {
-    pub hold: HoldId,
-    pub content: u64,
-    pub as_sent: u64,
-}
-
-impl ReplaceRequest {
-    const fn matches(self, known: u64) -> bool {
-        known == self.content || known == self.as_sent
-    }
-}
-
 impl Inventory {
     pub(super) fn replace_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
-        hold: HoldId,
-        lines: &[Line],
-    ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
-        let bound;
-        let merged = merge(lines)?;
-        let ask =
-            HoldRequest { hold, lines, ttl_ms: None, allow_partial: false, owner: None, order: Some(id) };
-        let terms = step.terms();
-        let hash = |merged: &[MergedLine<'_>]| terms.mix(goods_content(&ask, merged));
-        let request = ReplaceRequest { hold, content: self.content(&merged, hash), as_sent: hash(&merged) };
-        let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
-        if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
-            return Ok(retry);
-        }
-        bound = self.bind_kits(&step.options, lines, Some(self.hold_of(ix)), false)?;
-        let success =
-            self.replace_and_record(step, by, ix, request, bound.as_deref().map_or(Ok(merged), merge)?)?;
-        Ok(self.with_chosen_sources(ix, success, |_| false))
-    }
-
-    pub(super) fn replace_sourced(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: OrderId,
-        hold: HoldId,
-        lines: &[SourcedLine],
-    ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let terms = step.terms();
-        let hash = |lines: &[SourcedLine]| terms.mix(hash_of(&(id, lines)));
-        let request = ReplaceRequest { hold, content: self.content(lines, hash), as_sent: hash(lines) };
-        let totals = lines.iter().map(|line| (&line.item, line.qty.get()));
-        if let Some(retry) = self.check_replaceable(step, ix, request, totals)? {
-            return Ok(retry);
-        }
-        let bound = self.source(&step.options, lines, Some(self.hold_of(ix)), false)?;
-        let success = self.replace_and_record(step, by, ix, request, merge(&bound)?)?;
-        Ok(self.with_chosen_sources(ix, success, |rerouting| rerouting.covers(lines)))
-    }
-
-    /// Completes a replacement. One that keeps the lines but ends the rerouting has changed the order, so it is no replay.
-    fn with_chosen_sources(
-        &mut self,
         ix: u32,
-        success: Success,
-        still_applies: impl Fn(&Rerouting) -> bool,
-    ) -> Success {
-        let has_ended = self.end_rerouting_unless(ix, still_applies);
-        if has_ended && self.rules().ending_rerouting_is_change {
-            Success::applied(OutcomeRef::Order(ix))
-        } else {
-            success
+        hold: HoldId,
+        basket: &Basket<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        self.check_changeable(ix, conditions, order.replacements().len())?;
+        if order.awaits_fulfillment() {
+            self.check_totals(ix, basket.items())?;
         }
+        let request = (hold, &NewLines(order.id, basket));
+        let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
+        let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
+        let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
+        let is_change =
+            self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
+        Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
     }
 
     /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
@@ -104,78 +51,43 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
+        ix: u32,
         hold: HoldId,
+        terms: &Terms<'_>,
     ) -> Decision {
-        let ix = self.known_order(step, id)?;
         let order = self.orders.get(ix);
-        if let Some(known) = order.replacements().iter().find(|known| known.hold == hold) {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), known.seq));
-        }
         let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(0)));
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
         };
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
-        let (content, reason) = (hash_of(&(id, hold)), Reason::new(REROUTED).ok());
-        let request = ReplaceRequest { hold, content, as_sent: content };
-        self.replace_and_record(
-            step,
-            Attribution { reason: reason.as_ref(), ..by },
-            ix,
-            request,
-            merge(&lines)?,
-        )
+        let (content, reason) = (hash_of(&(order.id, hold)), Reason::new(REROUTED).ok());
+        let by = Attribution { reason: reason.as_ref(), ..by };
+        self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
     }
 
     /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
     /// Returns whether the rerouting has ended.
-    pub(super) fn end_rerouting_unless(
-        &mut self,
-        ix: u32,
-        still_applies: impl Fn(&Rerouting) -> bool,
-    ) -> bool {
-        let ends =
-            self.orders.get(ix).progress().rerouting.as_ref().is_some_and(|known| !still_applies(known));
+    pub(super) fn end_rerouting_unless_covering(&mut self, ix: u32, lines: &[SourcedLine]) -> bool {
+        let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
+        let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
         if ends {
             self.change_order(ix, |order| order.progress_mut().rerouting = None);
         }
         ends
     }
 
-    /// Refuses a replacement that the order's status does not allow. Returns a result if the request is a retry.
-    fn check_replaceable<'a>(
+    /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
+    pub(super) fn check_changeable(
         &self,
-        step: &Step,
         ix: u32,
-        request: ReplaceRequest,
-        requested: impl Iterator<Item = (&'a ItemId, u64)>,
-    ) -> Result<Option<Success>, Refusal> {
-        let order = self.orders.get(ix);
-        let is_request = |known: &&Replacement| known.hold == request.hold && request.matches(known.content);
-        if let Some(known) = order.replacements().iter().find(is_request) {
-            return Ok(Some(Success::replayed(OutcomeRef::Order(ix), known.seq)));
-        }
-        let retry_of = |slot: u32| {
-            let known = self.holds.get(slot);
-            let is_same = known.order == Some(order.id) && request.matches(known.content);
-            is_same.then(|| Success::replayed(OutcomeRef::Order(ix), Seq(known.made_seq).next()))
-        };
-        // This is a retry if the order has, or once had, these lines under this hold id.
-        if let Some(retry) = self.holds.find(request.hold).and_then(retry_of) {
-            return Ok(Some(retry));
-        }
-        if !order.awaits_fulfillment() {
+        conditions: Conditions,
+        recorded: usize,
+    ) -> Result<(), Refusal> {
+        if !self.orders.get(ix).awaits_fulfillment() {
             self.check_placed(ix)?;
         }
-        self.check_conditions(step, self.hold_of(ix), None)?;
-        if order.replacements().len() as u64 >= MAX_RECORDED_LINES {
-            return Err(Refusal::OrderHistoryFull);
-        }
-        if order.awaits_fulfillment() {
-            return self.check_totals(ix, requested).map(|()| None);
-        }
-        // Before model version 7, equal lines were taken for a retry, although a group may now bind them to other stores.
-        Ok(retry_of(self.hold_of(ix)).filter(|_| !self.rules().replacements_recorded))
+        self.check_conditions(conditions, self.hold_of(ix), None)?;
+        if recorded as u64 >= MAX_RECORDED_LINES { Err(Refusal::OrderHistoryFull) } else { Ok(()) }
     }
 
     fn replace_and_record(
@@ -183,13 +95,14 @@ impl Inventory {
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        request: ReplaceRequest,
-        merged: LineVec<MergedLine<'_>>,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
     ) -> Decision {
-        let success = self.swap_hold(step, by, ix, request, merged)?;
+        let success = self.swap_hold(step, by, ix, (hold, request), lines, terms)?;
         if self.rules().replacements_recorded {
             let seq = success.repeats.unwrap_or(self.clock.last_seq);
-            let replacement = Replacement { hold: request.hold, content: request.content, seq };
+            let replacement = Replacement { hold, content: self.content(request), seq };
             self.change_order(ix, |order| {
                 order.extension.get_or_insert_default().replacements.push(replacement);
             });
@@ -234,23 +147,24 @@ impl Inventory {
         }
     }
 
-    /// Releases the order's hold and reserves `merged` in a new one, with the same owner and deadline.
+    /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
     pub(super) fn swap_hold(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
-        request: ReplaceRequest,
-        merged: LineVec<MergedLine<'_>>,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
     ) -> Decision {
-        let ReplaceRequest { hold, content, .. } = request;
+        let (merged, content) = (merge(lines)?, self.content(request));
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
         let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
         // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
-        let may_keep =
-            order.detail.is_some() || (self.rules().replacements_recorded && request.matches(had.content));
+        let may_keep = order.detail.is_some()
+            || (self.rules().replacements_recorded && self.has_content(had.content, request));
         if may_keep && self.reserves_exactly(old, &merged) {
-            return Ok(Success::replayed(
+            return Ok(Success::unchanged(
                 OutcomeRef::Order(ix),
                 Seq(had.made_seq.max(order.made_seq - 1)).next(),
             ));
@@ -258,11 +172,11 @@ impl Inventory {
         let (owner, deadline) = (had.owner.clone(), had.deadline());
         self.check_new_hold(step, hold)?;
         self.check_hold_limits(merged.len(), None)?;
-        let mut claims = self.claims(merged, Some(old))?;
+        let mut claims = self.claims(&merged, Some(old))?;
         if is_paid {
             self.with_history(old, &claims)?;
         }
-        self.grant(step, &mut claims, false)?;
+        self.grant(step, terms, &mut claims, false)?;
         let carried = if is_paid { Some(self.with_history(old, &claims)?) } else { None };
         if is_paid {
             // The order's fulfilled and cancelled units move to the new hold, so the old one must not count them too.
@@ -284,14 +198,7 @@ impl Inventory {
             None,
             EndedBy::Replacement,
         )?;
-        let ask = HoldRequest {
-            hold,
-            lines: &[],
-            ttl_ms: None,
-            allow_partial: false,
-            owner: owner.as_ref(),
-            order: Some(id),
-        };
+        let ask = HoldRequest::for_order(id, hold, None, owner.as_ref());
         let new = self.make_hold(step, by, &ask, (content, deadline), &claims);
         if let Some(lines) = carried {
             self.commit(step, by, new);
@@ -301,8 +208,8 @@ impl Inventory {
         }
         self.change_order(ix, |order| order.hold = hold);
         // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
-        let forced = self.forced_rows(&step.options);
-        let must_queue = |claim: &&Claim<'_>| {
+        let forced = self.forced_rows(terms);
+        let must_queue = |claim: &&Claim| {
             let HoldLine { row, granted, .. } = claim.line();
             let RowKey { store, item } = self.row_key(row);
             (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))

@@ -1,25 +1,13 @@
 //! An order's payments: the one that buys it, deposits, failures and their refunds. Also commits an order without a payment. Called by
 //! `order`.
 
+use super::op::content::hash_of;
+use super::op::requests::{Conditions, PaymentReport};
 use super::refunds::{unclaimed, unused_refund_id};
-use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::{
-    Amount, HoldId, OrderEventKind, OrderId, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome,
-    PaymentState, Refusal, Seq,
-};
-
-/// The fields of [`OrderAction::Pay`].
-pub struct PaymentReport<'a> {
-    pub payment: &'a PaymentId,
-    pub outcome: PaymentOutcome,
-    pub amount: Option<Amount>,
-    pub reacquire: bool,
-    /// The hold that the buyer saw, if the report names one.
-    pub hold: Option<HoldId>,
-}
+use crate::{OrderEventKind, OrderStatus, Owed, Payment, PaymentId, PaymentOutcome, PaymentState, Refusal};
 
 impl PaymentReport<'_> {
     fn in_state(&self, state: PaymentState) -> Payment {
@@ -32,25 +20,11 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
+        ix: u32,
         paying: &PaymentReport<'_>,
     ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        if let Some(known) = self.orders.get(ix).payment(paying.payment) {
-            let (state, amount) = (known.payment.state, known.payment.amount);
-            let had_failed = state == PaymentState::Failed;
-            let is_same = had_failed == (paying.outcome == PaymentOutcome::Failed);
-            let is_deposit = self.orders.get(ix).progress().deposits.contains(paying.payment);
-            if is_same && amount == paying.amount && (had_failed || is_deposit == step.options.partial) {
-                return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq)));
-            }
-            // A failed payment may succeed later. Any other change to a known payment is refused.
-            if is_same || !had_failed {
-                return Err(Refusal::PaymentExists { payment: paying.payment.clone(), state });
-            }
-        }
         match paying.outcome {
-            PaymentOutcome::Succeeded if step.options.partial => self.record_deposit(step, by, ix, paying),
+            PaymentOutcome::Succeeded if paying.is_deposit => self.record_deposit(step, by, ix, paying),
             PaymentOutcome::Succeeded => self.record_successful_payment(step, by, ix, paying),
             PaymentOutcome::Failed => self.record_failed_payment(step, by, ix, paying)?,
         }
@@ -71,7 +45,7 @@ impl Inventory {
         let is_deferred = order.is_deferred();
         #[cfg(feature = "planted-bugs")]
         let is_deferred = is_deferred && !crate::planted::is(crate::planted::Bug::DeferredSoldAtPayment);
-        let status = order.status;
+        let (status, timing) = (order.status, paying.taking.timing);
         let is_sold = match status {
             // The buyer gets committed goods whatever happens to this payment, even if they have been moved since.
             OrderStatus::Committed => true,
@@ -80,9 +54,11 @@ impl Inventory {
             // The deposits were given back, so the rest of the price cannot buy the order.
             OrderStatus::Expired if !order.progress().deposits.is_empty() => false,
             OrderStatus::Placed if is_deferred => true,
-            OrderStatus::Expired if is_deferred && paying.reacquire => self.reopen(step, by, hold).is_ok(),
-            OrderStatus::Placed => self.sell_parts(step, by, hold, None).is_ok(),
-            OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None).is_ok(),
+            OrderStatus::Expired if is_deferred && paying.reacquire => {
+                self.reopen(step, by, hold, timing).is_ok()
+            }
+            OrderStatus::Placed => self.sell_parts(step, by, hold, None, paying.taking).is_ok(),
+            OrderStatus::Expired if paying.reacquire => self.reacquire(step, by, hold, None, timing).is_ok(),
             OrderStatus::Expired | OrderStatus::Paid | OrderStatus::Cancelled => false,
         };
         if is_sold {
@@ -137,18 +113,13 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
+        ix: u32,
         payment: &PaymentId,
     ) -> Decision {
-        let ix = self.known_order(step, id)?;
-        let known = self.orders.get(ix).payment(payment);
+        let (id, known) = (self.orders.get(ix).id, self.orders.get(ix).payment(payment));
         let known = known.ok_or_else(|| Refusal::UnknownPayment { order: id, payment: payment.clone() })?;
-        match known.payment.state {
-            PaymentState::RefundDue => {}
-            PaymentState::Refunded => return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(known.seq))),
-            state @ (PaymentState::Failed | PaymentState::Accepted) => {
-                return Err(Refusal::RefundNotDue { payment: payment.clone(), state });
-            }
+        if known.payment.state != PaymentState::RefundDue {
+            return Err(Refusal::RefundNotDue { payment: payment.clone(), state: known.payment.state });
         }
         let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
         let now = self.clock.now;
@@ -215,17 +186,18 @@ impl Inventory {
     }
 
     /// Commits a deferred order without a payment.
-    pub(super) fn commit_order(&mut self, step: &mut Step, by: Attribution<'_>, id: OrderId) -> Decision {
-        let ix = self.known_order(step, id)?;
+    pub(super) fn commit_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        conditions: Conditions,
+    ) -> Decision {
         let (order, hold) = (self.orders.get(ix), self.hold_of(ix));
-        let was_committed = order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
-        if was_committed || order.awaits_fulfillment() {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(order.status_seq)));
-        }
         if order.status != OrderStatus::Placed || !order.is_deferred() {
-            return Err(Refusal::OrderConflict { order: id, state: order.status });
+            return Err(order.conflict());
         }
-        self.check_conditions(step, hold, None)?;
+        self.check_conditions(conditions, hold, None)?;
         self.commit(step, by, hold);
         let (seq, (now, _)) = (self.clock.last_seq.next(), self.clock.utc());
         self.change_order(ix, |order| {

@@ -4,10 +4,11 @@
 use std::collections::BTreeMap;
 
 use super::lines::merge;
+use super::op::requests::{Conditions, PickRequest};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
-use crate::{Line, OrderEventDetail, OrderEventKind, OrderId, OrderPart, Refusal, RowKey, Seq, StoreId};
+use crate::{Line, OrderEventDetail, OrderEventKind, OrderPart, Refusal, Seq, StoreId};
 
 /// By row slot, a number of units.
 type Units = BTreeMap<u32, u64>;
@@ -18,19 +19,19 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: OrderId,
-        (lines, cleared): (Option<&[Line]>, &[RowKey]),
+        ix: u32,
+        PickRequest { lines, cleared, if_picked }: PickRequest<'_>,
+        conditions: Conditions,
     ) -> Decision {
-        let ix = self.known_order(step, id)?;
         self.check_awaits_fulfillment(ix)?;
-        self.check_conditions(step, self.hold_of(ix), lines)?;
+        self.check_conditions(conditions, self.hold_of(ix), lines)?;
         let merged = match lines {
             Some([]) if !cleared.is_empty() => Some(Default::default()),
             lines => lines.map(merge).transpose()?,
         };
         let named = self.open_units(ix, merged.as_deref(), 0)?;
         let (before, mut picked) = (self.picked(ix), self.picked(ix));
-        for (row, expected) in &step.options.if_picked {
+        for (row, expected) in if_picked {
             let slot = self.row_slot(&row.store, &row.item);
             let picked = slot.and_then(|slot| before.get(&slot).copied()).unwrap_or(0);
             if picked != *expected {
@@ -42,7 +43,7 @@ impl Inventory {
         }
         picked.extend(self.units_by_row(&named));
         if picked == before {
-            return Ok(Success::replayed(OutcomeRef::Order(ix), Seq(0)));
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
         }
         let ready = self.store_picks(ix, &picked);
         let detail =

@@ -4,23 +4,24 @@
 //! A pre-order is an ordinary hold. Only its row remembers how many promised units rest on deliveries, and that number never exceeds
 //! the row's shortage or its dated incoming units.
 
+use super::op::requests::Terms;
 use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::{Cause, CommandOptions, MovementKind, Record, Seq};
+use crate::{Cause, MovementKind, Record, Seq};
 
 impl Inventory {
-    /// The incoming units of a row that a request with `options` may be promised.
+    /// The incoming units of a row that a request with `terms` may be promised.
     #[inline]
-    pub(super) fn acceptable_incoming(&self, options: &CommandOptions, row: u32) -> u64 {
-        let Some(until) = options.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
+    pub(super) fn acceptable_incoming(&self, terms: &Terms<'_>, row: u32) -> u64 {
+        let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
         self.transfers.due_within(row, self.clock.utc().0..=until)
     }
 
-    /// What a row's pre-ordered units will be once a request with `options` has reserved `more`.
+    /// What a row's pre-ordered units will be once a request with `terms` has reserved `more`.
     #[inline]
-    pub(super) fn preordered_after(&self, options: &CommandOptions, row: u32, more: u64) -> u64 {
+    pub(super) fn preordered_after(&self, terms: &Terms<'_>, row: u32, more: u64) -> u64 {
         let before = self.extras.get(row).preordered;
-        match self.acceptable_incoming(options, row) {
+        match self.acceptable_incoming(terms, row) {
             0 => before,
             due => {
                 let beyond_shelf = more.saturating_sub(self.rows.get(row).available.max(0).unsigned_abs());
@@ -71,7 +72,7 @@ impl Inventory {
         } else {
             // A cancelled transfer books its goods in the source store, and readers of this row must learn of the change too.
             let what = (MovementKind::Expected, 0, Cause::Transfer { transfer });
-            self.book_with_extra(step, Attribution::default(), row, what, |_, old| *old = extra);
+            self.book_with(step, Attribution::default(), row, what, |_, old| *old = extra);
         }
     }
 }

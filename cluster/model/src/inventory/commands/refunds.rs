@@ -5,8 +5,8 @@
 
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
-use super::fulfillment::CancelRequest;
-use super::reserve::hash_of;
+use super::op::content::hash_of;
+use super::op::requests::CancelRequest;
 use super::step::Step;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
@@ -35,7 +35,7 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
         |first: &&&Payment| order.is_paid() || (order.awaits_fulfillment() && first.amount.is_some());
     let Some(first) = payments.first().filter(is_refundable) else {
         let remaining = stated.and_then(|amount| Amount::new(0, amount.currency()).ok());
-        let unpaid = Refusal::OrderConflict { order: order.id, state: order.status };
+        let unpaid = order.conflict();
         return Err(remaining.map_or(unpaid, |remaining| Refusal::RefundExceedsPayment { remaining }));
     };
     // Units that were cancelled without a refund have a price too, which the rest of the payment includes.
@@ -131,8 +131,7 @@ impl Inventory {
         lines: &[Line],
     ) -> RefundId {
         let key = request.key.filter(|_| request.lines.is_some());
-        let content = self.content(lines, |lines| hash_of(&(request.hash(lines), key)));
-        unused_refund_id(order, content)
+        unused_refund_id(order, hash_of(&(request.merged_hash(lines), key)))
     }
 
     /// Gives a refund a key of its own, because its id is not unique enough. `content` is the hash of its request.

@@ -1,47 +1,30 @@
 //! Creates, updates and removes webhook subscriptions and dead letters. These commands move no stock, so they write nothing to the
 //! ledger. Called by [`Inventory::perform`].
 
+use super::op::requests::SubscriptionRequest;
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::registry::{
     DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
 };
-use crate::{
-    DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, Seq, Signals, SubscriptionAction,
-    SubscriptionId,
-};
+use crate::{DeadLetterId, LetterAction, LetterStatus, Outcome, Refusal, SubscriptionId};
 
 impl Inventory {
-    pub(super) fn act_on_subscription(
+    pub(super) fn unsubscribe(&mut self, ix: u32) -> Decision {
+        let removed = self.subscriptions.remove(ix);
+        self.sums.registry = self.sums.registry.wrapping_sub(removed.digest());
+        Ok(Success::applied(Outcome::Unsubscribed(removed.id)))
+    }
+
+    /// Creates a subscription, or rotates the secret of the one in slot `found`.
+    pub(super) fn subscribe(
         &mut self,
         id: SubscriptionId,
-        action: &SubscriptionAction,
+        found: Option<u32>,
+        request: SubscriptionRequest<'_>,
     ) -> Decision {
-        let found = self.subscriptions.find(id.uuid());
-        let (store, url, secret, description, signals) = match action {
-            SubscriptionAction::Subscribe { store, url, secret, description } => {
-                (store, url, secret, description, Signals::default())
-            }
-            SubscriptionAction::SubscribeToSignals { store, url, secret, description, signals } => {
-                (store, url, secret, description, *signals)
-            }
-            SubscriptionAction::Unsubscribe => {
-                let ix = found.ok_or(Refusal::UnknownSubscription { subscription: id })?;
-                let digest = self.subscriptions.remove(ix).digest();
-                self.sums.registry = self.sums.registry.wrapping_sub(digest);
-                return Ok(Success::applied(Outcome::Unsubscribed(id)));
-            }
-        };
+        let SubscriptionRequest { store, url, secret, description, signals } = request;
         if let Some(ix) = found {
-            let known = self.subscriptions.get(ix);
-            if (&known.store, &known.url, &known.description, known.signals)
-                != (store, url, description, signals)
-            {
-                return Err(Refusal::SubscriptionExists { subscription: id });
-            }
-            if known.secrets.contains(secret) {
-                return Ok(Success::replayed(Outcome::Subscribed(id), Seq(0)));
-            }
             self.change_subscription(ix, |known| {
                 known.secrets.insert(0, secret.clone());
                 known.secrets.truncate(LIVE_SECRETS);
@@ -79,8 +62,12 @@ impl Inventory {
         self.clock.last_number
     }
 
-    pub(super) fn act_on_letter(&mut self, id: DeadLetterId, action: &LetterAction) -> Decision {
-        let found = self.letters.find(id.uuid());
+    pub(super) fn act_on_letter(
+        &mut self,
+        id: DeadLetterId,
+        found: Option<u32>,
+        action: &LetterAction,
+    ) -> Decision {
         let known = found.ok_or(Refusal::UnknownDeadLetter { letter: id });
         match action {
             LetterAction::Keep { store, direction, reason, body } => {
@@ -95,17 +82,13 @@ impl Inventory {
                     number: 0,
                     at_utc: self.rules().fixed_creation_times.then(|| self.clock.utc().0),
                 };
-                match found {
-                    Some(ix) => self.keep_again(ix, &letter),
-                    None => self.keep_letter(letter),
-                }
+                let Some(ix) = found else { return self.keep_letter(letter) };
+                // The redelivery of a requeued letter has failed.
+                self.change_letter(ix, |known| (known.status, known.reason) = (letter.status, letter.reason));
+                Ok(Success::applied(Outcome::DeadLetter(id)))
             }
             LetterAction::Requeue => {
-                let ix = known?;
-                if self.letters.get(ix).status == LetterStatus::Requeued {
-                    return Ok(Success::replayed(Outcome::DeadLetter(id), Seq(0)));
-                }
-                self.change_letter(ix, |known| known.status = LetterStatus::Requeued);
+                self.change_letter(known?, |known| known.status = LetterStatus::Requeued);
                 Ok(Success::applied(Outcome::DeadLetter(id)))
             }
             LetterAction::Remove => {
@@ -133,24 +116,6 @@ impl Inventory {
         let id = letter.id;
         self.letters.insert(letter);
         Ok(Success::applied(Outcome::DeadLetter(id)))
-    }
-
-    /// Handles a request to store a dead letter that already exists. If the letter was requeued, its redelivery has failed, so its
-    /// status returns to `Dead` with the new reason.
-    fn keep_again(&mut self, ix: u32, again: &DeadLetter) -> Decision {
-        let known = self.letters.get(ix);
-        if (&known.store, known.direction, &known.body) != (&again.store, again.direction, &again.body) {
-            return Err(Refusal::DeadLetterExists { letter: known.id });
-        }
-        let outcome = Outcome::DeadLetter(known.id);
-        if known.status == LetterStatus::Dead {
-            return Ok(Success::replayed(outcome, Seq(0)));
-        }
-        self.change_letter(ix, |known| {
-            known.status = LetterStatus::Dead;
-            known.reason = again.reason.clone();
-        });
-        Ok(Success::applied(outcome))
     }
 
     /// Stores the UTC time of each dead letter from before model version 7, so that it stops shifting.

@@ -109,9 +109,9 @@ impl Inventory {
     fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, held: u64) {
         let missing = held.saturating_sub(self.rows.get(ix).reserved);
         if missing > 0 {
-            self.book(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |row| {
-                row.available -= signed(missing);
-                row.reserved += missing;
+            // The blocks still count as blocked.
+            self.book_with(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |_, extra| {
+                extra.blocked -= missing
             });
         }
     }
@@ -121,10 +121,7 @@ impl Inventory {
         let row = self.rows.get(ix);
         let is_counted = self.timeline.of_row(ix).latest_count.is_some();
         if !is_counted && self.check_overflow(ix, units, (row.adjusted + units).unsigned_abs()).is_ok() {
-            self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row), |row| {
-                row.available += units;
-                row.adjusted += units;
-            });
+            self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row));
         }
     }
 }

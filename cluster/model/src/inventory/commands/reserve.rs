@@ -4,35 +4,19 @@
 
 use std::collections::BTreeMap;
 
-use serde::Serialize;
-use xxhash_rust::xxh3::xxh3_64;
-
 use super::kits::ForcedRows;
 use super::lines::{LineVec, MergedLine, merge};
+use super::op::requests::{Basket, HoldRequest, Terms};
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
-use crate::inventory::tables::rows::signed;
-use crate::{
-    Cause, ClusterTime, CommandOptions, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, OrderId, Owner,
-    Refusal, Seq, ShortLine, SourcedLine, StoreId, codec,
-};
-
-/// The fields of [`crate::Command::Reserve`], and the order that the hold is for, if any.
-#[derive(Clone, Copy)]
-pub struct HoldRequest<'a> {
-    pub hold: HoldId,
-    pub lines: &'a [Line],
-    pub ttl_ms: Option<u64>,
-    pub allow_partial: bool,
-    pub owner: Option<&'a Owner>,
-    pub order: Option<OrderId>,
-}
+use crate::inventory::tables::rows::{Row, signed};
+use crate::{Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine, StoreId};
 
 /// A requested line, its row and the quantity that it is granted.
-pub struct Claim<'a> {
-    merged: MergedLine<'a>,
+pub struct Claim {
+    requested: u64,
     row: u32,
     /// When an order's lines are replaced, the quantity that its old hold reserves on this row; otherwise 0. This quantity can
     /// always be granted again.
@@ -42,12 +26,12 @@ pub struct Claim<'a> {
     preordered: u64,
 }
 
-impl Claim<'_> {
+impl Claim {
     /// The hold line that reserves the granted quantity.
     pub fn line(&self) -> HoldLine {
         HoldLine {
             row: self.row,
-            requested: self.merged.qty,
+            requested: self.requested,
             granted: self.granted,
             reserved: self.granted,
             confirmed: 0,
@@ -67,81 +51,37 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
+        request: &HoldRequest<'_>,
+        basket: &Basket<'_>,
     ) -> Decision {
-        #[expect(clippy::needless_late_init, reason = "`merged` borrows it, and must be dropped first")]
-        let bound;
-        let (merged, terms) = (merge(ask.lines), step.terms());
-        let hash = |merged: &[MergedLine<'_>]| terms.mix(content_hash(ask, merged));
-        if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
-            let known = self.holds.get(ix).content;
-            return self.replay_hold(ix, merged.is_ok_and(|merged| self.has_content(known, &merged, hash)));
-        }
-        let merged = merged?;
-        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        let content = self.content(&merged, hash);
-        bound = self.bind_kits(&step.options, ask.lines, None, ask.allow_partial)?;
-        let merged = bound.as_deref().map_or(Ok(merged), |bound| self.merge_within_limit(bound))?;
-        self.reserve_merged(step, by, ask, merged, content)
-    }
-
-    /// Like `reserve`, for lines that may name groups. `ask` has no lines of its own.
-    pub(super) fn reserve_sourced(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
-        lines: &[SourcedLine],
-    ) -> Decision {
-        let terms = step.terms();
-        let hash =
-            |lines: &[SourcedLine]| terms.mix(hash_of(&(lines, ask.ttl_ms, ask.allow_partial, ask.owner)));
-        if let Some(ix) = self.find_and_expire_hold(step, ask.hold) {
-            return self.replay_hold(ix, self.has_content(self.holds.get(ix).content, lines, hash));
-        }
-        let content = self.content(lines, hash);
-        let bound = self.source(&step.options, lines, None, ask.allow_partial)?;
-        let merged = merge(&bound)?;
-        self.check_hold_limits(merged.len(), ask.ttl_ms)?;
-        self.reserve_merged(step, by, ask, merged, content)
-    }
-
-    #[inline]
-    fn reserve_merged(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ask: &HoldRequest<'_>,
-        merged: LineVec<MergedLine<'_>>,
-        content: u64,
-    ) -> Decision {
-        let mut claims = self.claims(merged, None)?;
-        self.grant(step, &mut claims, ask.allow_partial)?;
+        let claims = &self.claim_basket(step, request, basket)?[..];
         #[cfg(feature = "planted-bugs")]
-        if crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1 {
-            claims.pop();
-        }
-        let ix = self.make_hold(step, by, ask, (content, self.deadline_of(ask.ttl_ms)), &claims);
-        Ok(Success::applied(OutcomeRef::Hold(ix)))
+        let claims = &claims[..claims.len()
+            - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
+        let made = (self.content(&(request, basket)), self.deadline_of(request.ttl_ms));
+        Ok(Success::applied(OutcomeRef::Hold(self.make_hold(step, by, request, made, claims))))
     }
 
-    /// Handles a reused hold id: the same content is a retry, and different content is refused.
-    pub(super) fn replay_hold(&self, ix: u32, same_content: bool) -> Decision {
-        let hold = self.holds.get(ix);
-        if same_content {
-            Ok(Success::replayed(OutcomeRef::Hold(ix), Seq(hold.made_seq)))
-        } else {
-            Err(Refusal::HoldExists { hold: hold.id, state: hold.status() })
-        }
-    }
-
-    /// Merges lines that the state has bound, which may be more than the request had.
-    pub(super) fn merge_within_limit<'a>(
-        &self,
-        bound: &'a [Line],
-    ) -> Result<LineVec<MergedLine<'a>>, Refusal> {
-        let merged = merge(bound)?;
-        self.check_hold_limits(merged.len(), None).map(|()| merged)
+    /// Decides what a new hold is granted.
+    #[inline]
+    pub(super) fn claim_basket(
+        &mut self,
+        step: &mut Step,
+        request: &HoldRequest<'_>,
+        basket: &Basket<'_>,
+    ) -> Result<LineVec<Claim>, Refusal> {
+        let fixed = basket.fixed.merged()?;
+        fixed.map_or(Ok(()), |fixed| self.check_hold_limits(fixed.len(), request.ttl_ms))?;
+        let mut claims = match self.bind(basket, None, request.allow_partial)? {
+            None => self.claims(fixed.unwrap_or_default(), None)?,
+            Some(bound) => {
+                let merged = merge(&bound)?;
+                self.check_hold_limits(merged.len(), request.ttl_ms)?;
+                self.claims(&merged, None)?
+            }
+        };
+        self.grant(step, &basket.terms, &mut claims, request.allow_partial)?;
+        Ok(claims)
     }
 
     pub(super) fn check_hold_limits(&self, lines: usize, ttl_ms: Option<u64>) -> Result<(), Refusal> {
@@ -159,19 +99,19 @@ impl Inventory {
 
     /// Finds the stock row of each requested line. The refusal lists every missing row or, if none is missing, every retired one.
     /// When an order's lines are replaced, `old` is the slot of its previous hold.
-    pub(super) fn claims<'a>(
+    pub(super) fn claims(
         &self,
-        merged: LineVec<MergedLine<'a>>,
+        merged: &[MergedLine<'_>],
         old: Option<u32>,
-    ) -> Result<LineVec<Claim<'a>>, Refusal> {
+    ) -> Result<LineVec<Claim>, Refusal> {
         let had: Option<BTreeMap<u32, u64>> = old.map(|old| self.holds.get(old).reserved_lines().collect());
         let find = |merged: &MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item);
         let (one, several);
-        let rows = if let [merged] = &merged[..] {
+        let rows = if let [merged] = merged {
             one = find(merged);
             one.as_slice()
         } else {
-            several = self.find_rows(&merged).unwrap_or_default();
+            several = self.find_rows(merged).unwrap_or_default();
             &several
         };
         if rows.len() < merged.len() {
@@ -180,12 +120,12 @@ impl Inventory {
         }
         let mut claims = LineVec::with_capacity(merged.len());
         let mut retired = Vec::new();
-        for (merged, &row) in merged.into_iter().zip(rows) {
+        for (merged, &row) in merged.iter().zip(rows) {
             let own = had.as_ref().and_then(|had| had.get(&row)).copied().unwrap_or_default();
             if self.rows.get(row).retired && merged.qty > own {
                 retired.push(merged.key());
             }
-            claims.push(Claim { merged, row, own, granted: 0, preordered: 0 });
+            claims.push(Claim { requested: merged.qty, row, own, granted: 0, preordered: 0 });
         }
         if !retired.is_empty() {
             return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
@@ -197,23 +137,24 @@ impl Inventory {
     pub(super) fn grant(
         &mut self,
         step: &mut Step,
-        claims: &mut [Claim<'_>],
+        terms: &Terms<'_>,
+        claims: &mut [Claim],
         allow_partial: bool,
     ) -> Result<(), Refusal> {
-        let short = self.measure(&step.options, claims);
+        let short = self.measure(terms, claims);
         let nothing = claims.iter().all(|claim| claim.granted == 0);
         if !short.is_empty() && (!allow_partial || nothing) {
-            self.check_live(&step.options, short.iter().map(|line| &line.row.store))?;
+            self.check_live(terms, short.iter().map(|line| &line.row.store))?;
             return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
         }
         if let Some(claim) = claims.iter().find(|claim| !self.reserved_total_fits(claim.row, claim.more())) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(claim.merged.key()) });
+            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(claim.row)) });
         }
         for claim in claims.iter().filter(|claim| claim.more() > 0) {
             self.expire_due_on(step, claim.row, |row| row.may_reserve(claim.more()));
         }
         for claim in claims {
-            claim.preordered = self.preordered_after(&step.options, claim.row, claim.more());
+            claim.preordered = self.preordered_after(terms, claim.row, claim.more());
         }
         Ok(())
     }
@@ -221,22 +162,22 @@ impl Inventory {
     /// Refuses a request that accepts only live stores, if one of `stores` is silent.
     pub(super) fn check_live<'a>(
         &self,
-        options: &CommandOptions,
+        terms: &Terms<'_>,
         mut stores: impl Iterator<Item = &'a StoreId>,
     ) -> Result<(), Refusal> {
-        let silent = stores.find(|store| options.live_only && self.is_silent(store));
+        let silent = stores.find(|store| terms.live_only && self.is_silent(store));
         silent.map_or(Ok(()), |store| Err(Refusal::StoreSilent { store: store.clone() }))
     }
 
     /// Grants each line as much as is available, and returns the lines that lack stock.
-    fn measure(&mut self, options: &CommandOptions, claims: &mut [Claim<'_>]) -> Vec<ShortLine> {
-        let (forced, mut short) = (self.forced_rows(options), Vec::new());
+    fn measure(&mut self, terms: &Terms<'_>, claims: &mut [Claim]) -> Vec<ShortLine> {
+        let (forced, mut short) = (self.forced_rows(terms), Vec::new());
         for claim in claims {
-            let requested = claim.merged.qty;
-            let available = self.available_to(options, &forced, claim.merged, claim.row, claim.own);
+            let requested = claim.requested;
+            let available = self.available_to(terms, &forced, requested, claim.row, claim.own);
             claim.granted = requested.min(available.unsigned_abs());
             if claim.granted < requested {
-                short.push(ShortLine { row: claim.merged.key(), requested, available });
+                short.push(ShortLine { row: self.row_key(claim.row), requested, available });
             }
         }
         short
@@ -246,19 +187,20 @@ impl Inventory {
     #[inline]
     pub(super) fn available_to(
         &mut self,
-        options: &CommandOptions,
+        terms: &Terms<'_>,
         forced: &ForcedRows,
-        merged: MergedLine<'_>,
+        wanted: u64,
         row: u32,
         own: u64,
     ) -> i64 {
-        if forced.contains(&merged.line.store, &merged.line.item) {
-            return signed(merged.qty);
+        let Row { store, item, .. } = *self.rows.get(row);
+        if !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item)) {
+            return signed(wanted);
         }
-        if options.live_only && self.is_silent(&merged.line.store) {
+        if terms.live_only && self.is_silent(self.stores.text(store)) {
             return signed(own);
         }
-        let sellable = self.sellable_for(row, merged.qty.saturating_sub(own));
+        let sellable = self.sellable_for(row, wanted.saturating_sub(own));
         #[cfg(feature = "planted-bugs")]
         let sellable = if crate::planted::is(crate::planted::Bug::DeliverySoldTwice) {
             sellable.max(0)
@@ -266,7 +208,7 @@ impl Inventory {
             sellable
         };
         sellable
-            .saturating_add_unsigned(self.acceptable_incoming(options, row))
+            .saturating_add_unsigned(self.acceptable_incoming(terms, row))
             .max(0)
             .saturating_add_unsigned(own)
     }
@@ -304,7 +246,7 @@ impl Inventory {
         by: Attribution<'_>,
         ask: &HoldRequest<'_>,
         (content, deadline): (u64, Option<ClusterTime>),
-        claims: &[Claim<'_>],
+        claims: &[Claim],
     ) -> u32 {
         let cause = Cause::Hold { hold: ask.hold, expires_at: deadline, order: ask.order };
         for claim in claims.iter().filter(|claim| claim.granted > 0) {
@@ -334,63 +276,12 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        claim: &Claim<'_>,
+        claim: &Claim,
         cause: Cause,
     ) {
         let qty = claim.granted;
-        self.book_with_extra(
-            step,
-            by,
-            claim.row,
-            (MovementKind::Reserved, signed(qty), cause),
-            |row, extra| {
-                row.available -= signed(qty);
-                row.reserved += qty;
-                extra.preordered = claim.preordered;
-            },
-        );
-    }
-
-    /// Moves `qty` of a row from available to reserved.
-    pub(super) fn reserve_units(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        row: u32,
-        qty: u64,
-        cause: Cause,
-    ) {
-        self.book(step, by, row, (MovementKind::Reserved, signed(qty), cause), |row| {
-            row.available -= signed(qty);
-            row.reserved += qty;
+        self.book_with(step, by, claim.row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
+            extra.preordered = claim.preordered
         });
     }
-}
-
-/// The content hash of a request of model version 5 or later, which distinguishes a retry from a reuse of its id.
-pub fn hash_of(request: &impl Serialize) -> u64 {
-    xxh3_64(&codec::encode(request))
-}
-
-/// The content hash of a hold request, which distinguishes a retry from a reuse of the id.
-pub fn content_hash(ask: &HoldRequest<'_>, merged: &[MergedLine<'_>]) -> u64 {
-    /// The encoded size in bytes of a hold line whose store and item ids have a typical length.
-    const USUAL_LINE_BYTES: usize = 48;
-    let mut bytes = Vec::with_capacity(USUAL_LINE_BYTES * (merged.len() + 1));
-    let mut put = |part: &[u8]| {
-        bytes.extend_from_slice(&(part.len() as u64).to_le_bytes());
-        bytes.extend_from_slice(part);
-    };
-    for merged in merged {
-        put(merged.line.store.as_str().as_bytes());
-        put(merged.line.item.as_str().as_bytes());
-        put(&merged.qty.to_le_bytes());
-    }
-    put(&[u8::from(ask.allow_partial)]);
-    put(ask.ttl_ms.map(u64::to_le_bytes).as_ref().map_or(&[], |bytes| &bytes[..]));
-    put(ask.owner.map_or(&[], |owner| owner.as_str().as_bytes()));
-    if let Some(order) = ask.order {
-        put(order.uuid().as_bytes());
-    }
-    xxh3_64(&bytes)
 }

@@ -2,9 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::fulfillment::replay_part;
 use super::lines::{MergedLine, merge};
-use super::reserve::hash_of;
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
@@ -22,17 +20,12 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        order: OrderId,
+        ix: u32,
         request: &ReturnRequest,
     ) -> Decision {
         let ReturnRequest { id, lines, to, block, .. } = request;
-        let ix = self.known_order(step, order)?;
-        // The id of the block may be generated, so it differs between retries.
-        let hash = |lines: &[Line]| hash_of(&(lines, to, block.is_some()));
-        let (content, part) = (self.content(lines, hash), OrderPart::Return(id.clone()));
-        if let Some(known) = self.orders.get(ix).returns().iter().find(|known| known.id == *id) {
-            return replay_part(ix, part, self.has_content(known.content, lines, hash).then_some(known.seq));
-        }
+        let (order, content, part) =
+            (self.orders.get(ix).id, self.content(request), OrderPart::Return(id.clone()));
         let merged = merge(lines)?;
         self.check_returnable(ix, &merged)?;
         let arriving: Vec<Line> = lines
@@ -49,7 +42,7 @@ impl Inventory {
             .copied()
             .collect();
         for (row, qty) in self.units_on_rows(&stocked)? {
-            self.check_overflow(row, signed(qty), self.rows.get(row).received.get() + qty)?;
+            self.check_bookable(row, MovementKind::Received, signed(qty))?;
             if block.is_some() {
                 self.check_blockable(row, qty)?;
             }
@@ -125,10 +118,7 @@ impl Inventory {
     fn book_return(&mut self, step: &mut Step, by: Attribution<'_>, order: OrderId, units: &[(u32, u64)]) {
         for &(row, qty) in units {
             let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
-            self.book(step, by, row, (MovementKind::Received, signed(qty), cause), |row| {
-                row.available += signed(qty);
-                row.received += qty;
-            });
+            self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
             step.annotate(|detail| detail.returned_from = Some(order));
         }
     }

@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::op::content::hash_of;
 use super::reopening::{Reopening, Returnable};
-use super::reserve::hash_of;
 use super::step::{Attribution, Step};
 use super::stock::out_of_range;
 use super::success::{Decision, OutcomeRef, Success};
@@ -45,34 +45,13 @@ impl Inventory {
         if let Some(withdrawal) = &last.withdrawal
             && self.known_event(step, reversal_id(last.seq)).is_none()
         {
-            let row = self.withdraw_count(
-                step,
-                Attribution { reason: Some(&request.reason), ..by },
-                last,
-                withdrawal,
-            )?;
+            let row = self.withdraw_count(step, by, last, withdrawal)?;
             self.remember_event(reversal_id(last.seq), content, StoredOutcome::wrote(self.clock.last_seq));
             return Ok(Success::applied(OutcomeRef::Row(row)));
         }
         let planned = self.plan_reversals(step, originals, |_| false)?;
-        let Some(row) = planned.last().map(|planned| planned.row) else {
-            let mut markers =
-                originals.iter().filter_map(|original| self.known_event(step, reversal_id(original.seq)));
-            let same = markers.rfind(|marker| marker.fingerprint == content);
-            return match same.zip(self.find_row(&last.row.store, &last.row.item)) {
-                Some((marker, row)) => {
-                    Ok(Success::replayed(OutcomeRef::Row(row), marker.outcome.records().1))
-                }
-                None => Err(Refusal::AlreadyReversed),
-            };
-        };
-        self.book_reversals(
-            step,
-            Attribution { reason: Some(&request.reason), ..by },
-            &planned,
-            None,
-            content,
-        );
+        let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
+        self.book_reversals(step, by, &planned, None, content);
         Ok(Success::applied(OutcomeRef::Row(row)))
     }
 
@@ -91,7 +70,7 @@ impl Inventory {
         }
         self.check_overflow(ix, correction, counted.saturating_add(correction).unsigned_abs())?;
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
-        self.book(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row| {
+        self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
             row.available += correction;
             row.counted += correction;
         });
@@ -101,6 +80,10 @@ impl Inventory {
         let row = (ix, self.row_names(ix));
         self.timeline.set_latest_count(&mut self.sums.keys, row, previous);
         Ok(ix)
+    }
+
+    pub(super) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
+        original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
     }
 
     fn row_of_original(&self, original: &Original) -> Result<u32, Refusal> {
@@ -168,7 +151,7 @@ impl Inventory {
         let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
         let mut returnable = Returnable::new();
         for original in originals {
-            if original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some() {
+            if self.is_reversed(step, original) {
                 continue;
             }
             if original.kind == MovementKind::Counted {
@@ -235,7 +218,7 @@ impl Inventory {
     ) -> bool {
         let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
         let (cause, reopened) = self.cause_of_reversal(reopening, ix, qty);
-        self.book_with_extra(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
+        self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
             take_back_movement(row, original, reopened.is_some()).expect("the plan has checked the totals");
             match reopening {
                 Reopening::Fulfillment { .. } => extra.committed += qty,

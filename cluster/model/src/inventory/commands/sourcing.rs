@@ -20,12 +20,12 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::lines::{MergedLine, merge};
+use super::op::requests::Terms;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
 use crate::{
-    CommandOptions, ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId,
-    UnsourcedLine,
+    ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine,
 };
 
 /// How many of the first stores are examined one at a time, in the hope that one has everything. The rest are examined together,
@@ -94,7 +94,7 @@ struct Plan<'a> {
     /// By row, the units of the hold that is being replaced, and the units that fixed lines take.
     own: BTreeMap<u32, u64>,
     taken: BTreeMap<u32, u64>,
-    options: &'a CommandOptions,
+    terms: &'a Terms<'a>,
     /// The kind of supply that steps 1 and 2 currently count.
     covering: usize,
     /// If the command has a kit, what each offered row has left, because a kit competes with other lines for several rows.
@@ -109,18 +109,18 @@ impl Inventory {
     /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
     pub(super) fn source(
         &mut self,
-        options: &CommandOptions,
+        terms: &Terms<'_>,
         lines: &[SourcedLine],
         old: Option<u32>,
         allow_partial: bool,
     ) -> Result<Vec<Line>, Refusal> {
-        let lines = &*self.open_forced_kits(options, lines)?;
+        let lines = &*self.open_forced_kits(terms, lines)?;
         let fixed: Vec<Line> = lines.iter().filter_map(|line| self.fixed_line(line)).collect();
         if fixed.len() == lines.len() {
             return Ok(fixed);
         }
         let groups = Arc::clone(&self.groups);
-        let mut plan = Plan::new(self, options, lines, |source| match source {
+        let mut plan = Plan::new(self, terms, lines, |source| match source {
             Source::Group { group, .. } => groups
                 .get(group)
                 .map(|stores| &**stores)
@@ -152,7 +152,7 @@ impl Inventory {
             Source::Store(store) => Some(store),
             Source::Group { .. } => None,
         });
-        self.check_live(options, named)?;
+        self.check_live(terms, named)?;
         if short.is_empty() { Ok(bound) } else { Err(Refusal::Unsourced { lines: short, omitted: 0 }) }
     }
 
@@ -168,11 +168,11 @@ impl Inventory {
         fixed: &[MergedLine<'_>],
         old: Option<u32>,
     ) -> Result<Vec<UnsourcedLine>, Refusal> {
-        let claims = self.claims(fixed.into(), old)?;
-        let (forced, mut short) = (self.forced_rows(plan.options), Vec::new());
+        let claims = self.claims(fixed, old)?;
+        let (forced, mut short) = (self.forced_rows(plan.terms), Vec::new());
         for (merged, row) in fixed.iter().zip(claims.iter().map(|claim| claim.line().row)) {
             let own = plan.own.get(&row).copied().unwrap_or_default();
-            let available = self.available_to(plan.options, &forced, *merged, row, own);
+            let available = self.available_to(plan.terms, &forced, merged.qty, row, own);
             if available < signed(merged.qty) {
                 let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
                 short.push(UnsourcedLine { source, item, requested: merged.qty, available });
@@ -212,14 +212,14 @@ impl Inventory {
 
     /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
     /// that sourcing again after a short pick leaves the store.
-    fn free_for_sourcing(&mut self, options: &CommandOptions, ix: u32, own: u64) -> Supply {
+    fn free_for_sourcing(&mut self, terms: &Terms<'_>, ix: u32, own: u64) -> Supply {
         let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
-        let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(options, ix));
+        let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(terms, ix));
         let limit = row.backorder_limit.get();
         let beyond_shelf =
             if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
         let is_silent = self.monitors.has_silent() && self.is_silent(self.stores.text(row.store));
-        let most = if row.retired || (is_silent && options.live_only) { own } else { MAX_TOTAL };
+        let most = if row.retired || (is_silent && terms.live_only) { own } else { MAX_TOTAL };
         let mut supply = beyond_shelf.map(|more| {
             row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
         });
@@ -234,7 +234,7 @@ impl<'a> Plan<'a> {
     /// Collects the demands and their candidate stores. A kit in a named store is a demand with one candidate.
     fn new(
         inventory: &Inventory,
-        options: &'a CommandOptions,
+        terms: &'a Terms<'a>,
         lines: &'a [SourcedLine],
         stores_of: impl Fn(&'a Source) -> Result<&'a [StoreId], Refusal>,
     ) -> Result<Self, Refusal> {
@@ -288,18 +288,7 @@ impl<'a> Plan<'a> {
             .collect();
         let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
         let (own, taken, kit_rows) = Default::default();
-        Ok(Self {
-            demands,
-            priority,
-            candidates,
-            groups,
-            own,
-            taken,
-            options,
-            covering: LIVE,
-            stock,
-            kit_rows,
-        })
+        Ok(Self { demands, priority, candidates, groups, own, taken, terms, covering: LIVE, stock, kit_rows })
     }
 
     /// Steps 1 and 2: binds every demand that a single store can supply.
@@ -408,7 +397,7 @@ impl<'a> Plan<'a> {
         if own == 0 && inventory.rows.get(row).retired {
             return None;
         }
-        let free = without(inventory.free_for_sourcing(self.options, row, own), taken);
+        let free = without(inventory.free_for_sourcing(self.terms, row, own), taken);
         Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
     }
 

@@ -1,7 +1,6 @@
 //! The context that command handlers receive, and the mutations that they share.
 //!
 //! Each mutation updates the digest and the undo log together with the record.
-//! [`Inventory::book`] also appends the movement to the entry's output.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,16 +9,14 @@ use crate::inventory::dedup::{DedupRecord, StoredOutcome};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::holds::Hold;
-use crate::inventory::tables::row_extras::RowExtra;
-use crate::inventory::tables::rows::{Number, Row};
+use crate::inventory::tables::rows::Number;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::inventory::tables::undo::Undo;
-use crate::types::detail::MovementExtension;
 use crate::types::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Cause, Command, CommandOptions, ItemId, Movement, MovementDetail,
-    MovementKind, Original, Reason, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
+    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, Original, Reason, Record,
+    Reference, Refusal, Request, RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -31,8 +28,6 @@ pub struct Step {
     pub(in crate::inventory) found: BTreeMap<ArchiveId, ArchivedRecord>,
     /// The movements of the current command that took their row across a threshold.
     pub(in crate::inventory) crossings: Vec<Crossing>,
-    /// The options of the current command.
-    pub(in crate::inventory) options: CommandOptions,
     /// The latest list of stores in the entry, and the caller that it restricts.
     pub(in crate::inventory) scope: Option<(Option<Actor>, Arc<[StoreId]>)>,
     /// The events that the entry voids, each with its movements once the entry has booked it.
@@ -42,10 +37,10 @@ pub struct Step {
 /// A movement that changed its row's stock level.
 pub(in crate::inventory) struct Crossing {
     /// A slot would not do: an atomic batch can remove a row and create it again, and the two must not be netted.
-    row: Number,
-    record: usize,
-    before: StockLevel,
-    after: StockLevel,
+    pub row: Number,
+    pub record: usize,
+    pub before: StockLevel,
+    pub after: StockLevel,
 }
 
 impl Step {
@@ -62,17 +57,6 @@ impl Step {
     /// The stores of a restricted caller. It has none if the latest list is another caller's.
     pub(super) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
         self.scope.as_ref().filter(|(owner, _)| owner.as_ref() == actor).map_or(&[], |(_, stores)| stores)
-    }
-
-    /// Whether the current command reports what has already happened, and so is not refused for lack of stock.
-    pub(super) const fn is_fact(&self) -> bool {
-        self.options.occurred_at.is_some()
-    }
-
-    /// Refuses the current command if its caller expected another number of open units.
-    pub(super) fn check_open_qty(&self, open: u64) -> Result<(), Refusal> {
-        let is_expected = self.options.if_open_qty.is_none_or(|expected| expected == open);
-        if is_expected { Ok(()) } else { Err(Refusal::OpenQtyChanged { open }) }
     }
 
     /// Ends a command by putting its signals on its movements. Only the net change of each row counts, so a command that releases
@@ -138,112 +122,16 @@ pub struct RowName<'a> {
 }
 
 impl RowName<'_> {
+    pub fn unknown(self) -> Refusal {
+        Refusal::UnknownItem { rows: vec![self.key()], omitted: 0 }
+    }
+
     pub fn key(self) -> RowKey {
         RowKey { store: self.store.clone(), item: self.item.clone() }
     }
 }
 
 impl Inventory {
-    /// Changes a row and emits the corresponding movement. Every change to a row's balances goes through this function.
-    pub(super) fn book(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        what: (MovementKind, i64, Cause),
-        change: impl FnOnce(&mut Row),
-    ) {
-        self.book_with_extra(step, by, ix, what, |row, _| change(row));
-    }
-
-    /// Like `book`, for a change that may affect the row's committed or blocked quantity or its low-stock level.
-    pub(super) fn book_with_extra(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        ix: u32,
-        (kind, qty, cause): (MovementKind, i64, Cause),
-        change: impl FnOnce(&mut Row, &mut RowExtra),
-    ) {
-        let seq = self.clock.last_seq.next();
-        #[cfg(feature = "planted-bugs")]
-        let seq = match crate::planted::is(crate::planted::Bug::SkippedSequence) && seq.0.is_multiple_of(40) {
-            true => seq.next(),
-            false => seq,
-        };
-        self.clock.last_seq = seq;
-        let names = self.row_names(ix);
-        let row = self.rows.get_mut(ix);
-        self.undo.push(|| Undo::Row(ix, row.clone()));
-        let old_extra = self.extras.get(ix);
-        let (mut extra, level_before) =
-            (old_extra, StockLevel::of(old_extra.signalled(row), old_extra.low_stock_at));
-        let prev_seq = Seq(row.last_seq);
-        // A new row is not yet part of the digest.
-        let before = if prev_seq == Seq(0) { 0 } else { row.digest(names) };
-        change(row, &mut extra);
-        let supplied = extra.preordered.saturating_sub(row.shortage());
-        extra.preordered -= supplied;
-        row.version += 1;
-        row.last_seq = seq.0;
-        self.sums.stock = self.sums.stock.wrapping_sub(before).wrapping_add(row.digest(names));
-        if extra != old_extra {
-            self.set_extra(ix, extra);
-        }
-        let row = self.rows.get(ix);
-        let level = StockLevel::of(extra.signalled(row), extra.low_stock_at);
-        if level != level_before && self.rules().stock_signals {
-            step.crossings.push(Crossing {
-                row: row.number,
-                record: step.records.len(),
-                before: level_before,
-                after: level,
-            });
-        }
-        let RowExtra { committed, blocked, low_stock_at, planned_buffer, .. } = extra;
-        let detail = (extra != RowExtra::default() || supplied > 0).then(|| {
-            let promises =
-                extra.promises().or_else(|| (supplied > 0 || planned_buffer > 0).then(Default::default));
-            let extension = promises.map(|promises| {
-                Box::new(MovementExtension { promises, supplied, planned_buffer, ..Default::default() })
-            });
-            Box::new(MovementDetail {
-                committed,
-                blocked,
-                low_stock_at,
-                extension,
-                ..MovementDetail::default()
-            })
-        });
-        let at = self.clock.now;
-        step.records.push(Record::Movement(Movement {
-            seq,
-            at,
-            at_utc: at.to_utc(self.clock.utc_offset_ms.unwrap_or_default()),
-            kind,
-            store: self.stores.text(row.store).clone(),
-            item: self.items.text(row.item).clone(),
-            qty,
-            available: row.available,
-            reserved: row.reserved,
-            version: row.version.get(),
-            prev_seq,
-            cause,
-            actor: by.actor.cloned(),
-            reason: by.reason.cloned(),
-            reference: by.reference.cloned(),
-            detail,
-        }));
-    }
-
-    /// Changes a row's additional fields and updates the digest. The row's latest movement must state the result.
-    pub(super) fn set_extra(&mut self, ix: u32, extra: RowExtra) {
-        let (old, names) = (self.extras.get(ix), self.row_names(ix));
-        self.undo.push(|| Undo::RowExtra(ix, old));
-        self.extras.set(ix, extra);
-        self.sums.stock = self.sums.stock.wrapping_sub(old.digest(names)).wrapping_add(extra.digest(names));
-    }
-
     /// A record of the table of store events, whether it is in memory or archived.
     pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
         self.events.find(id).cloned().or_else(|| self.archived_event(step, id))

@@ -5,14 +5,16 @@
 use std::collections::BTreeMap;
 
 use super::lines::{MergedLine, merge};
+use super::op::Timing;
+use super::op::requests::{Conditions, FulfilRequest, Taking};
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::rows::signed;
 use crate::{
-    Booked, Cause, CommandOptions, Conflict, EventId, FactCause, FulfillmentId, HoldId, HoldKind, Line,
-    MovementKind, OrderId, OrderStatus, Outcome, Quantity, Reason, ReceiptKind, Refusal, ReturnId,
-    ReturnRequest, Seq, StoreEvent, StoreEventKind, TransferId,
+    Booked, Cause, Conflict, EventId, FactCause, FulfillmentId, HoldId, HoldKind, Line, MovementKind,
+    OrderId, OrderStatus, Outcome, Quantity, Reason, ReceiptKind, Refusal, ReturnId, ReturnRequest, Seq,
+    StoreEvent, StoreEventKind, TransferId,
 };
 
 /// The reason of a waste event that states none.
@@ -36,16 +38,13 @@ impl Inventory {
         by: Attribution<'_>,
         event: &StoreEvent,
     ) -> Decision {
-        let by = Attribution { reason: event.reason.as_ref(), reference: event.reference.as_ref(), ..by };
         let (first, before) = (step.records.len(), self.clock.last_seq);
         let conflict = if let StoreEventKind::Void { event: voided } = &event.kind {
             self.void(step, by, event, voided)?
         } else if let StoreEventKind::Scan { code, kind } = &event.kind {
             self.report_scan(step, by, event, (code, *kind)).map(|_| None)?
         } else {
-            step.options.occurred_at = Some(event.event.occurred_at);
             let booked = self.book_event(step, by, event);
-            step.options = CommandOptions::default();
             self.date_movements(step, first, Some(&event.event.id), event.event.occurred_at);
             booked?
         };
@@ -75,9 +74,11 @@ impl Inventory {
         };
         merged.iter().try_for_each(|line| self.check_plain_booking(line, plain))?;
 
-        let id = &event.event.id;
+        let (id, timing) = (&event.event.id, Timing::Fact { occurred_at: event.event.occurred_at });
         let covered = match event.kind {
-            StoreEventKind::Fulfillment { order, .. } => Some(self.hand_over(step, by, order, id, &merged)?),
+            StoreEventKind::Fulfillment { order, .. } => {
+                Some(self.hand_over(step, by, order, id, &merged, timing)?)
+            }
             StoreEventKind::Receipt { transfer, .. } => {
                 Some(cover_each(&merged, |line| self.take_delivery(step, by, transfer, line))?)
             }
@@ -85,7 +86,7 @@ impl Inventory {
                 Some(cover_each(&merged, |line| self.take_return(step, by, order, id, line))?)
             }
             StoreEventKind::Waste { block: Some(block), .. } => {
-                Some(cover_each(&merged, |line| self.discard(step, by, block, line))?)
+                Some(cover_each(&merged, |line| self.discard(step, by, block, line, timing))?)
             }
             StoreEventKind::Waste { block: None, .. }
             | StoreEventKind::Void { .. }
@@ -110,8 +111,11 @@ impl Inventory {
         order: OrderId,
         event: &EventId,
         lines: &[MergedLine<'_>],
+        timing: Timing,
     ) -> Result<Covered, Refusal> {
-        let Ok(ix) = self.known_order(step, order) else { return Ok((Vec::new(), Conflict::UnknownOrder)) };
+        let Some(ix) = self.find_and_expire_order(step, order) else {
+            return Ok((Vec::new(), Conflict::UnknownOrder));
+        };
         let (known, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         let is_sold = known.status == OrderStatus::Paid && !known.is_deferred();
         if !is_sold && !known.awaits_fulfillment() {
@@ -137,7 +141,8 @@ impl Inventory {
         }
         let id =
             unused_id(event, FulfillmentId::new, |id| known.fulfillments().iter().any(|part| part.id == *id));
-        self.fulfil(step, by, order, &id, Some(&parts))?;
+        let request = FulfilRequest { id: &id, lines: Some(&parts), taking: Taking { timing, force: false } };
+        self.fulfil(step, by, ix, request, Conditions::default())?;
         Ok((covered, Conflict::ExceedsOrder))
     }
 
@@ -148,7 +153,7 @@ impl Inventory {
         id: TransferId,
         arrived: &MergedLine<'_>,
     ) -> Result<Covered, Refusal> {
-        let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix)) else {
+        let Some((ix, transfer)) = self.transfers.find(id).map(|ix| (ix, self.transfers.get(ix))) else {
             return Ok((Vec::new(), Conflict::UnknownTransfer));
         };
         if self.row_slot(&arrived.line.store, &arrived.line.item) != Some(transfer.to) {
@@ -156,8 +161,7 @@ impl Inventory {
         }
         let covered = arrived.qty.min(transfer.in_transit());
         if let Ok(qty) = Quantity::new(covered) {
-            // The event's id does the work of an idempotency key.
-            self.receive_transfer(step, by, id, Some(qty), true)?;
+            self.receive_transfer(step, by, ix, Some(qty), false, Conditions::default())?;
         }
         Ok((vec![covered], Conflict::OverReceipt))
     }
@@ -170,7 +174,9 @@ impl Inventory {
         event: &EventId,
         returned: &MergedLine<'_>,
     ) -> Result<Covered, Refusal> {
-        let Ok(ix) = self.known_order(step, order) else { return Ok((Vec::new(), Conflict::UnknownOrder)) };
+        let Some(ix) = self.find_and_expire_order(step, order) else {
+            return Ok((Vec::new(), Conflict::UnknownOrder));
+        };
         let Line { store, item, .. } = returned.line;
         let rows = self.returnable(ix).into_iter().map(|(row, qty)| (self.row_key(row), qty));
         let mut origins: Vec<_> = rows.filter(|(row, _)| row.item == *item).collect();
@@ -189,7 +195,7 @@ impl Inventory {
             self.take_back(
                 step,
                 by,
-                order,
+                ix,
                 &ReturnRequest { to: Some(store.clone()), ..ReturnRequest::new(id, lines) },
             )?;
         }
@@ -202,13 +208,14 @@ impl Inventory {
         by: Attribution<'_>,
         block: HoldId,
         wasted: &MergedLine<'_>,
+        timing: Timing,
     ) -> Result<Covered, Refusal> {
         let found = self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block);
         let row = self.row_slot(&wasted.line.store, &wasted.line.item);
         let covered =
             found.zip(row).map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(wasted.qty));
-        if let Some(line) = part(wasted.line, covered) {
-            self.unblock(step, by, block, Some(&[line]), true, true)?;
+        if let Some((ix, line)) = found.zip(part(wasted.line, covered)) {
+            self.write_off(step, by, ix, Some(&[MergedLine { line: &line, qty: covered }]), timing)?;
         }
         Ok((vec![covered], Conflict::ExceedsBlock))
     }
@@ -218,8 +225,8 @@ impl Inventory {
         let Some(ix) = self.find_row(&merged.line.store, &merged.line.item) else { return Ok(()) };
         let (row, qty) = (self.rows.get(ix), merged.qty);
         match plain {
-            PlainBooking::Sale => self.check_overflow(ix, -signed(qty), row.sold.get() + qty),
-            PlainBooking::Receipt(_) => self.check_overflow(ix, signed(qty), row.received.get() + qty),
+            PlainBooking::Sale => self.check_bookable(ix, MovementKind::Sold, signed(qty)),
+            PlainBooking::Receipt(_) => self.check_bookable(ix, MovementKind::Received, signed(qty)),
             PlainBooking::Waste => {
                 self.check_overflow(ix, -signed(qty), (row.adjusted - signed(qty)).unsigned_abs())
             }
@@ -237,25 +244,16 @@ impl Inventory {
         let ix = self.row_or_create(step, by, RowName { store: &line.store, item: &line.item });
         match plain {
             PlainBooking::Sale => {
-                self.book(step, by, ix, (MovementKind::Sold, signed(qty), Cause::Row), |row| {
-                    row.available -= signed(qty);
-                    row.sold += qty;
-                });
+                self.book(step, by, ix, (MovementKind::Sold, signed(qty), Cause::Row));
             }
             PlainBooking::Receipt(kind) => {
                 let cause = Cause::Fact(FactCause::new(None, None, Some(kind), None));
-                self.book(step, by, ix, (MovementKind::Received, signed(qty), cause), |row| {
-                    row.available += signed(qty);
-                    row.received += qty;
-                });
+                self.book(step, by, ix, (MovementKind::Received, signed(qty), cause));
             }
             PlainBooking::Waste => {
                 let default = Reason::new(WASTE).ok();
                 let by = Attribution { reason: by.reason.or(default.as_ref()), ..by };
-                self.book(step, by, ix, (MovementKind::Adjusted, -signed(qty), Cause::Row), |row| {
-                    row.available -= signed(qty);
-                    row.adjusted -= signed(qty);
-                });
+                self.book(step, by, ix, (MovementKind::Adjusted, -signed(qty), Cause::Row));
             }
         }
     }

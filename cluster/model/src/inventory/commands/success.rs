@@ -36,7 +36,8 @@ impl Success {
         Self { what: what.into(), repeats: None }
     }
 
-    pub fn replayed(what: impl Into<OutcomeRef>, seq: Seq) -> Self {
+    /// The result of a retry, or of an operation that turns out to have nothing to do.
+    pub fn unchanged(what: impl Into<OutcomeRef>, seq: Seq) -> Self {
         Self { what: what.into(), repeats: Some(seq) }
     }
 }

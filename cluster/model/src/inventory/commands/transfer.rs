@@ -1,10 +1,11 @@
 //! Commands on transfers between stores and on expected deliveries from suppliers: ship, reschedule, receive, close and cancel. Called by
 //! [`Inventory::perform`].
 
-use xxhash_rust::xxh3::{Xxh3, xxh3_128};
+use xxhash_rust::xxh3::xxh3_128;
 
 use super::lines::MergedLine;
-use super::reserve::hash_of;
+use super::op::Timing;
+use super::op::requests::{Conditions, Shipment};
 use super::step::{Attribution, RowName, Step};
 use super::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
@@ -12,77 +13,35 @@ use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    BlockedGoods, Cause, HoldId, HoldKind, ItemId, Line, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal,
-    Seq, ShortLine, StoreId, TransferId, TransferStatus, UtcMillis, codec,
+    BlockedGoods, Cause, HoldId, HoldKind, Line, MAX_TOTAL, MovementKind, Origin, Quantity, Refusal, Seq,
+    ShortLine, StoreId, TransferId, TransferStatus, UtcMillis, codec,
 };
 
-/// The item, source store and destination store of a transfer.
-#[derive(Clone, Copy)]
-pub struct Route<'a> {
-    pub item: &'a ItemId,
-    pub from: &'a StoreId,
-    pub to: &'a StoreId,
-}
-
-/// The fields of [`crate::Command::Ship`] that identify the shipment.
-#[derive(Clone, Copy)]
-pub struct Shipment<'a> {
-    pub item: &'a ItemId,
-    pub from: &'a Origin,
-    pub to: &'a StoreId,
-    pub qty: Quantity,
-    pub expected_at: Option<UtcMillis>,
-}
-
 impl Inventory {
-    pub(super) fn transfer_goods(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: TransferId,
-        route: Route<'_>,
-        qty: Quantity,
-        at_once: bool,
-    ) -> Decision {
-        let content = with_block(content_hash(route, qty, at_once), step);
-        if let Some(ix) = self.transfers.find(id) {
-            return self.replay_transfer(ix, content);
-        }
-        let ix = self.send(step, by, (id, content), route, qty, at_once)?;
-        if !at_once {
-            self.annotate_incoming(step, ix);
-        }
-        Ok(Success::applied(OutcomeRef::Transfer(ix)))
-    }
-
-    /// Starts a transfer with an expected arrival, or announces a delivery.
+    /// Starts a transfer, or announces a delivery.
     pub(super) fn ship(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: TransferId,
         shipment: Shipment<'_>,
+        timing: Timing,
     ) -> Decision {
-        let Shipment { item, from, to, qty, expected_at } = shipment;
-        let content = with_block(hash_of(&(item, from, to, qty, expected_at)), step);
-        if let Some(ix) = self.transfers.find(id) {
-            return self.replay_transfer(ix, content);
-        }
-        let (ix, is_delivery, supplier) = match from {
-            Origin::Store(from) => {
-                (self.send(step, by, (id, content), Route { item, from, to }, qty, false)?, false, None)
-            }
-            Origin::Supplier(name) => (
-                self.announce(step, by, (id, content), RowName { store: to, item }, qty.get())?,
-                true,
-                name.clone(),
-            ),
+        let ix = match shipment.from {
+            Some(from) => self.send(step, by, from, shipment, timing)?,
+            None => self.announce(step, by, shipment)?,
         };
-        self.change_transfer(ix, |transfer| {
-            let detail = transfer.detail.get_or_insert_default();
-            (detail.is_delivery, detail.supplier, detail.expected_at) = (is_delivery, supplier, expected_at);
-        });
-        self.annotate_incoming(step, ix);
+        if let Some((origin, expected_at)) = shipment.notice {
+            self.change_transfer(ix, |transfer| {
+                let detail = transfer.detail.get_or_insert_default();
+                detail.expected_at = expected_at;
+                if let Origin::Supplier(name) = origin {
+                    (detail.is_delivery, detail.supplier) = (true, name.clone());
+                }
+            });
+        }
+        if !shipment.at_once {
+            self.annotate_incoming(step, ix);
+        }
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
     }
 
@@ -91,15 +50,15 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        (id, content): (TransferId, u64),
-        to: RowName<'_>,
-        qty: u64,
+        shipment: Shipment<'_>,
     ) -> Result<u32, Refusal> {
+        let (id, content, qty) = (shipment.id, self.content(&shipment), shipment.qty.get());
+        let to = RowName { store: shipment.to, item: shipment.item };
         let row = self.known_row(to)?;
         if self.rows.get(row).retired {
             return Err(Refusal::ItemRetired { rows: vec![to.key()], omitted: 0 });
         }
-        self.book(step, by, row, (MovementKind::Expected, signed(qty), cause_of(id)), |_| {});
+        self.book(step, by, row, (MovementKind::Expected, signed(qty), cause_of(id)));
         Ok(self.add_transfer(Transfer::shipped((id, content), (row, row), qty, self.clock.last_seq)))
     }
 
@@ -119,30 +78,27 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        (id, content): (TransferId, u64),
-        route: Route<'_>,
-        qty: Quantity,
-        at_once: bool,
+        source: &StoreId,
+        shipment @ Shipment { id, item, qty, at_once, .. }: Shipment<'_>,
+        timing: Timing,
     ) -> Result<u32, Refusal> {
-        let (from, to) = self.rows_of_route(route, step.is_fact())?;
-        let line = Line { store: route.from.clone(), item: route.item.clone(), qty };
+        let (names, content) =
+            ([source, shipment.to].map(|store| RowName { store, item }), self.content(&shipment));
+        let (from, to) = self.rows_of_route(names, timing.is_fact())?;
+        let line = Line { store: source.clone(), item: item.clone(), qty };
         let (units, qty) = ([MergedLine { line: &line, qty: qty.get() }], qty.get());
         let block =
-            step.options.from_block.map(|block| self.shipped_block(step, block, from, &units)).transpose()?;
-        if block.is_none() && !step.is_fact() {
+            shipment.from_block.map(|block| self.shipped_block(timing, block, from, &units)).transpose()?;
+        if block.is_none() && !timing.is_fact() {
             self.check_sendable(step, from, qty)?;
         }
-        self.check_overflow(from, -signed(qty), self.rows.get(from).transferred_out.get() + qty)?;
+        self.check_bookable(from, MovementKind::TransferOut, signed(qty))?;
         if let Some(to) = to.filter(|_| at_once) {
-            self.check_overflow(to, signed(qty), self.rows.get(to).transferred_in.get() + qty)?;
+            self.check_bookable(to, MovementKind::TransferIn, signed(qty))?;
             block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
-        let to =
-            to.unwrap_or_else(|| self.row_or_create(step, by, RowName { store: route.to, item: route.item }));
-        self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)), |row| {
-            row.available -= signed(qty);
-            row.transferred_out += qty;
-        });
+        let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]));
+        self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)));
         let shipped_seq = self.clock.last_seq;
         // The block lets go after the units have left, so that no movement shows them as available.
         let mut blocked = match block {
@@ -155,7 +111,7 @@ impl Inventory {
             if let Some(goods) = &mut blocked {
                 goods.arrived_in = Some(self.block_units(step, by, (id, goods), (to, qty)));
             }
-            self.arrive(step, by, to, qty, id);
+            self.book(step, by, to, (MovementKind::TransferIn, signed(qty), cause_of(id)));
         }
         let made_seq = if at_once { self.clock.last_seq } else { shipped_seq };
         let mut transfer = Transfer::shipped((id, content), (from, to), qty, made_seq);
@@ -172,7 +128,7 @@ impl Inventory {
     /// Checks that a block has the units that a transfer takes from `row`. Returns the block's slot and the transfer's goods.
     fn shipped_block(
         &self,
-        step: &Step,
+        timing: Timing,
         id: HoldId,
         row: u32,
         units: &[MergedLine<'_>; 1],
@@ -185,7 +141,7 @@ impl Inventory {
         self.parts(ix, Some(units), |line| line.reserved)?;
         // More can be blocked than there is.
         let (on_hand, requested) = (self.rows.get(row).on_hand(), units[0].qty);
-        if !step.is_fact() && on_hand < signed(requested) {
+        if !timing.is_fact() && on_hand < signed(requested) {
             let line = ShortLine { row: self.row_key(row), requested, available: on_hand.max(0) };
             return Err(Refusal::InsufficientStock { lines: vec![line], omitted: 0 });
         }
@@ -219,61 +175,39 @@ impl Inventory {
 
     /// Refuses an arrival from transfer `ix` that would take a total of `row` beyond the limit.
     fn check_arrival(&self, ix: u32, row: u32, qty: u64) -> Result<(), Refusal> {
-        self.check_overflow(row, signed(qty), self.rows.get(row).transferred_in.get() + qty)?;
+        self.check_bookable(row, MovementKind::TransferIn, signed(qty))?;
         self.transfers.get(ix).blocked().map_or(Ok(()), |_| self.check_blockable(row, qty))
-    }
-
-    /// Handles a reused transfer id: the same content is a retry, and different content is refused.
-    fn replay_transfer(&self, ix: u32, content: u64) -> Decision {
-        let known = self.transfers.get(ix);
-        if known.content == content {
-            Ok(Success::replayed(OutcomeRef::Transfer(ix), Seq(known.made_seq)))
-        } else {
-            Err(Refusal::TransferExists { transfer: known.id, state: known.status })
-        }
     }
 
     pub(super) fn receive_transfer(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: TransferId,
+        ix: u32,
         qty: Option<Quantity>,
-        has_key: bool,
+        allow_excess: bool,
+        conditions: Conditions,
     ) -> Decision {
-        if qty.is_some() && !has_key {
-            return Err(Refusal::KeyRequired);
-        }
-        let ix = self.known_transfer(id)?;
-        let transfer = self.transfers.get(ix);
-        match (transfer.status, qty) {
-            (TransferStatus::Received, None) if transfer.shortfall == 0 => {
-                return Ok(self.replay_ended_transfer(ix));
-            }
-            (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) => {
-                return Err(conflict(transfer));
-            }
-            (TransferStatus::Shipped, _) | (TransferStatus::Received, Some(_)) => {}
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if let (TransferStatus::Cancelled, _) | (TransferStatus::Received, None) = (transfer.status, qty) {
+            return Err(conflict(transfer));
         }
         let (to, remaining) = (transfer.to, transfer.in_transit());
-        step.check_open_qty(remaining)?;
+        conditions.check_open_qty(remaining)?;
         let qty = qty.map_or(remaining, Quantity::get);
         if qty > remaining {
-            if !step.options.allow_excess {
+            if !allow_excess {
                 return Err(Refusal::OverReceipt { transfer: id, remaining });
             }
             return self.receive_with_excess(step, by, ix, qty);
         }
         if transfer.is_delivery() {
-            self.check_overflow(to, signed(qty), self.rows.get(to).received.get() + qty)?;
-            self.book(step, by, to, (MovementKind::Received, signed(qty), cause_of(id)), |row| {
-                row.available += signed(qty);
-                row.received += qty;
-            });
+            self.check_bookable(to, MovementKind::Received, signed(qty))?;
+            self.book(step, by, to, (MovementKind::Received, signed(qty), cause_of(id)));
         } else {
             self.check_arrival(ix, to, qty)?;
             self.block_arrival(step, by, ix, (to, qty));
-            self.arrive(step, by, to, qty, id);
+            self.book(step, by, to, (MovementKind::TransferIn, signed(qty), cause_of(id)));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
@@ -297,14 +231,7 @@ impl Inventory {
                 continue;
             }
             self.block_arrival(step, by, ix, (to, units));
-            self.book(step, by, to, (kind, signed(units), cause_of(id)), |row| {
-                row.available += signed(units);
-                *(if kind == MovementKind::Received {
-                    &mut row.received
-                } else {
-                    &mut row.transferred_in
-                }) += units;
-            });
+            self.book(step, by, to, (kind, signed(units), cause_of(id)));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
             (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);
@@ -317,18 +244,14 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: TransferId,
+        ix: u32,
         expected_at: Option<UtcMillis>,
     ) -> Decision {
-        let ix = self.known_transfer(id)?;
-        let transfer = self.transfers.get(ix);
-        if transfer.expected_at() == expected_at {
-            return Ok(Success::replayed(OutcomeRef::Transfer(ix), Seq(transfer.last_seq)));
-        }
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
         if transfer.status != TransferStatus::Shipped {
             return Err(conflict(transfer));
         }
-        self.book(step, by, transfer.to, (MovementKind::Expected, 0, cause_of(id)), |_| {});
+        self.book(step, by, transfer.to, (MovementKind::Expected, 0, cause_of(id)));
         Ok(self.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
             transfer.detail.get_or_insert_default().expected_at = expected_at;
         }))
@@ -338,20 +261,18 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        id: TransferId,
+        ix: u32,
+        conditions: Conditions,
     ) -> Decision {
-        let ix = self.known_transfer(id)?;
-        let transfer = self.transfers.get(ix);
-        match transfer.status {
-            TransferStatus::Received if transfer.shortfall > 0 => return Ok(self.replay_ended_transfer(ix)),
-            TransferStatus::Received | TransferStatus::Cancelled => return Err(conflict(transfer)),
-            TransferStatus::Shipped => {}
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if transfer.status != TransferStatus::Shipped {
+            return Err(conflict(transfer));
         }
         let (to, rest) = (transfer.to, transfer.in_transit());
-        step.check_open_qty(rest)?;
+        conditions.check_open_qty(rest)?;
         if transfer.is_delivery() {
             // The goods never entered the chain, so none are lost.
-            self.book(step, by, to, (MovementKind::Expected, -signed(rest), cause_of(id)), |_| {});
+            self.book(step, by, to, (MovementKind::Expected, -signed(rest), cause_of(id)));
             return Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
                 transfer.shortfall += rest;
             }));
@@ -360,30 +281,19 @@ impl Inventory {
         if self.transfers.sums(item).shortfall + rest > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(to)) });
         }
-        self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)), |_| {});
+        self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)));
         self.change_sums(item, |sums| sums.shortfall += rest);
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
 
-    pub(super) fn cancel_transfer(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: TransferId,
-    ) -> Decision {
-        let ix = self.known_transfer(id)?;
-        let transfer = self.transfers.get(ix);
-        match transfer.status {
-            TransferStatus::Cancelled => return Ok(self.replay_ended_transfer(ix)),
-            TransferStatus::Received => return Err(conflict(transfer)),
-            TransferStatus::Shipped if transfer.in_transit() < transfer.qty => {
-                return Err(conflict(transfer));
-            }
-            TransferStatus::Shipped => {}
+    pub(super) fn cancel_transfer(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if transfer.in_transit() < transfer.qty {
+            return Err(conflict(transfer));
         }
         let (from, qty) = (transfer.from, transfer.qty);
         if transfer.is_delivery() {
-            self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)), |_| {});
+            self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)));
         } else {
             // The source row can have been removed before the receipt was reversed.
             if self.rules().removed_rows_return {
@@ -391,17 +301,16 @@ impl Inventory {
             }
             self.check_arrival(ix, from, qty)?;
             self.block_arrival(step, by, ix, (from, qty));
-            self.arrive(step, by, from, qty, id);
+            self.book(step, by, from, (MovementKind::TransferIn, signed(qty), cause_of(id)));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
 
     /// The source and destination rows. Goods that have left already may be bound for a store that has no row yet.
-    fn rows_of_route(&self, route: Route<'_>, is_fact: bool) -> Result<(u32, Option<u32>), Refusal> {
-        if route.from == route.to {
+    fn rows_of_route(&self, names: [RowName<'_>; 2], is_fact: bool) -> Result<(u32, Option<u32>), Refusal> {
+        if names[0].store == names[1].store {
             return Err(Refusal::SameStore);
         }
-        let names = [route.from, route.to].map(|store| RowName { store, item: route.item });
         let rows = names.map(|name| self.find_row(name.store, name.item));
         if let ([Some(from), to], true) = (rows, is_fact) {
             return Ok((from, to));
@@ -430,13 +339,6 @@ impl Inventory {
         Ok(())
     }
 
-    fn arrive(&mut self, step: &mut Step, by: Attribution<'_>, row: u32, qty: u64, id: TransferId) {
-        self.book(step, by, row, (MovementKind::TransferIn, signed(qty), cause_of(id)), |row| {
-            row.available += signed(qty);
-            row.transferred_in += qty;
-        });
-    }
-
     /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
     pub(super) fn advance_transfer(
         &mut self,
@@ -458,15 +360,6 @@ impl Inventory {
         self.recheck_preorders(step, ix, 0);
         Success::applied(OutcomeRef::Transfer(ix))
     }
-
-    /// The result for a retry of the action that ended a transfer.
-    fn replay_ended_transfer(&self, ix: u32) -> Success {
-        Success::replayed(OutcomeRef::Transfer(ix), Seq(self.transfers.get(ix).last_seq))
-    }
-
-    fn known_transfer(&self, id: TransferId) -> Result<u32, Refusal> {
-        self.transfers.find(id).ok_or(Refusal::UnknownTransfer { transfer: id })
-    }
 }
 
 fn conflict(transfer: &Transfer) -> Refusal {
@@ -482,21 +375,4 @@ fn cause_of(id: TransferId) -> Cause {
 pub(super) fn arrival_block(transfer: TransferId, seq: Seq, attempt: u64) -> HoldId {
     let hash = xxh3_128(&codec::encode(&(transfer, seq, attempt)));
     HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid())
-}
-
-/// Adds the block that the current command ships from, if any, to its content hash.
-fn with_block(content: u64, step: &Step) -> u64 {
-    step.options.from_block.map_or(content, |block| hash_of(&(content, block)))
-}
-
-/// The content hash of a transfer request, which distinguishes a retry from a reuse of the id.
-fn content_hash(route: Route<'_>, qty: Quantity, at_once: bool) -> u64 {
-    let mut hash = Xxh3::new();
-    for text in [route.item.as_str(), route.from.as_str(), route.to.as_str()] {
-        hash.update(&(text.len() as u64).to_le_bytes());
-        hash.update(text.as_bytes());
-    }
-    hash.update(&qty.get().to_le_bytes());
-    hash.update(&[u8::from(at_once)]);
-    hash.digest()
 }

@@ -15,8 +15,9 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
 use crate::{
-    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderProgress, OrderStatus,
-    Payment, PaymentId, PaymentState, Reference, Refund, RefundKey, Return, Seq, UtcMillis, codec,
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderPart, OrderProgress,
+    OrderStatus, Payment, PaymentId, PaymentState, Reference, Refund, RefundId, RefundKey, Refusal, Return,
+    Seq, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -201,6 +202,31 @@ impl Order {
 
     pub fn refunds(&self) -> &[Refund] {
         self.detail.as_ref().map_or(&[], |detail| &detail.refunds)
+    }
+
+    pub fn refund(&self, id: &RefundId) -> Option<&Refund> {
+        self.refunds().iter().find(|known| known.id == *id)
+    }
+
+    /// The content hash and the order event of a part. Refunds share their ids with cancellations that owe nothing.
+    pub fn part(&self, part: &OrderPart) -> Option<(u64, Seq)> {
+        macro_rules! find {
+            ($parts:expr, $id:expr) => {
+                $parts.iter().find(|known| known.id == *$id).map(|known| (known.content, known.seq))
+            };
+        }
+        match part {
+            OrderPart::Fulfillment(id) => find!(self.fulfillments(), id),
+            OrderPart::Return(id) => find!(self.returns(), id),
+            OrderPart::Edit(id) => find!(self.progress().edits, id),
+            OrderPart::Refund(id) => find!(self.refunds(), id).or(find!(self.progress().cancellations, id)),
+            OrderPart::Picks => None,
+        }
+    }
+
+    /// The refusal of an operation that the order's status does not allow.
+    pub const fn conflict(&self) -> Refusal {
+        Refusal::OrderConflict { order: self.id, state: self.status }
     }
 
     pub fn returns(&self) -> &[Return] {

@@ -5,15 +5,15 @@
 mod posting;
 mod tallies;
 
+use super::op::content::stocktake_hash;
 use super::step::{Attribution, Step};
 use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::digest::{self, DigestKind};
 use crate::inventory::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
     ItemId, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKES, Moment, Outcome,
     Reference, STOCKTAKE_RETENTION_MS, Seq, StocktakeAction, StocktakeId, StocktakeLimit, StocktakeRefusal,
-    StocktakeScope, StocktakeStatus, StocktakeView, StoreId, Uncounted, codec,
+    StocktakeScope, StocktakeStatus, StocktakeView, StoreId, Uncounted,
 };
 
 /// The most expired stocktakes that one opening removes. More than one, so that they go faster than new ones come.
@@ -44,7 +44,7 @@ impl Inventory {
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(self.stocktakes.digest());
         let is_changed = changed?;
         let outcome = Outcome::Stocktake(Box::new(self.known_stocktake(id)?.header.clone()));
-        Ok(if is_changed { Success::applied(outcome) } else { Success::replayed(outcome, Seq(0)) })
+        Ok(if is_changed { Success::applied(outcome) } else { Success::unchanged(outcome, Seq(0)) })
     }
 
     fn open_stocktake(
@@ -55,14 +55,7 @@ impl Inventory {
         scope: &StocktakeScope,
     ) -> Changed {
         let reference: Option<Reference> = by.reference.cloned();
-        let content = digest::hash(DigestKind::Stocktake, &codec::encode(&(store, scope, &reference)));
-        if let Some(known) = self.stocktakes.get(id) {
-            return if known.header.content == content {
-                Ok(false)
-            } else {
-                Err(StocktakeRefusal::Exists(id))
-            };
-        }
+        let content = stocktake_hash(store, scope, by.reference);
         let items = scope.items();
         if items.len() > MAX_STOCKTAKE_ITEMS {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::ScopeItems));
@@ -109,9 +102,6 @@ impl Inventory {
 
     fn begin_posting(&mut self, by: Attribution<'_>, id: StocktakeId, uncounted: Uncounted) -> Changed {
         let header = self.known_stocktake(id)?.header.clone();
-        if header.uncounted == Some(uncounted) {
-            return Ok(false);
-        }
         check_open(&header)?;
         let (status, posted_by) = (StocktakeStatus::Posting, by.actor.cloned());
         self.put_header(StocktakeView { status, uncounted: Some(uncounted), posted_by, ..header });
@@ -120,9 +110,6 @@ impl Inventory {
 
     fn cancel_stocktake(&mut self, id: StocktakeId) -> Changed {
         let header = self.known_stocktake(id)?.header.clone();
-        if header.status == StocktakeStatus::Cancelled {
-            return Ok(false);
-        }
         check_open(&header)?;
         self.end_stocktake(header, StocktakeStatus::Cancelled);
         Ok(true)

@@ -1,0 +1,126 @@
+//! The operations that the rules implement. [`crate::Command`] has every wire form that a release has accepted, often several for one
+//! operation, and options that any of them can carry. `convert` turns each into one [`Op`] with only the fields that it uses.
+//!
+//! An operation borrows from its command, so converting allocates nothing that its rule would not.
+
+pub mod content;
+mod convert;
+pub mod requests;
+
+use self::requests::{
+    Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderRequest, Part,
+    PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking, Terms,
+};
+use super::step::{Attribution, RowName};
+use crate::inventory::tables::holds::EndedBy;
+use crate::types::fact::FactRef;
+use crate::{
+    Actor, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest, EnrolmentAction,
+    GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity, RefundId, ReturnRequest,
+    Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId, SubscriptionId, TransferId,
+    UtcMillis,
+};
+
+/// A request, as the rules see it.
+pub struct Operation<'a> {
+    pub op: Op<'a>,
+    pub by: Attribution<'a>,
+    pub timing: Timing,
+}
+
+/// Whether an operation asks for goods to move, or reports that they have.
+#[derive(Clone, Copy)]
+pub enum Timing {
+    Decision,
+    /// A fact is never refused for lack of stock.
+    Fact {
+        occurred_at: UtcMillis,
+    },
+}
+
+impl Timing {
+    pub const fn is_fact(self) -> bool {
+        matches!(self, Self::Fact { .. })
+    }
+}
+
+pub enum Op<'a> {
+    Tick,
+    CreateRow(RowName<'a>, u64),
+    Row(RowName<'a>, RowOp),
+    /// A sale, receipt or count.
+    Report(FactRef<'a>),
+    /// The same without [`crate::version::Rules::timed_facts`].
+    ReportOnArrival(FactRef<'a>, Option<&'a CountBasis>),
+    Event(&'a StoreEvent),
+    Reverse(&'a Reverse),
+    Reserve(HoldRequest<'a>, Basket<'a>),
+    Block(BlockRequest<'a>),
+    Hold(HoldId, HoldOp<'a>),
+    Place(OrderRequest<'a>),
+    Order(OrderId, OrderOp<'a>, Conditions),
+    Ship(Shipment<'a>),
+    Transfer(TransferId, TransferOp, Conditions),
+    Stocktake(StocktakeId, &'a StocktakeAction),
+    PutCatalogItem(&'a CatalogItem),
+    DeleteCatalogItem(&'a ItemId),
+    SetGroup(&'a GroupId, &'a [StoreId]),
+    DeleteGroup(&'a GroupId),
+    Heartbeat(&'a Heartbeat),
+    StopMonitoring(&'a StoreId),
+    Subscribe(SubscriptionId, SubscriptionRequest<'a>),
+    Unsubscribe(SubscriptionId),
+    DeadLetter(DeadLetterId, &'a LetterAction),
+    ApiKey(&'a Actor, &'a ApiKeyAction),
+    Enrolment(&'a Actor, &'a EnrolmentAction),
+    Configure(&'a [ConfigChange]),
+    TrimLedger(Seq),
+    TrimArchive(Seq),
+    RaiseModelVersion(u32),
+}
+
+#[derive(Clone, Copy)]
+pub enum RowOp {
+    Adjust { delta: i64, expected_version: Option<u64> },
+    SetPolicy(PolicyChange),
+    Retire { remove: bool },
+    Reactivate,
+}
+
+pub enum HoldOp<'a> {
+    Confirm {
+        part: Part<'a>,
+        reacquire: bool,
+        taking: Taking,
+    },
+    Release(Part<'a>),
+    /// A block that ends with a confirm is written off.
+    Unblock(Part<'a>, EndedBy, Conditions),
+    Extend {
+        ttl_ms: u64,
+    },
+    ReplaceLines(&'a [SourcedLine], Terms<'a>),
+}
+
+pub enum OrderOp<'a> {
+    ReplaceLines(HoldId, Basket<'a>),
+    Reroute(HoldId, Terms<'a>),
+    Edit(&'a EditRequest, Terms<'a>),
+    Extend { ttl_ms: u64 },
+    Pay(PaymentReport<'a>),
+    Commit,
+    Pick(PickRequest<'a>),
+    Fulfil(FulfilRequest<'a>),
+    Cancel(CancelRequest<'a>),
+    Return(&'a ReturnRequest),
+    PaymentRefunded(&'a PaymentId),
+    RefundPaid(&'a RefundId),
+}
+
+#[derive(Clone, Copy)]
+pub enum TransferOp {
+    Receive { qty: Option<Quantity>, allow_excess: bool },
+    Reschedule(Option<UtcMillis>),
+    Close,
+    Cancel,
+}

@@ -1,0 +1,189 @@
+//! The fields of operations. [`crate::Command`] and [`crate::CommandOptions`] say what each means.
+
+use serde::Serialize;
+
+use super::Timing;
+use crate::inventory::commands::lines::{LineVec, MergedLine, merge};
+use crate::{
+    Amount, Description, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line, Metadata, OrderId, Origin,
+    Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId, Refusal, Rerouting, RowKey,
+    Secret, SignalBasis, Signals, SourcedLine, StoreId, TransferId, UtcMillis, WebhookUrl,
+};
+
+/// What a caller expects of an order, a block or a transfer. A retry is exempt, because its first attempt has usually changed that.
+#[derive(Clone, Copy, Default)]
+pub struct Conditions {
+    pub hold: Option<HoldId>,
+    pub open_qty: Option<u64>,
+}
+
+impl Conditions {
+    pub fn check_open_qty(self, open: u64) -> Result<(), Refusal> {
+        if self.open_qty.is_none_or(|expected| expected == open) {
+            Ok(())
+        } else {
+            Err(Refusal::OpenQtyChanged { open })
+        }
+    }
+}
+
+/// How reserved units leave the store. With `force`, a decision may take blocked units too.
+#[derive(Clone, Copy)]
+pub struct Taking {
+    pub timing: Timing,
+    pub force: bool,
+}
+
+/// What a hold or an order asks for besides its lines. The encoding is part of its content hash.
+#[derive(Clone, Copy, Serialize)]
+pub struct Terms<'a> {
+    pub accept_until: Option<UtcMillis>,
+    pub forced: &'a [RowKey],
+    pub metadata: &'a Metadata,
+    pub live_only: bool,
+    pub rerouting: Option<&'a Rerouting>,
+}
+
+/// Lines with fixed stores, or `None` for all that a hold reserves.
+pub struct Part<'a> {
+    pub lines: Option<&'a [Line]>,
+    /// Invalid lines are refused only once the operation's hold has been found, and expired if it is overdue.
+    pub(super) merged: Result<LineVec<MergedLine<'a>>, Refusal>,
+}
+
+impl<'a> Part<'a> {
+    #[inline]
+    pub fn of(lines: Option<&'a [Line]>) -> Self {
+        Self { lines, merged: lines.map_or(Ok(LineVec::new()), merge) }
+    }
+
+    #[inline]
+    pub fn merged(&self) -> Result<Option<&[MergedLine<'a>]>, Refusal> {
+        let merged = self.merged.as_deref().map_err(Refusal::clone)?;
+        Ok(self.lines.map(|_| merged))
+    }
+}
+
+/// The goods that a hold asks for: `fixed` lines, or else `sourced` ones, which may name groups.
+pub struct Basket<'a> {
+    pub fixed: Part<'a>,
+    pub sourced: &'a [SourcedLine],
+    pub terms: Terms<'a>,
+}
+
+impl Basket<'_> {
+    pub fn items(&self) -> impl Iterator<Item = (&ItemId, u64)> {
+        let fixed = self.fixed.lines.unwrap_or_default().iter().map(|line| (&line.item, line.qty.get()));
+        fixed.chain(self.sourced.iter().map(|line| (&line.item, line.qty.get())))
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct HoldRequest<'a> {
+    pub hold: HoldId,
+    pub ttl_ms: Option<u64>,
+    pub allow_partial: bool,
+    pub owner: Option<&'a Owner>,
+    pub order: Option<OrderId>,
+}
+
+impl<'a> HoldRequest<'a> {
+    pub const fn for_order(
+        order: OrderId,
+        hold: HoldId,
+        ttl_ms: Option<u64>,
+        owner: Option<&'a Owner>,
+    ) -> Self {
+        Self { hold, ttl_ms, allow_partial: false, owner, order: Some(order) }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct BlockRequest<'a> {
+    pub hold: HoldId,
+    pub lines: &'a [Line],
+    pub reason: &'a Reason,
+    pub reference: Option<&'a Reference>,
+}
+
+pub struct OrderRequest<'a> {
+    pub id: OrderId,
+    pub hold: HoldRequest<'a>,
+    pub basket: Basket<'a>,
+    /// Whether the hold exists already. The basket is then empty.
+    pub is_cart: bool,
+    /// `None` if the request does not choose, which makes the order immediate.
+    pub fulfillment: Option<FulfillmentMode>,
+    pub reference: Option<&'a Reference>,
+}
+
+pub struct PaymentReport<'a> {
+    pub payment: &'a PaymentId,
+    pub outcome: PaymentOutcome,
+    pub amount: Option<Amount>,
+    pub is_deposit: bool,
+    pub reacquire: bool,
+    /// The hold that the buyer saw, if the report names one.
+    pub hold: Option<HoldId>,
+    pub taking: Taking,
+}
+
+#[derive(Clone, Copy)]
+pub struct PickRequest<'a> {
+    pub lines: Option<&'a [Line]>,
+    pub cleared: &'a [RowKey],
+    pub if_picked: &'a [(RowKey, u64)],
+}
+
+#[derive(Clone, Copy)]
+pub struct FulfilRequest<'a> {
+    pub id: &'a FulfillmentId,
+    pub lines: Option<&'a [Line]>,
+    pub taking: Taking,
+}
+
+#[derive(Clone, Copy, Default)]
+pub struct CancelRequest<'a> {
+    pub refund: Option<&'a RefundId>,
+    pub lines: Option<&'a [Line]>,
+    pub amount: Option<Amount>,
+    pub no_refund: bool,
+    pub charged_back: &'a [PaymentId],
+    /// The id of the request's idempotency key.
+    pub key: Option<u128>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Shipment<'a> {
+    pub id: TransferId,
+    pub item: &'a ItemId,
+    /// `None` for a supplier's delivery.
+    pub from: Option<&'a StoreId>,
+    pub from_block: Option<HoldId>,
+    pub to: &'a StoreId,
+    pub qty: Quantity,
+    pub at_once: bool,
+    /// The sender and the expected arrival, if the request announces them.
+    pub notice: Option<(&'a Origin, Option<UtcMillis>)>,
+}
+
+/// The fields of a row's policy that a request sets. `None` leaves a field unchanged.
+#[derive(Clone, Copy)]
+pub struct PolicyChange {
+    pub safety_stock: Option<u64>,
+    pub planned_safety_stock: Option<u64>,
+    pub backorder_limit: Option<u64>,
+    /// `Some(None)` removes the level.
+    pub low_stock_at: Option<Option<u64>>,
+    pub signal_basis: Option<SignalBasis>,
+    pub expected_version: Option<u64>,
+}
+
+#[derive(Clone, Copy)]
+pub struct SubscriptionRequest<'a> {
+    pub store: &'a StoreId,
+    pub url: &'a WebhookUrl,
+    pub secret: &'a Secret,
+    pub description: &'a Option<Description>,
+    pub signals: Signals,
+}

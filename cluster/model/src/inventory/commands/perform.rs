@@ -1,0 +1,170 @@
+//! The one path from a request to its rule.
+
+use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
+use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
+use super::step::Step;
+use super::stock::out_of_range;
+use super::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::{MAX_GROUP_STORES, Refusal, Request};
+
+impl Inventory {
+    /// Applies a request whose idempotency key and event id are new.
+    pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
+        self.check_guards(step, request)?;
+        let operation = Operation::of(request, self.clock.model_version)?;
+        let subject = self.find_subject(step, &operation.op);
+        self.check_limits(&operation.op, subject)?;
+        if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
+            return Ok(replayed);
+        }
+        let first = step.records.len();
+        let success = self.run(step, &operation, subject)?;
+        // A reversal takes the time of its original.
+        if let Timing::Fact { occurred_at } = operation.timing
+            && !matches!(operation.op, Op::Reverse(_))
+        {
+            self.date_movements(step, first, None, occurred_at);
+        }
+        Ok(success)
+    }
+
+    /// The slot of the record that an operation creates or changes, if that exists. An overdue hold or order expires first.
+    #[inline]
+    fn find_subject(&mut self, step: &mut Step, op: &Op<'_>) -> Option<u32> {
+        match *op {
+            Op::CreateRow(name, _) | Op::Row(name, _) => self.find_row(name.store, name.item),
+            #[cfg(feature = "planted-bugs")]
+            Op::Hold(id, HoldOp::Confirm { .. })
+                if crate::planted::is(crate::planted::Bug::ConfirmedAfterExpiry) =>
+            {
+                self.holds.find(id)
+            }
+            Op::Reserve(HoldRequest { hold, .. }, _)
+            | Op::Block(BlockRequest { hold, .. })
+            | Op::Hold(hold, _) => self.find_and_expire_hold(step, hold),
+            Op::Place(OrderRequest { id, .. }) | Op::Order(id, ..) => self.find_and_expire_order(step, id),
+            Op::Ship(Shipment { id, .. }) | Op::Transfer(id, ..) => self.transfers.find(id),
+            Op::Subscribe(id, _) | Op::Unsubscribe(id) => self.subscriptions.find(id.uuid()),
+            Op::DeadLetter(id, _) => self.letters.find(id.uuid()),
+            _ => None,
+        }
+    }
+
+    /// Checks the limits that bind a retry too. The others belong to the rules, because a setting may have changed since.
+    #[inline]
+    fn check_limits(&self, op: &Op<'_>, subject: Option<u32>) -> Result<(), Refusal> {
+        match op {
+            Op::Row(name, RowOp::Adjust { delta: 0, .. }) => Err(out_of_range(name.key())),
+            Op::Hold(_, HoldOp::Confirm { part, .. } | HoldOp::Release(part) | HoldOp::Unblock(part, ..)) => {
+                part.merged().map(drop)
+            }
+            Op::Hold(_, HoldOp::Extend { ttl_ms }) => self.check_ttl(*ttl_ms),
+            Op::Order(_, OrderOp::ReplaceLines(_, basket), _) if subject.is_some() => {
+                basket.fixed.merged().map(drop)
+            }
+            Op::SetGroup(_, stores) if !(1..=MAX_GROUP_STORES).contains(&stores.len()) => {
+                Err(Refusal::GroupSize { got: stores.len() as u64 })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    #[inline]
+    fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Option<u32>) -> Decision {
+        let Operation { ref op, by, timing } = *operation;
+        match *op {
+            Op::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
+            Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject), opening),
+            Op::Row(name, op) => {
+                let ix = subject.ok_or_else(|| name.unknown())?;
+                match op {
+                    RowOp::Adjust { delta, expected_version } => {
+                        self.check_version(ix, expected_version)?;
+                        self.adjust(step, by, ix, delta, timing)
+                    }
+                    RowOp::SetPolicy(change) => self.set_policy(step, by, ix, change),
+                    RowOp::Retire { remove } => self.retire_sku(step, by, ix, remove),
+                    RowOp::Reactivate => self.reactivate_sku(step, by, ix),
+                }
+            }
+            Op::Report(ref fact) => self.report_fact(step, by, fact),
+            Op::ReportOnArrival(ref fact, basis) => self.report_on_arrival(step, by, fact, basis),
+            Op::Event(event) => self.apply_store_event(step, by, event),
+            Op::Reverse(request) => self.reverse(step, by, request),
+            Op::Reserve(ref request, ref basket) => self.reserve(step, by, request, basket),
+            Op::Block(ref request) => self.block(step, by, request),
+            Op::Hold(hold, ref op) => {
+                let ix = subject.ok_or(Refusal::UnknownHold { hold })?;
+                match *op {
+                    HoldOp::Confirm { ref part, reacquire, taking } => {
+                        self.confirm(step, by, ix, part.merged()?, reacquire, taking)
+                    }
+                    HoldOp::Release(ref part) => self.release(step, by, ix, part.merged()?),
+                    HoldOp::Unblock(ref part, end, conditions) => {
+                        self.unblock(step, by, ix, (part, end), conditions, timing)
+                    }
+                    HoldOp::Extend { ttl_ms } => self.extend(step, by, ix, ttl_ms),
+                    HoldOp::ReplaceLines(lines, ref terms) => {
+                        self.replace_hold_lines(step, by, ix, lines, terms)
+                    }
+                }
+            }
+            Op::Place(ref request) => self.place_order(step, by, request),
+            Op::Order(order, ref op, conditions) => {
+                let ix = subject.ok_or(Refusal::UnknownOrder { order })?;
+                match *op {
+                    OrderOp::ReplaceLines(hold, ref basket) => {
+                        self.replace_lines(step, by, ix, hold, basket, conditions)
+                    }
+                    OrderOp::Reroute(hold, ref terms) => self.reroute(step, by, ix, hold, terms),
+                    OrderOp::Edit(request, ref terms) => {
+                        self.edit_order(step, by, ix, request, terms, conditions)
+                    }
+                    OrderOp::Extend { ttl_ms } => self.extend_order(step, by, ix, ttl_ms),
+                    OrderOp::Pay(ref report) => self.pay_order(step, by, ix, report),
+                    OrderOp::Commit => self.commit_order(step, by, ix, conditions),
+                    OrderOp::Pick(request) => self.pick(step, by, ix, request, conditions),
+                    OrderOp::Fulfil(request) => self.fulfil(step, by, ix, request, conditions),
+                    OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
+                    OrderOp::Return(request) => self.take_back(step, by, ix, request),
+                    OrderOp::PaymentRefunded(payment) => self.refund(step, by, ix, payment),
+                    OrderOp::RefundPaid(refund) => self.refund_lines(step, by, ix, refund),
+                }
+            }
+            Op::Ship(shipment) => self.ship(step, by, shipment, timing),
+            Op::Transfer(transfer, op, conditions) => {
+                let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
+                match op {
+                    TransferOp::Receive { qty, allow_excess } => {
+                        self.receive_transfer(step, by, ix, qty, allow_excess, conditions)
+                    }
+                    TransferOp::Reschedule(expected_at) => self.reschedule(step, by, ix, expected_at),
+                    TransferOp::Close => self.close_transfer(step, by, ix, conditions),
+                    TransferOp::Cancel => self.cancel_transfer(step, by, ix),
+                }
+            }
+            Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
+            Op::PutCatalogItem(entry) => self.put_catalog_item(entry),
+            Op::DeleteCatalogItem(item) => self.delete_catalog_item(item),
+            Op::SetGroup(group, stores) => self.set_group(group, stores),
+            Op::DeleteGroup(group) => self.delete_group(group),
+            Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat),
+            Op::StopMonitoring(store) => self.stop_monitoring(store),
+            Op::Subscribe(id, request) => self.subscribe(id, subject, request),
+            Op::Unsubscribe(subscription) => {
+                self.unsubscribe(subject.ok_or(Refusal::UnknownSubscription { subscription })?)
+            }
+            Op::DeadLetter(id, action) => self.act_on_letter(id, subject, action),
+            Op::ApiKey(name, action) => self.act_on_api_key(name, action),
+            Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
+            Op::Configure(changes) => self.configure(changes),
+            Op::TrimLedger(before) => self.trim_ledger(step, before),
+            Op::TrimArchive(before) => {
+                self.archive.trim(before);
+                Ok(Success::applied(OutcomeRef::Ticked))
+            }
+            Op::RaiseModelVersion(to) => self.raise_model_version(step, by, to),
+        }
+    }
+}

@@ -1,0 +1,285 @@
+//! What identifies the retry of each operation, apart from an idempotency key or an event id. [`Inventory::perform`] checks it before
+//! any rule runs, so no rule has to consider that its operation may have been applied already.
+//!
+//! An operation is identified either by an id of its caller's together with its content, or by the state that it leads to.
+
+use super::chargebacks::new_chargebacks;
+use super::op::content::{Content, NewLines, hash_of, stocktake_hash};
+use super::op::requests::{CancelRequest, PaymentReport};
+use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
+use super::step::Step;
+use super::success::{OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::{EndedBy, Hold};
+use crate::inventory::tables::orders::{Order, OrderPayment};
+use crate::inventory::tables::registry::{DeadLetter, Subscription};
+use crate::inventory::tables::stocktakes::Stocktake;
+use crate::inventory::tables::transfers::Transfer;
+use crate::types::key::reversal_id;
+use crate::{
+    ApiKeyAction, EnrolmentAction, GroupView, HoldKind, LetterAction, LetterStatus, OrderPart, OrderStatus,
+    Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq, StocktakeAction,
+    StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
+};
+
+/// If an operation is a retry, the last ledger record of its first attempt. The refusal is for an id that is reused with other content.
+type Earlier = Result<Option<Seq>, Refusal>;
+
+/// For an operation whose id the state has.
+fn by_id(is_same: bool, seq: u64, conflict: Refusal) -> Earlier {
+    if is_same { Ok(Some(Seq(seq))) } else { Err(conflict) }
+}
+
+/// For an operation that leads to a state.
+fn by_state(is_reached: bool, seq: u64) -> Earlier {
+    Ok(is_reached.then_some(Seq(seq)))
+}
+
+impl Inventory {
+    /// The response to `op` if it is a retry. `subject` is the slot of the record that it names, if that exists.
+    #[inline]
+    pub(super) fn replay_earlier(
+        &self,
+        step: &Step,
+        op: &Op<'_>,
+        subject: Option<u32>,
+    ) -> Result<Option<Success>, Refusal> {
+        let (earlier, what): (Earlier, OutcomeRef) = match (op, subject) {
+            (Op::Row(_, op), Some(ix)) => {
+                let row = self.rows.get(ix);
+                let is_reached = match *op {
+                    RowOp::Retire { remove } => row.retired && !remove,
+                    RowOp::Reactivate => !row.retired,
+                    RowOp::Adjust { .. } | RowOp::SetPolicy(_) => false,
+                };
+                (by_state(is_reached, row.last_seq), OutcomeRef::Row(ix))
+            }
+            (Op::Reserve(request, basket), Some(ix)) => {
+                (self.made_hold(ix, &(request, basket)), OutcomeRef::Hold(ix))
+            }
+            (Op::Block(request), Some(ix)) => (self.made_hold(ix, request), OutcomeRef::Hold(ix)),
+            (Op::Hold(_, op), Some(ix)) => (self.earlier_on_hold(ix, op), OutcomeRef::Hold(ix)),
+            (Op::Place(request), Some(ix)) => {
+                let Order { id: order, status: state, content, made_seq, .. } = *self.orders.get(ix);
+                let exists = Refusal::OrderExists { order, state };
+                (by_id(self.has_content(content, request), made_seq, exists), OutcomeRef::Order(ix))
+            }
+            (Op::Order(_, op, _), Some(ix)) => (self.earlier_on_order(ix, op), OutcomeRef::Order(ix)),
+            (Op::Ship(shipment), Some(ix)) => {
+                let Transfer { id: transfer, status: state, content, made_seq, .. } = *self.transfers.get(ix);
+                let exists = Refusal::TransferExists { transfer, state };
+                (by_id(self.has_content(content, shipment), made_seq, exists), OutcomeRef::Transfer(ix))
+            }
+            (Op::Transfer(_, op, _), Some(ix)) => {
+                (earlier_on_transfer(self.transfers.get(ix), *op), OutcomeRef::Transfer(ix))
+            }
+            (Op::Reverse(request), _) => return Ok(self.earlier_reversal(step, request)),
+            (Op::Stocktake(id, action), _) => {
+                let Some(Stocktake { header, .. }) = self.stocktakes.get(*id) else { return Ok(None) };
+                (earlier_on_stocktake(header, action), Outcome::Stocktake(Box::new(header.clone())).into())
+            }
+            (&Op::PutCatalogItem(entry), _) => {
+                let is_reached = self.catalog.get(&entry.item).as_ref() == Some(entry);
+                (by_state(is_reached, 0), Outcome::CatalogItem(Box::new(entry.clone())).into())
+            }
+            (Op::SetGroup(id, stores), _) => {
+                let view = GroupView::new(id, stores);
+                (by_state(self.group(id) == Some(&view.stores), 0), Outcome::Group(view).into())
+            }
+            (&Op::Subscribe(id, request), Some(ix)) => {
+                let Subscription { store, url, description, signals, secrets, .. } =
+                    self.subscriptions.get(ix);
+                let is_same = (store, url, description, *signals)
+                    == (request.store, request.url, request.description, request.signals);
+                by_id(is_same, 0, Refusal::SubscriptionExists { subscription: id })?;
+                (by_state(secrets.contains(request.secret), 0), Outcome::Subscribed(id).into())
+            }
+            (&Op::DeadLetter(id, action), Some(ix)) => {
+                (earlier_on_letter(self.letters.get(ix), action), Outcome::DeadLetter(id).into())
+            }
+            (&Op::ApiKey(name, ApiKeyAction::Create { secret, roles, stores }), _) => {
+                let known = self.api_keys.get(name).map(|key| (&key.secret, &key.roles, &key.stores));
+                (
+                    by_state(known == Some((secret, roles, stores)), 0),
+                    Outcome::ApiKeyCreated(name.clone()).into(),
+                )
+            }
+            (&Op::Enrolment(name, EnrolmentAction::Redeem { secret, .. }), _) => {
+                let is_reached = self.api_keys.get(name).is_some_and(|key| key.secret == *secret);
+                (by_state(is_reached, 0), Outcome::ApiKeyCreated(name.clone()).into())
+            }
+            (&Op::RaiseModelVersion(to), _) => {
+                (by_state(to == self.clock.model_version, 0), Outcome::ModelVersion(to).into())
+            }
+            (
+                Op::Row(..) | Op::Reserve(..) | Op::Block(_) | Op::Hold(..) | Op::Place(_) | Op::Order(..),
+                None,
+            )
+            | (Op::Ship(_) | Op::Transfer(..) | Op::Subscribe(..) | Op::DeadLetter(..), None)
+            | (Op::Tick | Op::CreateRow(..) | Op::Report(_) | Op::ReportOnArrival(..) | Op::Event(_), _)
+            | (Op::DeleteCatalogItem(_) | Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
+            | (Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
+            | (Op::Configure(_) | Op::TrimLedger(_) | Op::TrimArchive(_), _) => return Ok(None),
+        };
+        Ok(earlier?.map(|seq| Success::unchanged(what, seq)))
+    }
+
+    fn made_hold(&self, ix: u32, request: &impl Content) -> Earlier {
+        let hold = self.holds.get(ix);
+        let exists = Refusal::HoldExists { hold: hold.id, state: hold.status() };
+        by_id(self.has_content(hold.content, request), hold.made_seq, exists)
+    }
+
+    fn earlier_on_hold(&self, ix: u32, op: &HoldOp<'_>) -> Earlier {
+        let Hold { ended_by: Some(end), kind, order: None, last_seq, .. } = *self.holds.get(ix) else {
+            return Ok(None);
+        };
+        let (part, is_reached) = match op {
+            HoldOp::Confirm { part, .. } => (part, kind != HoldKind::Block && end == EndedBy::Confirm),
+            HoldOp::Release(part) => (part, kind != HoldKind::Block && end != EndedBy::Confirm),
+            HoldOp::Unblock(part, wanted, _) => (part, kind == HoldKind::Block && end == *wanted),
+            HoldOp::Extend { .. } | HoldOp::ReplaceLines(..) => return Ok(None),
+        };
+        by_state(is_reached && part.lines.is_none(), last_seq)
+    }
+
+    fn earlier_on_order(&self, ix: u32, op: &OrderOp<'_>) -> Earlier {
+        let order = self.orders.get(ix);
+        let replacements = |hold| order.replacements().iter().filter(move |known| known.hold == hold);
+        match op {
+            OrderOp::ReplaceLines(hold, basket) => {
+                let is_same = |known| self.has_content(known, &NewLines(order.id, basket));
+                let recorded =
+                    replacements(*hold).find(|known| is_same(known.content)).map(|known| known.seq);
+                // The order may also have had these lines under this hold id.
+                let by_lines = !self.rules().replacements_recorded && order.status == OrderStatus::Placed;
+                let slots = self.holds.find(*hold).into_iter().chain(by_lines.then(|| self.hold_of(ix)));
+                let made = slots
+                    .map(|slot| self.holds.get(slot))
+                    .find(|known| known.order == Some(order.id) && is_same(known.content));
+                Ok(recorded.or(made.map(|known| Seq(known.made_seq).next())))
+            }
+            OrderOp::Reroute(hold, _) => Ok(replacements(*hold).next().map(|known| known.seq)),
+            OrderOp::Edit(request, terms) => {
+                self.made_part(order, OrderPart::Edit(request.id.clone()), &(order.id, *request, terms))
+            }
+            OrderOp::Fulfil(request) => {
+                self.made_part(order, OrderPart::Fulfillment(request.id.clone()), request)
+            }
+            OrderOp::Return(request) => {
+                self.made_part(order, OrderPart::Return(request.id.clone()), *request)
+            }
+            OrderOp::Pay(report) => earlier_payment(order, report),
+            OrderOp::Commit => {
+                let was_committed =
+                    order.progress().committed_at.is_some() && order.status != OrderStatus::Cancelled;
+                by_state(was_committed || order.awaits_fulfillment(), order.status_seq)
+            }
+            OrderOp::Cancel(request) => {
+                let is_same = new_chargebacks(order, request.charged_back)?.is_empty();
+                // The first request may have made these payments due for a refund, and a success would deny that.
+                self.earlier_cancellation(order, request)?
+                    .map_or(Ok(None), |seq| by_id(is_same, seq.0, order.conflict()))
+            }
+            OrderOp::PaymentRefunded(id) => order
+                .payment(id)
+                .map_or(Ok(None), |known| by_state(known.payment.state == PaymentState::Refunded, known.seq)),
+            OrderOp::RefundPaid(id) => Ok(order.refund(id).and_then(|known| known.refunded_seq)),
+            OrderOp::Extend { .. } | OrderOp::Pick(_) => Ok(None),
+        }
+    }
+
+    fn made_part(&self, order: &Order, part: OrderPart, request: &impl Content) -> Earlier {
+        let Some((content, seq)) = order.part(&part) else { return Ok(None) };
+        by_id(self.has_content(content, request), seq.0, Refusal::PartExists { part })
+    }
+
+    fn earlier_cancellation(&self, order: &Order, request: &CancelRequest<'_>) -> Earlier {
+        if let Some(id) = request.refund {
+            let part = OrderPart::Refund(id.clone());
+            if order.refund(id).is_some() && !request.no_refund {
+                return self.made_part(order, part, request);
+            } else if order.part(&part).is_some() {
+                return self.made_part(order, part, &request.unrefunded_hash());
+            }
+        }
+        if request.lines.is_some() || order.ended_at.is_none() {
+            return Ok(None);
+        }
+        // The cancellation that has ended the order, with a refund or without.
+        let refund = order.refunds().iter().find(|known| known.seq.0 == order.status_seq);
+        let other = order.progress().cancellations.iter().find(|known| known.seq.0 == order.status_seq);
+        // A success tells the caller that the refund which it names is on its way, or that none is owed if it has waived that.
+        let is_reached = match (request.unpaid_hash(self.rules()), order.status) {
+            (Some(hash), _) => {
+                let is_same = refund.is_some_and(|known| known.content == self.content(request))
+                    || other.is_some_and(|known| known.content == request.unrefunded_hash());
+                (is_same && request.refund.is_none())
+                    || order.extension.as_ref().is_some_and(|known| known.cancellation == Some(hash))
+            }
+            _ if request.no_refund && refund.is_some() => false,
+            (_, OrderStatus::Expired) => !self.rules().expired_orders_cancel,
+            (_, status) => status == OrderStatus::Cancelled || refund.is_some() || other.is_some(),
+        };
+        by_state(is_reached, order.status_seq)
+    }
+
+    /// A reversal is identified by its reason.
+    fn earlier_reversal(&self, step: &Step, request: &Reverse) -> Option<Success> {
+        let Some(ReversalLookup::Found(originals)) = &request.lookup else { return None };
+        let last = originals.last().filter(|_| originals.iter().all(|it| self.is_reversed(step, it)))?;
+        let mut markers = originals.iter().filter_map(|it| self.known_event(step, reversal_id(it.seq)));
+        let (_, seq) = markers.rfind(|it| it.fingerprint == hash_of(&request.reason))?.outcome.records();
+        Some(Success::unchanged(OutcomeRef::Row(self.find_row(&last.row.store, &last.row.item)?), seq))
+    }
+}
+
+fn earlier_payment(order: &Order, report: &PaymentReport<'_>) -> Earlier {
+    let Some(OrderPayment { payment, seq }) = order.payment(report.payment) else { return Ok(None) };
+    let is_same = match (payment.state, report.outcome) {
+        // A failed payment may succeed later.
+        (PaymentState::Failed, PaymentOutcome::Succeeded) => return Ok(None),
+        (state, PaymentOutcome::Failed) => state == PaymentState::Failed,
+        (_, PaymentOutcome::Succeeded) => {
+            order.progress().deposits.contains(&payment.id) == report.is_deposit
+        }
+    };
+    let exists = Refusal::PaymentExists { payment: payment.id.clone(), state: payment.state };
+    by_id(is_same && payment.amount == report.amount, *seq, exists)
+}
+
+fn earlier_on_transfer(transfer: &Transfer, op: TransferOp) -> Earlier {
+    let is_received = transfer.status == TransferStatus::Received;
+    let is_reached = match op {
+        TransferOp::Receive { qty, .. } => is_received && transfer.shortfall == 0 && qty.is_none(),
+        TransferOp::Close => is_received && transfer.shortfall > 0,
+        TransferOp::Cancel => transfer.status == TransferStatus::Cancelled,
+        TransferOp::Reschedule(expected_at) => transfer.expected_at() == expected_at,
+    };
+    by_state(is_reached, transfer.last_seq)
+}
+
+fn earlier_on_stocktake(known: &StocktakeView, action: &StocktakeAction) -> Earlier {
+    match action {
+        StocktakeAction::Open { store, scope, reference } => {
+            let is_same = known.content == stocktake_hash(store, scope, reference.as_ref());
+            by_id(is_same, 0, StocktakeRefusal::Exists(known.id).into())
+        }
+        StocktakeAction::Post(uncounted) => by_state(known.uncounted == Some(*uncounted), 0),
+        StocktakeAction::Cancel => by_state(known.status == StocktakeStatus::Cancelled, 0),
+        // Each tally and each count takes effect once by itself.
+        StocktakeAction::Tally(_) | StocktakeAction::Book(_) | StocktakeAction::Finish => Ok(None),
+    }
+}
+
+fn earlier_on_letter(known: &DeadLetter, action: &LetterAction) -> Earlier {
+    match action {
+        LetterAction::Keep { store, direction, body, .. } => {
+            let is_same = (&known.store, &known.direction, &known.body) == (store, direction, body);
+            by_id(is_same, 0, Refusal::DeadLetterExists { letter: known.id })?;
+            by_state(known.status == LetterStatus::Dead, 0)
+        }
+        LetterAction::Requeue => by_state(known.status == LetterStatus::Requeued, 0),
+        LetterAction::Remove => Ok(None),
+    }
+}
