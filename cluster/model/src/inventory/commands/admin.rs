@@ -1,6 +1,7 @@
 //! Administrative commands: set a row's policy, retire or reactivate a row, change settings, trim the ledger and raise the model
 //! version. Called by [`Inventory::perform`].
 
+use super::live_row::LiveRow;
 use super::op::requests::PolicyChange;
 use super::step::{Attribution, Step};
 use super::success::{Decision, OutcomeRef, Success};
@@ -16,13 +17,13 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         change: PolicyChange,
     ) -> Decision {
         let PolicyChange { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = change;
-        self.check_version(ix, expected_version)?;
-        let old = self.rows.get(ix).policy();
-        let old_buffer = self.extras.get(ix).planned_buffer;
+        self.check_version(ix.slot(), expected_version)?;
+        let old = self.rows.get(ix.slot()).policy();
+        let old_buffer = self.extras.get(ix.slot()).planned_buffer;
         // A safety stock that is set directly is the minimum for every later plan.
         let minimum = safety_stock.unwrap_or(old.safety_stock.saturating_sub(old_buffer));
         let planned = change.planned_safety_stock.or(safety_stock).unwrap_or(old.safety_stock);
@@ -31,12 +32,12 @@ impl Inventory {
             safety_stock: minimum + buffer,
             backorder_limit: backorder_limit.unwrap_or(old.backorder_limit),
         };
-        let old_level = self.extras.get(ix).low_stock_at;
+        let old_level = self.extras.get(ix.slot()).low_stock_at;
         let level = low_stock_at.unwrap_or(old_level);
         if !policy.is_possible() || level > Some(MAX_TOTAL) {
-            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix)) });
+            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix.slot())) });
         }
-        let old_basis = self.extras.get(ix).signal_basis;
+        let old_basis = self.extras.get(ix.slot()).signal_basis;
         let basis = change.signal_basis.unwrap_or(old_basis);
         if (policy, level, basis, buffer) != (old, old_level, old_basis, old_buffer) {
             self.book_with(step, by, ix, (MovementKind::Policy, 0, Cause::Policy(policy)), |row, extra| {
@@ -44,31 +45,31 @@ impl Inventory {
                 (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
             });
         }
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
     pub(super) fn retire_sku(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         remove: bool,
     ) -> Decision {
         if remove {
-            self.check_empty(step, ix)?;
+            self.check_empty(step, ix.slot())?;
         }
-        if !self.rows.get(ix).retired {
+        if !self.rows.get(ix.slot()).retired {
             self.book(step, by, ix, (MovementKind::Retired, 0, Cause::Row));
         }
         if remove {
             return Ok(Success::applied(Outcome::Removed(self.remove_row(step, by, ix))));
         }
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
-    pub(super) fn reactivate_sku(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+    pub(super) fn reactivate_sku(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) -> Decision {
         self.book(step, by, ix, (MovementKind::Reactivated, 0, Cause::Row));
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
     fn check_empty(&mut self, step: &mut Step, ix: u32) -> Result<(), Refusal> {
@@ -88,19 +89,19 @@ impl Inventory {
 
     /// Removes a retired row, and records the removal with a second `Retired` movement. The row's net transferred quantity is added
     /// to its item's transfer totals, so that the audit can still balance transfers.
-    fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> RowView {
+    fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) -> RowView {
         self.book_with(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
             (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = Default::default();
         });
         step.ignore_last_crossing();
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
-        let view = self.row_view(ix);
-        self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix));
-        let row = self.rows.get(ix);
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+        let view = self.row_view(ix.slot());
+        self.sums.stock = self.sums.stock.wrapping_sub(self.row_digest(ix.slot()));
+        let row = self.rows.get(ix.slot());
         let (item, net_out) = (row.item, row.net_out());
-        let names = self.row_names(ix);
-        self.timeline.clear_row(&mut self.sums.keys, (ix, names));
-        self.rows.remove(ix);
+        let names = self.row_names(ix.slot());
+        self.timeline.clear_row(&mut self.sums.keys, (ix.slot(), names));
+        self.rows.remove(ix.slot());
         self.change_sums(item, |sums| sums.net_out += net_out);
         view
     }

@@ -19,7 +19,7 @@ impl Inventory {
     ) -> Decision {
         let name = RowName { store: fact.store, item: fact.item };
         let ix = self.known_row(name)?;
-        let row = self.rows.get(ix);
+        let row = self.rows.get(ix.slot());
         let cause = fact.event.map_or(Cause::Row, |event| Cause::Event { event: event.id.clone() });
         let (kind, qty) = match fact.kind {
             FactKind::Sale(qty) => (MovementKind::Sold, signed(qty.get())),
@@ -32,9 +32,9 @@ impl Inventory {
                 (MovementKind::Counted, signed(counted) - then)
             }
         };
-        self.check_bookable(ix, kind, qty)?;
+        self.check_bookable(ix.slot(), kind, qty)?;
         self.book(step, by, ix, (kind, qty, cause));
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
     /// The row's on-hand quantity when a stock count was taken, as the leader recorded it in `basis`. Refuses if the count's

@@ -101,6 +101,7 @@ impl Inventory {
         (row, qty): (u32, u64),
     ) {
         let cause = Cause::Hold { hold: id, expires_at: None, order: None };
+        let row = self.kept_row(step, by, row);
         self.book(step, by, row, (MovementKind::Blocked, signed(qty), cause));
     }
 
@@ -166,7 +167,8 @@ impl Inventory {
         let (cause, block_reason) = (self.cause_of_hold(ix), self.block_reason(self.holds.get(ix)).cloned());
         let by = Attribution { reason: by.reason.or(block_reason.as_ref()), ..by };
         for part in &parts {
-            self.book(step, by, part.row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
+            let row = self.kept_row(step, by, part.row);
+            self.book(step, by, row, (MovementKind::WrittenOff, signed(part.qty), cause.clone()));
         }
         self.settle(ix, &parts, EndedBy::Confirm, |line, qty| {
             line.reserved -= qty;

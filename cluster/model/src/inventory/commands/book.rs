@@ -1,5 +1,6 @@
 //! Booking a movement, which is the only way to change a row.
 
+use super::live_row::LiveRow;
 use super::step::{Attribution, Crossing, Step};
 use super::stock::out_of_range;
 use crate::inventory::state::Inventory;
@@ -16,7 +17,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         what: (MovementKind, i64, Cause),
     ) {
         self.book_with(step, by, ix, what, |_, _| {});
@@ -27,11 +28,11 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         (kind, qty, cause): (MovementKind, i64, Cause),
         change: impl FnOnce(&mut Row, &mut RowExtra),
     ) {
-        let seq = self.clock.last_seq.next();
+        let (ix, seq) = (ix.slot(), self.clock.last_seq.next());
         #[cfg(feature = "planted-bugs")]
         let seq = match crate::planted::is(crate::planted::Bug::SkippedSequence) && seq.0.is_multiple_of(40) {
             true => seq.next(),

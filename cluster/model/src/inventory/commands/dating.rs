@@ -3,6 +3,7 @@
 //! A handler books its movements as usual. They are dated afterwards, and each that the row's latest count already includes is
 //! cancelled by a correction.
 
+use super::live_row::LiveRow;
 use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
@@ -25,18 +26,18 @@ impl Inventory {
         for position in first..step.records.len() {
             let Record::Movement(movement) = &mut step.records[position] else { continue };
             let (seq, delta) = (movement.seq, movement.goods_moved());
-            let Some(ix) = self.find_row(&movement.store, &movement.item).filter(|_| delta != 0) else {
+            let Some(ix) = self.find_live_row(&movement.store, &movement.item).filter(|_| delta != 0) else {
                 continue;
             };
-            movement.set_fact(self.fact_cause(ix, event, occurred_at));
+            movement.set_fact(self.fact_cause(ix.slot(), event, occurred_at));
             let Some(time) = occurred_at else { continue };
-            let is_counted = self.is_counted(ix, time);
+            let is_counted = self.is_counted(ix.slot(), time);
             #[cfg(feature = "planted-bugs")]
             let is_counted = is_counted
                 && !(movement.kind == MovementKind::Confirmed
                     && crate::planted::is(crate::planted::Bug::LateFulfillmentSubtractedAfterCount));
             let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
-            self.note_change(ix, seq, time, delta);
+            self.note_change(ix.slot(), seq, time, delta);
             if is_counted {
                 let by = Attribution { actor: actor.as_ref(), reason: None, reference: reference.as_ref() };
                 self.cancel_counted_movement(step, by, (ix, seq), delta);
@@ -69,8 +70,8 @@ impl Inventory {
 
     /// Books the correction for a change of `delta` that the row's latest count already includes. The change cannot be refused any
     /// more, so a correction that would take a total beyond [`crate::MAX_TOTAL`] is left to the next count.
-    pub(super) fn cancel_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, delta: i64) {
-        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix).last_seq)), delta);
+    pub(super) fn cancel_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, delta: i64) {
+        self.cancel_counted_movement(step, by, (ix, Seq(self.rows.get(ix.slot()).last_seq)), delta);
     }
 
     /// Like [`Self::cancel_counted`], for movement `seq`, which need not be the row's latest.
@@ -78,14 +79,17 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        (ix, seq): (u32, Seq),
+        (ix, seq): (LiveRow, Seq),
         delta: i64,
     ) {
-        if self.check_overflow(ix, -delta, (self.rows.get(ix).counted - delta).unsigned_abs()).is_ok() {
+        if self
+            .check_overflow(ix.slot(), -delta, (self.rows.get(ix.slot()).counted - delta).unsigned_abs())
+            .is_ok()
+        {
             let reason = Reason::new(ALREADY_COUNTED).ok();
             let by = Attribution { reason: reason.as_ref(), ..by };
             self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
-            self.restore_preorders(step, ix, seq);
+            self.restore_preorders(step, ix.slot(), seq);
         }
     }
 }

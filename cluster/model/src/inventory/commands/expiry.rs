@@ -93,6 +93,7 @@ impl Inventory {
         qty: u64,
         (kind, cause, held_as): (MovementKind, Cause, HoldKind),
     ) {
+        let row = self.kept_row(step, by, row);
         self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| extra.unreserve(held_as, qty));
     }
 

@@ -5,6 +5,7 @@
 //!
 //! `state::count_lookup` is the leader's part of a late count.
 
+use super::live_row::LiveRow;
 use super::step::{Attribution, RowName, Step};
 use super::stock::out_of_range;
 use super::success::{Decision, OutcomeRef, Success};
@@ -47,7 +48,7 @@ impl Inventory {
             && self.rules().returns_create_rows
             && self.items.find(fact.item.as_str()).is_some();
         let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
         match fact.kind {
             FactKind::Sale(qty) => self.book_change(step, by, ix, fact, qty, None)?,
             FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, fact, qty, Some(kind))?,
@@ -55,7 +56,7 @@ impl Inventory {
                 self.book_count(step, by, ix, fact, counted, as_of_seq)?;
             }
         }
-        Ok(Success::applied(OutcomeRef::Row(ix)))
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
     }
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
@@ -64,22 +65,22 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         fact: &FactRef<'_>,
         qty: Quantity,
         receipt_kind: Option<ReceiptKind>,
     ) -> Result<(), Refusal> {
         let (is_counted, occurred_at) =
-            (self.check_change(ix, fact, qty, receipt_kind)?, self.stated_time(fact));
+            (self.check_change(ix.slot(), fact, qty, receipt_kind)?, self.stated_time(fact));
         let qty = qty.get();
         let (kind, delta) = match receipt_kind {
             None => (MovementKind::Sold, -signed(qty)),
             Some(_) => (MovementKind::Received, signed(qty)),
         };
-        let cause = self.cause_of_fact(ix, fact, occurred_at, receipt_kind);
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
         self.book(step, by, ix, (kind, signed(qty), cause));
         if let Some(time) = occurred_at {
-            let row = (ix, self.row_names(ix));
+            let row = (ix.slot(), self.row_names(ix.slot()));
             self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
         }
         if is_counted {
@@ -116,7 +117,7 @@ impl Inventory {
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
-        ix: u32,
+        ix: LiveRow,
         fact: &FactRef<'_>,
         counted: u64,
         as_of_seq: Option<Seq>,
@@ -141,10 +142,10 @@ impl Inventory {
                     },
                     time => time,
                 };
-                (self.place_count(ix, &PastCount { time, ..past })?, occurred_at)
+                (self.place_count(ix.slot(), &PastCount { time, ..past })?, occurred_at)
             }
         };
-        let row = self.rows.get(ix);
+        let row = self.rows.get(ix.slot());
         let difference = i128::from(counted) - i128::from(row.on_hand());
         let (correction, time) = match placement {
             Placement::Now => {
@@ -155,12 +156,12 @@ impl Inventory {
             Placement::Superseded => (0, None),
         };
         let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
-        let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix)))?;
-        self.check_overflow(ix, correction, row.counted.saturating_add(correction).unsigned_abs())?;
-        let cause = self.cause_of_fact(ix, fact, occurred_at, None);
+        let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
+        self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
         self.book(step, by, ix, (MovementKind::Counted, correction, cause));
         if let Some(time) = time {
-            let row = (ix, self.row_names(ix));
+            let row = (ix.slot(), self.row_names(ix.slot()));
             self.timeline.set_latest_count(&mut self.sums.keys, row, time);
         }
         Ok(())

@@ -99,6 +99,7 @@ impl Inventory {
         let cause = Cause::Hold { hold: hold.id, expires_at: Some(deadline), order: hold.order };
         let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
         for (row, qty) in open {
+            let row = self.kept_row(step, by, row);
             self.book(step, by, row, (MovementKind::Extended, signed(qty), cause.clone()));
         }
         let last_seq = self.clock.last_seq.0;
@@ -276,7 +277,8 @@ impl Inventory {
         }
         let cause = self.cause_of_hold(ix);
         for part in &parts {
-            self.book(step, by, part.row, (MovementKind::Reserved, signed(part.qty), cause.clone()));
+            let row = self.kept_row(step, by, part.row);
+            self.book(step, by, row, (MovementKind::Reserved, signed(part.qty), cause.clone()));
         }
         Ok(parts)
     }
@@ -289,7 +291,8 @@ impl Inventory {
         cause: Cause,
         held_as: HoldKind,
     ) {
-        self.book_with(step, by, part.row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
+        let row = self.kept_row(step, by, part.row);
+        self.book_with(step, by, row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
             extra.unreserve(held_as, part.qty)
         });
     }

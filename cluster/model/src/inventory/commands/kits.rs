@@ -135,7 +135,7 @@ impl Inventory {
         }
         for (item, qty) in &goods {
             let ix = self.row_or_create(step, by, RowName { store, item });
-            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
             self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
         }
         Ok(Some(Success::applied(Outcome::Row(self.stand_in_view(RowName { store, item: fact.item }.key())))))

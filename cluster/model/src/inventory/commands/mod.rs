@@ -23,6 +23,7 @@ mod heartbeats;
 mod hold;
 mod kits;
 mod lines;
+mod live_row;
 mod op;
 mod order;
 mod order_lines;

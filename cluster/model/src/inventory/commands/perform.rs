@@ -77,10 +77,10 @@ impl Inventory {
             Op::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
             Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject), opening),
             Op::Row(name, op) => {
-                let ix = subject.ok_or_else(|| name.unknown())?;
+                let ix = subject.and_then(|ix| self.live_row(ix)).ok_or_else(|| name.unknown())?;
                 match op {
                     RowOp::Adjust { delta, expected_version } => {
-                        self.check_version(ix, expected_version)?;
+                        self.check_version(ix.slot(), expected_version)?;
                         self.adjust(step, by, ix, delta, timing)
                     }
                     RowOp::SetPolicy(change) => self.set_policy(step, by, ix, change),

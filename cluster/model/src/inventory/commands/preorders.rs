@@ -72,6 +72,7 @@ impl Inventory {
         } else {
             // A cancelled transfer books its goods in the source store, and readers of this row must learn of the change too.
             let what = (MovementKind::Expected, 0, Cause::Transfer { transfer });
+            let row = self.kept_row(step, Attribution::default(), row);
             self.book_with(step, Attribution::default(), row, what, |_, old| *old = extra);
         }
     }

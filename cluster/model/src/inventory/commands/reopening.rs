@@ -166,7 +166,7 @@ impl Inventory {
         by: Attribution<'_>,
         &Planned { original, row, reopening }: &Planned<'_>,
     ) {
-        let (qty, seq) = (original.delta.unsigned_abs(), self.clock.last_seq);
+        let (row, qty, seq) = (row.slot(), original.delta.unsigned_abs(), self.clock.last_seq);
         match reopening {
             Reopening::Nothing | Reopening::Fulfillment { .. } => {}
             Reopening::Cart(hold) => {
@@ -255,7 +255,8 @@ impl Inventory {
         };
         let mut order = self.orders.get(ix).clone();
         let detail = if last.reopening.reserves() {
-            let units = booked.iter().map(|(one, _)| (one.row, one.original.delta.unsigned_abs())).collect();
+            let units =
+                booked.iter().map(|(one, _)| (one.row.slot(), one.original.delta.unsigned_abs())).collect();
             self.unconfirm(self.hold_of(ix), &units, seq, |line| &mut line.reserved);
             order.status = if order.is_paid() { OrderStatus::Paid } else { OrderStatus::Committed };
             order.ended_at = None;

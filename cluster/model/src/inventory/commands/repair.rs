@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use super::live_row::LiveRow;
 use super::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
@@ -31,7 +32,7 @@ impl Inventory {
                 *units -= i128::from(row.on_hand());
                 self.recreate_row(step, by, ix, &holds);
             } else if !holds.is_empty() {
-                self.create_if_removed(step, by, ix);
+                let ix = self.kept_row(step, by, ix);
                 self.reserve_again(step, by, ix, holds.iter().map(|&(_, qty)| qty).sum());
             }
         }
@@ -50,7 +51,7 @@ impl Inventory {
             returns.sort_unstable();
             if returns.iter().map(|&(_, qty)| i128::from(qty)).sum::<i128>() == units {
                 for (ix, qty) in returns.into_iter().filter(|&(ix, _)| rows.get(ix).opening.get() == 0) {
-                    self.create_if_removed(step, by, ix);
+                    let ix = self.kept_row(step, by, ix);
                     self.add_unless_counted(step, by, ix, signed(qty));
                 }
             }
@@ -81,13 +82,10 @@ impl Inventory {
     /// Creates a removed row again, with its stranded units as the opening stock. Those that travelled blocked stay in their `blocks`.
     fn recreate_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, blocks: &[(u32, u64)]) {
         for &(block, qty) in blocks {
-            self.unreserve(
-                step,
-                by,
-                ix,
-                qty,
-                (MovementKind::Released, self.cause_of_hold(block), HoldKind::Block),
-            );
+            let what = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
+            self.book_with(step, by, LiveRow::stranded(ix), what, |_, extra| {
+                extra.unreserve(HoldKind::Block, qty)
+            });
             step.ignore_last_crossing();
         }
         let (RowKey { store, item }, units) =
@@ -98,16 +96,9 @@ impl Inventory {
         }
     }
 
-    pub(super) fn create_if_removed(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
-        if self.rows.get(ix).removed {
-            let RowKey { store, item } = self.row_key(ix);
-            self.create_row(step, by, RowName { store: &store, item: &item }, 0);
-        }
-    }
-
     /// Gives a row that was created again the reserved units of the blocks that were stranded on it.
-    fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, held: u64) {
-        let missing = held.saturating_sub(self.rows.get(ix).reserved);
+    fn reserve_again(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, held: u64) {
+        let missing = held.saturating_sub(self.rows.get(ix.slot()).reserved);
         if missing > 0 {
             // The blocks still count as blocked.
             self.book_with(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |_, extra| {
@@ -117,10 +108,11 @@ impl Inventory {
     }
 
     /// Adds units to a row, unless a count has stated since what is on its shelf.
-    fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, units: i64) {
-        let row = self.rows.get(ix);
-        let is_counted = self.timeline.of_row(ix).latest_count.is_some();
-        if !is_counted && self.check_overflow(ix, units, (row.adjusted + units).unsigned_abs()).is_ok() {
+    fn add_unless_counted(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow, units: i64) {
+        let row = self.rows.get(ix.slot());
+        let is_counted = self.timeline.of_row(ix.slot()).latest_count.is_some();
+        if !is_counted && self.check_overflow(ix.slot(), units, (row.adjusted + units).unsigned_abs()).is_ok()
+        {
             self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row));
         }
     }

@@ -280,7 +280,8 @@ impl Inventory {
         cause: Cause,
     ) {
         let qty = claim.granted;
-        self.book_with(step, by, claim.row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
+        let row = self.kept_row(step, by, claim.row);
+        self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
             extra.preordered = claim.preordered
         });
     }

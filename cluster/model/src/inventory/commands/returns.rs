@@ -53,7 +53,8 @@ impl Inventory {
 
         let on_row = |merged: &MergedLine<'_>| {
             (
-                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item }),
+                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item })
+                    .slot(),
                 merged.qty,
             )
         };
@@ -118,6 +119,7 @@ impl Inventory {
     fn book_return(&mut self, step: &mut Step, by: Attribution<'_>, order: OrderId, units: &[(u32, u64)]) {
         for &(row, qty) in units {
             let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
+            let row = self.kept_row(step, by, row);
             self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
             step.annotate(|detail| detail.returned_from = Some(order));
         }

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::live_row::LiveRow;
 use super::op::content::hash_of;
 use super::reopening::{Reopening, Returnable};
 use super::step::{Attribution, Step};
@@ -28,7 +29,7 @@ const VOIDED: &str = "voided";
 /// A movement that can be reversed.
 pub(super) struct Planned<'a> {
     pub original: &'a Original,
-    pub row: u32,
+    pub row: LiveRow,
     pub reopening: Reopening,
 }
 
@@ -52,7 +53,7 @@ impl Inventory {
         let planned = self.plan_reversals(step, originals, |_| false)?;
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
         self.book_reversals(step, by, &planned, None, content);
-        Ok(Success::applied(OutcomeRef::Row(row)))
+        Ok(Success::applied(OutcomeRef::Row(row.slot())))
     }
 
     /// Books what the leader's look-up has worked out, and returns the row.
@@ -64,12 +65,12 @@ impl Inventory {
         &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
     ) -> Result<u32, Refusal> {
         let ix = self.row_of_original(count)?;
-        let counted = self.rows.get(ix).counted;
-        if read_with != (counted, self.timeline.of_row(ix).latest_count) {
+        let counted = self.rows.get(ix.slot()).counted;
+        if read_with != (counted, self.timeline.of_row(ix.slot()).latest_count) {
             return Err(Refusal::StaleLookup);
         }
-        self.check_overflow(ix, correction, counted.saturating_add(correction).unsigned_abs())?;
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
         self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
             row.available += correction;
             row.counted += correction;
@@ -77,18 +78,18 @@ impl Inventory {
         let occurred_at = count.occurred_at.unwrap_or(count.committed_at);
         let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
         step.change_last_movement(|movement| movement.set_reversal(reversal));
-        let row = (ix, self.row_names(ix));
+        let row = (ix.slot(), self.row_names(ix.slot()));
         self.timeline.set_latest_count(&mut self.sums.keys, row, previous);
-        Ok(ix)
+        Ok(ix.slot())
     }
 
     pub(super) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
         original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
     }
 
-    fn row_of_original(&self, original: &Original) -> Result<u32, Refusal> {
-        let row = self.find_row(&original.row.store, &original.row.item);
-        let row = row.filter(|&ix| Some(self.rows.get(ix).number.get()) == original.row_number);
+    fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
+        let row = self.find_live_row(&original.row.store, &original.row.item);
+        let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
         row.ok_or(irreversible(Irreversible::RowRemoved))
     }
 
@@ -163,7 +164,7 @@ impl Inventory {
                 return Err(irreversible(Irreversible::Kind));
             }
             let row = self.row_of_original(original)?;
-            let reopening = match self.reopening(original, row, &mut returnable) {
+            let reopening = match self.reopening(original, row.slot(), &mut returnable) {
                 Err(cause) if tolerates(cause) => Reopening::Nothing,
                 reopening => reopening.map_err(irreversible)?,
             };
@@ -171,7 +172,7 @@ impl Inventory {
             if reopening != Reopening::Nothing && !reopened.insert(row) {
                 return Err(irreversible(Irreversible::Kind));
             }
-            let projected = rows.entry(row).or_insert_with(|| self.rows.get(row).clone());
+            let projected = rows.entry(row).or_insert_with(|| self.rows.get(row.slot()).clone());
             take_back_movement(projected, original, reopening.reserves())
                 .ok_or_else(|| out_of_range(original.row.clone()))?;
             planned.push(Planned { original, row, reopening });
@@ -217,7 +218,7 @@ impl Inventory {
         void: Option<&EventId>,
     ) -> bool {
         let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
-        let (cause, reopened) = self.cause_of_reversal(reopening, ix, qty);
+        let (cause, reopened) = self.cause_of_reversal(reopening, ix.slot(), qty);
         self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
             take_back_movement(row, original, reopened.is_some()).expect("the plan has checked the totals");
             match reopening {
@@ -227,7 +228,7 @@ impl Inventory {
             }
         });
         let occurred_at = original.occurred_at.unwrap_or(original.committed_at);
-        let fact = self.fact_cause(ix, void, original.occurred_at);
+        let fact = self.fact_cause(ix.slot(), void, original.occurred_at);
         step.change_last_movement(|movement| {
             movement.set_reversal(Reversal { of: original.seq, kind: original.kind, occurred_at, reopened });
             if void.is_some() || original.occurred_at.is_some() {
@@ -236,17 +237,20 @@ impl Inventory {
         });
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
-            self.note_change(ix, seq, time, delta);
+            self.note_change(ix.slot(), seq, time, delta);
         } else {
-            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
-            let row = (ix, self.row_names(ix));
+            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+            let row = (ix.slot(), self.row_names(ix.slot()));
             self.timeline.push_barrier(&mut self.sums.keys, row, seq);
         }
         #[cfg(feature = "planted-bugs")]
         if crate::planted::is(crate::planted::Bug::ReversalAddedAfterCount) {
             return false;
         }
-        self.timeline.of_row(ix).latest_count.is_some_and(|count| count.includes(original, self.clock.utc()))
+        self.timeline
+            .of_row(ix.slot())
+            .latest_count
+            .is_some_and(|count| count.includes(original, self.clock.utc()))
     }
 }
 

@@ -54,11 +54,11 @@ impl Inventory {
     ) -> Result<u32, Refusal> {
         let (id, content, qty) = (shipment.id, self.content(&shipment), shipment.qty.get());
         let to = RowName { store: shipment.to, item: shipment.item };
-        let row = self.known_row(to)?;
+        let row = self.known_row(to)?.slot();
         if self.rows.get(row).retired {
             return Err(Refusal::ItemRetired { rows: vec![to.key()], omitted: 0 });
         }
-        self.book(step, by, row, (MovementKind::Expected, signed(qty), cause_of(id)));
+        self.book_transfer(step, by, id, row, MovementKind::Expected, signed(qty));
         Ok(self.add_transfer(Transfer::shipped((id, content), (row, row), qty, self.clock.last_seq)))
     }
 
@@ -97,8 +97,8 @@ impl Inventory {
             self.check_bookable(to, MovementKind::TransferIn, signed(qty))?;
             block.as_ref().map_or(Ok(()), |_| self.check_blockable(to, qty))?;
         }
-        let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]));
-        self.book(step, by, from, (MovementKind::TransferOut, signed(qty), cause_of(id)));
+        let to = to.unwrap_or_else(|| self.row_or_create(step, by, names[1]).slot());
+        self.book_transfer(step, by, id, from, MovementKind::TransferOut, signed(qty));
         let shipped_seq = self.clock.last_seq;
         // The block lets go after the units have left, so that no movement shows them as available.
         let mut blocked = match block {
@@ -111,7 +111,7 @@ impl Inventory {
             if let Some(goods) = &mut blocked {
                 goods.arrived_in = Some(self.block_units(step, by, (id, goods), (to, qty)));
             }
-            self.book(step, by, to, (MovementKind::TransferIn, signed(qty), cause_of(id)));
+            self.book_transfer(step, by, id, to, MovementKind::TransferIn, signed(qty));
         }
         let made_seq = if at_once { self.clock.last_seq } else { shipped_seq };
         let mut transfer = Transfer::shipped((id, content), (from, to), qty, made_seq);
@@ -203,11 +203,11 @@ impl Inventory {
         }
         if transfer.is_delivery() {
             self.check_bookable(to, MovementKind::Received, signed(qty))?;
-            self.book(step, by, to, (MovementKind::Received, signed(qty), cause_of(id)));
+            self.book_transfer(step, by, id, to, MovementKind::Received, signed(qty));
         } else {
             self.check_arrival(ix, to, qty)?;
             self.block_arrival(step, by, ix, (to, qty));
-            self.book(step, by, to, (MovementKind::TransferIn, signed(qty), cause_of(id)));
+            self.book_transfer(step, by, id, to, MovementKind::TransferIn, signed(qty));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.received += qty))
     }
@@ -231,7 +231,7 @@ impl Inventory {
                 continue;
             }
             self.block_arrival(step, by, ix, (to, units));
-            self.book(step, by, to, (kind, signed(units), cause_of(id)));
+            self.book_transfer(step, by, id, to, kind, signed(units));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
             (transfer.qty, transfer.received) = (transfer.qty + excess, transfer.received + qty);
@@ -251,7 +251,7 @@ impl Inventory {
         if transfer.status != TransferStatus::Shipped {
             return Err(conflict(transfer));
         }
-        self.book(step, by, transfer.to, (MovementKind::Expected, 0, cause_of(id)));
+        self.book_transfer(step, by, id, transfer.to, MovementKind::Expected, 0);
         Ok(self.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
             transfer.detail.get_or_insert_default().expected_at = expected_at;
         }))
@@ -272,7 +272,7 @@ impl Inventory {
         conditions.check_open_qty(rest)?;
         if transfer.is_delivery() {
             // The goods never entered the chain, so none are lost.
-            self.book(step, by, to, (MovementKind::Expected, -signed(rest), cause_of(id)));
+            self.book_transfer(step, by, id, to, MovementKind::Expected, -signed(rest));
             return Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
                 transfer.shortfall += rest;
             }));
@@ -281,7 +281,7 @@ impl Inventory {
         if self.transfers.sums(item).shortfall + rest > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(to)) });
         }
-        self.book(step, by, to, (MovementKind::Shortfall, signed(rest), cause_of(id)));
+        self.book_transfer(step, by, id, to, MovementKind::Shortfall, signed(rest));
         self.change_sums(item, |sums| sums.shortfall += rest);
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
     }
@@ -293,15 +293,13 @@ impl Inventory {
         }
         let (from, qty) = (transfer.from, transfer.qty);
         if transfer.is_delivery() {
-            self.book(step, by, from, (MovementKind::Expected, -signed(qty), cause_of(id)));
+            self.book_transfer(step, by, id, from, MovementKind::Expected, -signed(qty));
         } else {
             // The source row can have been removed before the receipt was reversed.
-            if self.rules().removed_rows_return {
-                self.create_if_removed(step, by, from);
-            }
+            self.kept_row(step, by, from);
             self.check_arrival(ix, from, qty)?;
             self.block_arrival(step, by, ix, (from, qty));
-            self.book(step, by, from, (MovementKind::TransferIn, signed(qty), cause_of(id)));
+            self.book_transfer(step, by, id, from, MovementKind::TransferIn, signed(qty));
         }
         Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
     }
@@ -360,15 +358,24 @@ impl Inventory {
         self.recheck_preorders(step, ix, 0);
         Success::applied(OutcomeRef::Transfer(ix))
     }
+
+    fn book_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        transfer: TransferId,
+        slot: u32,
+        kind: MovementKind,
+        qty: i64,
+    ) {
+        let row = self.kept_row(step, by, slot);
+        self.book(step, by, row, (kind, qty, Cause::Transfer { transfer }));
+    }
 }
 
 fn conflict(transfer: &Transfer) -> Refusal {
     let (id, state, received) = (transfer.id, transfer.status, transfer.received);
     Refusal::TransferConflict { transfer: id, state, received }
-}
-
-fn cause_of(id: TransferId) -> Cause {
-    Cause::Transfer { transfer: id }
 }
 
 /// The id of the block for the goods that arrive with movement `seq`. A reversal derives it again.

@@ -69,14 +69,14 @@ impl Inventory {
             return Ok(CountResult::Failed);
         }
         let ix = self.row_or_create(step, by, name);
-        let Placement::Latest { changed_after, .. } = self.place_count(ix, past)? else {
+        let Placement::Latest { changed_after, .. } = self.place_count(ix.slot(), past)? else {
             return Ok(CountResult::Superseded);
         };
         let changed_after =
             i64::try_from(changed_after).ok().filter(|units| units.unsigned_abs() <= MAX_TOTAL);
         let changed_after = changed_after.ok_or_else(|| out_of_range(name.key()))?;
         let (counted, as_of_seq) = (planned.counted(changed_after), planned.occurred.seq);
-        let expected = self.rows.get(ix).on_hand() - changed_after;
+        let expected = self.rows.get(ix.slot()).on_hand() - changed_after;
         let fact = FactRef {
             store: name.store,
             item: name.item,
