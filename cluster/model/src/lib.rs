@@ -25,43 +25,46 @@ pub use inventory::{
     ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter,
     Verdict, Violation,
 };
-pub use types::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
-pub use types::catalog::{
-    CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-};
-pub use types::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
-pub use types::detail::{
-    BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
-};
+pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
+pub use types::commands::entry::{Applied, Entry, Request};
+pub use types::commands::key::{Key, fingerprint};
+pub use types::commands::properties::{Effect, Properties, Target};
+pub use types::commands::qualified::{CommandOptions, Qualified, share_scopes, split_requests};
 pub use types::encoding::reply::{
     decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
 };
-pub use types::entry::{Applied, Entry, Request};
-pub use types::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
-pub use types::fulfillment::{
+pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
+pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
+pub use types::ledger::record::{OrderEvent, OrderEventKind, Record};
+pub use types::ledger::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
+pub use types::orders::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
     OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest,
 };
-pub use types::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
-pub use types::key::{Key, fingerprint};
-pub use types::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
-pub use types::order_progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
-pub use types::outcome::{Outcome, Reply};
-pub use types::properties::{Effect, Properties, Target};
-pub use types::qualified::{CommandOptions, Qualified, share_scopes, split_requests};
-pub use types::record::{OrderEvent, OrderEventKind, Record};
-pub use types::refusal::{Refusal, ShortLine};
-pub use types::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
-pub use types::sourcing::{
+pub use types::orders::progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
+pub use types::orders::sourcing::{
     GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine,
 };
-pub use types::stocktake::{
+pub use types::replies::detail::{
+    BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
+};
+pub use types::replies::outcome::{Outcome, Reply};
+pub use types::replies::refusal::{Refusal, ShortLine};
+pub use types::replies::view::{
+    Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
+};
+pub use types::stores::catalog::{
+    CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
+};
+pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
+pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
+pub use types::stores::stocktake::{
     CountResult, LineCursor, MAX_ITEM_TALLIES, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
     MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY,
     Moment, STOCKTAKE_RETENTION_MS, StocktakeAction, StocktakeLimit, StocktakeLine, StocktakeRefusal,
     StocktakeScope, StocktakeStatus, StocktakeView, Tally, TallyFault, TallyRequest, Uncounted,
 };
-pub use types::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
+pub use types::stores::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
 pub use types::values::api_key::{
     ApiKeyAction, ApiKeyView, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, Role,
     RoleError, Roles, SecretHash, SecretHashError,
@@ -86,9 +89,6 @@ pub use types::values::registry::{
 };
 pub use types::values::signal::{Signal, SignalBasis, SignalError, Signals};
 pub use types::values::time::{ClusterTime, UtcMillis};
-pub use types::view::{
-    Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
-};
 pub use version::{
     ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION, VERSION_8,
 };

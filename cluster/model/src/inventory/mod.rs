@@ -39,7 +39,7 @@ use self::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use self::tables::undo::Undo;
-use crate::types::key::event_key;
+use crate::types::commands::key::event_key;
 use crate::version::{FULFILLMENT_VERSION, MODEL_VERSION, UNICODE_IDS_VERSION};
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 

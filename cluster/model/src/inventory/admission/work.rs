@@ -8,8 +8,8 @@ use super::footprint::RecordSize;
 use super::{Admission, BUDGET, too_much_work};
 use crate::inventory::state::Body;
 use crate::inventory::tables::orders::Order;
-use crate::types::key::event_id;
-use crate::types::qualified::Scope;
+use crate::types::commands::key::event_id;
+use crate::types::commands::qualified::Scope;
 use crate::{
     ApiKeyAction, ArchiveId, Command, LetterAction, MAX_GROUP_STORES, MAX_TALLIES_PER_COMMAND, MovementKind,
     OrderAction, Original, Refusal, Request, StocktakeAction, StoreEventKind, Target,

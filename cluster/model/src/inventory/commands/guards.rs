@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use super::booking::step::Step;
 use super::op::requests::Conditions;
-use super::step::Step;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
 use crate::{Command, CommandOptions, Line, Qualified, Refusal, Request, RowKey, StoreId};
 

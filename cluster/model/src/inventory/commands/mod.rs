@@ -1,51 +1,25 @@
-//! The rules of every command, one file per family. `apply` calls [`Inventory::perform`] for each request that is not a duplicate,
-//! and `expiry` at the start of each entry.
+//! The rules of every command. A request whose idempotency key is new takes one path, in [`super::Inventory::perform`]:
 //!
-//! `step`, `success`, `lines`, `content` and `dating` hold what the families share.
+//! ```text
+//! guards -> op -> limits -> retry -> rule -> booking
+//! ```
+//!
+//! The other folders have the rules, by subject.
 
-mod admin;
-mod api_keys;
-mod archive;
-mod arrival_order;
-mod block;
-mod book;
-mod cart;
+mod booking;
 mod catalog;
-mod chargebacks;
-mod dating;
-mod edits;
-mod expiry;
-mod facts;
-mod fulfillment;
-mod groups;
+mod cluster;
+mod events;
 mod guards;
-mod heartbeats;
-mod hold;
-mod kits;
-mod lines;
-mod live_row;
+mod holds;
+mod money;
 mod op;
-mod order;
-mod order_lines;
-mod payments;
+mod orders;
 mod perform;
-mod picks;
-mod preorders;
-mod refunds;
-mod registry;
-mod reopening;
-mod repair;
-mod reserve;
 mod retry;
-mod returns;
-mod reversal;
-mod sourcing;
-mod step;
-mod stock;
+mod rows;
 mod stocktakes;
-mod store_events;
-mod success;
-mod transfer;
+mod transfers;
 
-pub use step::Step;
-pub use success::Success;
+pub use booking::step::Step;
+pub use booking::success::Success;

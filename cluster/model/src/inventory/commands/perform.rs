@@ -1,10 +1,10 @@
 //! The one path from a request to its rule.
 
+use super::booking::step::Step;
+use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
-use super::step::Step;
-use super::stock::out_of_range;
-use super::success::{Decision, OutcomeRef, Success};
+use super::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::{MAX_GROUP_STORES, Refusal, Request};
 

@@ -3,19 +3,19 @@
 //!
 //! An operation is identified either by an id of its caller's together with its content, or by the state that it leads to.
 
-use super::chargebacks::new_chargebacks;
+use super::booking::step::Step;
+use super::booking::success::{OutcomeRef, Success};
+use super::money::chargebacks::new_chargebacks;
 use super::op::content::{Content, NewLines, hash_of, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
 use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
-use super::step::Step;
-use super::success::{OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
 use crate::inventory::tables::orders::{Order, OrderPayment};
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::stocktakes::Stocktake;
 use crate::inventory::tables::transfers::Transfer;
-use crate::types::key::reversal_id;
+use crate::types::commands::key::reversal_id;
 use crate::{
     ApiKeyAction, EnrolmentAction, GroupView, HoldKind, LetterAction, LetterStatus, OrderPart, OrderStatus,
     Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq, StocktakeAction,

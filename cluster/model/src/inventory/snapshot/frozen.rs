@@ -27,7 +27,7 @@ use crate::inventory::tables::rows::{self, Row, RowPages};
 use crate::inventory::tables::stocktakes::{StocktakeMap, StocktakeRecord};
 use crate::inventory::tables::timeline::{Horizon, RowTimes, StatedChange, Timeline};
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
-use crate::types::detail::TransferExtension;
+use crate::types::replies::detail::TransferExtension;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
     Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupView, HoldId,

@@ -2,7 +2,7 @@
 //! it must write there.
 
 use super::Inventory;
-use crate::types::key::{event_key, payment_refund_id, reversal_id};
+use crate::types::commands::key::{event_key, payment_refund_id, reversal_id};
 use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, Request, Seq};
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.

@@ -8,7 +8,7 @@ use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::{Order, OrderExtension};
 use crate::inventory::tables::transfers::Transfer;
-use crate::types::detail::TransferExtension;
+use crate::types::replies::detail::TransferExtension;
 use crate::{
     ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
     Seq, TransferDetail, codec,

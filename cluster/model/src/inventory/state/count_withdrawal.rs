@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::MAX_LOOKUP_MOVEMENTS;
 use super::reversal_lookup::{RowHead, Stop};
-use crate::types::reversal::CountWithdrawal;
+use crate::types::ledger::reversal::CountWithdrawal;
 use crate::{CountTime, Movement, MovementKind, Original, Record, Seq};
 
 /// Returns `None` if the row has been counted again since `count`, which must be in the chain of movements that ends at `head`.

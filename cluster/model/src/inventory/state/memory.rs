@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use uuid::Uuid;
 
 use super::Inventory;
-use crate::types::entry::LINE_BYTES;
+use crate::types::commands::entry::LINE_BYTES;
 use crate::{Command, HoldId, MAX_GROUP_STORES, MAX_PAIRS, OrderAction, Request, Source, Target};
 
 /// The memory that sourcing needs for each item and store pair that it considers, in bytes.

@@ -4,7 +4,7 @@
 //! its own.
 
 use super::{History, Inventory, MAX_LOOKUP_MOVEMENTS, count_withdrawal};
-use crate::types::reversal::CountState;
+use crate::types::ledger::reversal::CountState;
 use crate::{
     Cause, Command, Movement, MovementKind, OrderEvent, OrderEventKind, Original, Record, ReversalLookup,
     Seq, UtcMillis,

@@ -13,7 +13,7 @@ use super::orders::after_in;
 use super::rows::{RowNames, RowPages};
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
-use crate::types::detail::TransferExtension;
+use crate::types::replies::detail::TransferExtension;
 use crate::{
     BlockedGoods, ClusterTime, Incoming, MAX_TOTAL, Seq, StoreId, TransferDetail, TransferId, TransferStatus,
     UtcMillis, codec,

@@ -46,7 +46,7 @@ by_serde!(
     crate::Qualified,
     crate::Reverse,
     crate::StoreEvent,
-    super::detail::MovementExtension,
+    super::replies::detail::MovementExtension,
     crate::SourcedLine,
     reply::OutcomeDetail,
     crate::LetterAction,

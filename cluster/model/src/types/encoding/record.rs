@@ -8,7 +8,7 @@ use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::{BorrowDecode, Encode};
-use crate::types::detail::MovementExtension;
+use crate::types::replies::detail::MovementExtension;
 use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, StoreId};
 
 /// A record as it is written. [`Stored`] must have the same variants in the same order.

@@ -11,7 +11,7 @@ use std::mem::swap;
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
-use crate::types::detail::TransferExtension;
+use crate::types::replies::detail::TransferExtension;
 use crate::{
     Backorder, HoldDetail, HoldStatus, OrderDetail, OrderProgress, OrderStatus, Outcome, RefundKey, Refusal,
     Reply, RowDetail, SignalBasis, TransferDetail, UtcMillis,

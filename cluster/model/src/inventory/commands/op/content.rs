@@ -10,10 +10,10 @@ use serde::Serialize;
 use uuid::Uuid;
 use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
+use super::lines::MergedLine;
 use super::requests::{
     Basket, BlockRequest, CancelRequest, FulfilRequest, HoldRequest, OrderRequest, Shipment, Terms,
 };
-use crate::inventory::commands::lines::MergedLine;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;

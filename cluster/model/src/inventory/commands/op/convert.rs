@@ -5,7 +5,7 @@ use super::requests::{
     PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking, Terms,
 };
 use super::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
-use crate::inventory::commands::step::{Attribution, RowName};
+use crate::inventory::commands::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{

@@ -5,15 +5,16 @@
 
 pub mod content;
 mod convert;
+pub mod lines;
 pub mod requests;
 
 use self::requests::{
     Basket, BlockRequest, CancelRequest, Conditions, FulfilRequest, HoldRequest, OrderRequest, Part,
     PaymentReport, PickRequest, PolicyChange, Shipment, SubscriptionRequest, Taking, Terms,
 };
-use super::step::{Attribution, RowName};
+use super::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
-use crate::types::fact::FactRef;
+use crate::types::stores::fact::FactRef;
 use crate::{
     Actor, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest, EnrolmentAction,
     GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity, RefundId, ReturnRequest,

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use super::Timing;
-use crate::inventory::commands::lines::{LineVec, MergedLine, merge};
+use super::lines::{LineVec, MergedLine, merge};
 use crate::{
     Amount, Description, FulfillmentId, FulfillmentMode, HoldId, ItemId, Line, Metadata, OrderId, Origin,
     Owner, PaymentId, PaymentOutcome, Quantity, Reason, Reference, RefundId, Refusal, Rerouting, RowKey,

@@ -1,13 +1,13 @@
-//! The life of a stocktake: it is opened, takes tallies, and is posted or cancelled. Called by [`Inventory::perform`].
+//! The life of a stocktake: it is opened, takes tallies, and is posted or cancelled.
 //!
 //! Only `posting` moves stock or writes to the ledger.
 
 mod posting;
 mod tallies;
 
+use super::booking::step::{Attribution, Step};
+use super::booking::success::{Decision, Success};
 use super::op::content::stocktake_hash;
-use super::step::{Attribution, Step};
-use super::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{

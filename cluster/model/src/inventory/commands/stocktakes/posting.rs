@@ -4,13 +4,13 @@
 //! proposed twice books nothing twice.
 
 use super::Changed;
-use crate::inventory::commands::facts::Placement;
-use crate::inventory::commands::step::{Attribution, RowName, Step};
-use crate::inventory::commands::stock::out_of_range;
+use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::rows::facts::Placement;
+use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::{Inventory, PlannedCount};
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
-use crate::types::fact::FactRef;
+use crate::types::stores::fact::FactRef;
 use crate::{
     CountLookup, CountResult, FactKind, ItemId, MAX_TOTAL, Reason, Reference, Refusal, StocktakeId,
     StocktakeRefusal, StocktakeStatus, Uncounted,

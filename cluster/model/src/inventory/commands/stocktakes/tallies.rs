@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::{Changed, check_open};
-use crate::inventory::commands::step::Attribution;
+use crate::inventory::commands::booking::step::Attribution;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{

@@ -1,0 +1,7 @@
+//! What every rule uses to change the state and to report its result.
+
+pub mod book;
+pub mod dating;
+pub mod live_row;
+pub mod step;
+pub mod success;

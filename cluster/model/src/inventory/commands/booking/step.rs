@@ -1,0 +1,192 @@
+//! The context that command handlers receive, and the mutations that they share.
+//!
+//! Each mutation updates the digest and the undo log together with the record.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::inventory::dedup::{DedupRecord, StoredOutcome};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::digest::DigestKind;
+use crate::inventory::tables::holds::Hold;
+use crate::inventory::tables::rows::Number;
+use crate::inventory::tables::transfers::{ItemSums, Transfer};
+use crate::inventory::tables::undo::Undo;
+use crate::types::commands::qualified::Scope;
+use crate::types::values::signal::StockLevel;
+use crate::{
+    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, Original, Reason, Record,
+    Reference, Refusal, Request, RowKey, Seq, StoreId,
+};
+
+/// The context of the entry that is being applied, and its output so far.
+#[derive(Default)]
+pub struct Step {
+    pub records: Vec<Record>,
+    pub trim_before: Option<Seq>,
+    /// The records that the leader found in the archive for this entry.
+    pub(in crate::inventory) found: BTreeMap<ArchiveId, ArchivedRecord>,
+    /// The movements of the current command that took their row across a threshold.
+    pub(in crate::inventory) crossings: Vec<Crossing>,
+    /// The latest list of stores in the entry, and the caller that it restricts.
+    pub(in crate::inventory) scope: Option<(Option<Actor>, Arc<[StoreId]>)>,
+    /// The events that the entry voids, each with its movements once the entry has booked it.
+    pub(in crate::inventory) voided: BTreeMap<u128, Option<Vec<Original>>>,
+}
+
+/// A movement that changed its row's stock level.
+pub struct Crossing {
+    /// A slot would not do: an atomic batch can remove a row and create it again, and the two must not be netted.
+    pub row: Number,
+    pub record: usize,
+    pub before: StockLevel,
+    pub after: StockLevel,
+}
+
+impl Step {
+    /// Takes note of a request's list of stores. Later requests can refer to it, even if this one is a retry.
+    #[inline]
+    pub fn note_scope(&mut self, request: &Request) {
+        if let Command::Qualified(qualified) = &request.command
+            && let Some(Scope::Stores(stores)) = &qualified.scope
+        {
+            self.scope = Some((request.actor.clone(), Arc::clone(stores)));
+        }
+    }
+
+    /// The stores of a restricted caller. It has none if the latest list is another caller's.
+    pub(crate) fn scope_of(&self, actor: Option<&Actor>) -> &[StoreId] {
+        self.scope.as_ref().filter(|(owner, _)| owner.as_ref() == actor).map_or(&[], |(_, stores)| stores)
+    }
+
+    /// Ends a command by putting its signals on its movements. Only the net change of each row counts, so a command that releases
+    /// units and reserves them again signals nothing.
+    #[inline]
+    pub fn mark_signals(&mut self) {
+        if !self.crossings.is_empty() {
+            self.mark_net_crossings();
+        }
+    }
+
+    fn mark_net_crossings(&mut self) {
+        self.crossings.sort_by_key(|crossing| crossing.row);
+        for of_row in self.crossings.chunk_by(|one, next| one.row == next.row) {
+            let (first, last) = (&of_row[0], &of_row[of_row.len() - 1]);
+            let signals = first.before.signals_to(last.after);
+            if let Record::Movement(movement) = &mut self.records[last.record]
+                && !signals.is_empty()
+            {
+                movement.detail.get_or_insert_default().signals = signals;
+            }
+        }
+        self.crossings.clear();
+    }
+
+    /// Keeps the movement that was just booked from signalling. Removing a row also removes its low-stock level, which is no restock.
+    pub(crate) fn ignore_last_crossing(&mut self) {
+        let records = self.records.len();
+        self.crossings.pop_if(|crossing| crossing.record + 1 == records);
+    }
+
+    /// Discards the records after the first `records`, to roll back a transaction.
+    pub fn truncate(&mut self, records: usize) {
+        self.records.truncate(records);
+        self.crossings.clear();
+    }
+
+    /// Changes the detail of the movement that was just booked.
+    pub(crate) fn annotate(&mut self, change: impl FnOnce(&mut MovementDetail)) {
+        self.change_last_movement(|movement| change(movement.detail.get_or_insert_default()));
+    }
+
+    pub(crate) fn change_last_movement(&mut self, change: impl FnOnce(&mut Movement)) {
+        if let Some(Record::Movement(movement)) = self.records.last_mut() {
+            change(movement);
+        }
+    }
+}
+
+/// The actor, reason and reference that are recorded on a ledger record.
+#[derive(Default, Clone, Copy)]
+pub struct Attribution<'a> {
+    pub actor: Option<&'a Actor>,
+    pub reason: Option<&'a Reason>,
+    pub reference: Option<&'a Reference>,
+}
+
+/// A borrowed row key.
+#[derive(Clone, Copy)]
+pub struct RowName<'a> {
+    pub store: &'a StoreId,
+    pub item: &'a ItemId,
+}
+
+impl RowName<'_> {
+    pub fn unknown(self) -> Refusal {
+        Refusal::UnknownItem { rows: vec![self.key()], omitted: 0 }
+    }
+
+    pub fn key(self) -> RowKey {
+        RowKey { store: self.store.clone(), item: self.item.clone() }
+    }
+}
+
+impl Inventory {
+    /// A record of the table of store events, whether it is in memory or archived.
+    pub(crate) fn known_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        self.events.find(id).cloned().or_else(|| self.archived_event(step, id))
+    }
+
+    /// Adds a record with a new id to the table of store events, and updates the digest.
+    pub(crate) fn remember_event(&mut self, id: u128, fingerprint: u64, outcome: StoredOutcome) {
+        let record = DedupRecord { id, fingerprint, at: self.clock.now, outcome };
+        self.sums.keys = self.sums.keys.wrapping_add(record.digest(DigestKind::Event));
+        self.events.push(record);
+        self.undo.push(|| Undo::EventAdded);
+    }
+
+    /// Adds a hold, updates the digest and returns the hold's slot.
+    pub(crate) fn add_hold(&mut self, hold: Hold) -> u32 {
+        let ix = self.holds.insert(hold);
+        self.undo.push(|| Undo::HoldAdded(ix));
+        self.sums.holds = self.sums.holds.wrapping_add(self.hold_digest(self.holds.get(ix)));
+        ix
+    }
+
+    /// Adds a transfer, updates the digest and returns the transfer's slot.
+    pub(crate) fn add_transfer(&mut self, transfer: Transfer) -> u32 {
+        self.sums.transfers = self.sums.transfers.wrapping_add(self.transfer_digest(&transfer));
+        let ix = self.transfers.insert(transfer);
+        self.undo.push(|| Undo::TransferAdded(ix));
+        ix
+    }
+
+    /// Changes a hold and updates the digest.
+    pub(crate) fn change_hold(&mut self, ix: u32, change: impl FnOnce(&mut Hold)) {
+        let before = self.hold_digest(self.holds.get(ix));
+        self.undo.push(|| Undo::Hold(ix, self.holds.get(ix).clone()));
+        self.holds.change(ix, change);
+        let after = self.hold_digest(self.holds.get(ix));
+        self.sums.holds = self.sums.holds.wrapping_sub(before).wrapping_add(after);
+    }
+
+    /// Changes a transfer and updates the digest.
+    pub(crate) fn change_transfer(&mut self, ix: u32, change: impl FnOnce(&mut Transfer)) {
+        let before = self.transfer_digest(self.transfers.get(ix));
+        self.undo.push(|| Undo::Transfer(ix, self.transfers.get(ix).clone()));
+        self.transfers.change(ix, change);
+        let after = self.transfer_digest(self.transfers.get(ix));
+        self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(after);
+    }
+
+    /// Changes an item's transfer totals and updates the digest.
+    pub(crate) fn change_sums(&mut self, item: u32, change: impl FnOnce(&mut ItemSums)) {
+        let name = self.items.hash(item);
+        let mut sums = self.transfers.sums(item);
+        self.undo.push(|| Undo::ItemSums(item, sums));
+        let before = sums.digest(name);
+        change(&mut sums);
+        self.transfers.set_sums(item, sums);
+        self.sums.transfers = self.sums.transfers.wrapping_sub(before).wrapping_add(sums.digest(name));
+    }
+}

@@ -1,0 +1,4 @@
+//! The rules for the catalog, and for the kits and codes in other commands.
+
+pub mod entries;
+pub mod kits;

@@ -1,0 +1,70 @@
+//! Changes settings, trims the ledger and raises the model version.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, Success};
+use crate::inventory::state::Inventory;
+use crate::version::{MODEL_VERSION, Rules, SHOP_FLOOR_VERSION};
+use crate::{Config, ConfigChange, Outcome, Refusal, Seq, Setting};
+
+impl Inventory {
+    pub(crate) fn configure(&mut self, changes: &[ConfigChange]) -> Decision {
+        let mut config = self.config.clone();
+        for &change in changes {
+            let (min, max) = change.setting.range();
+            if change.value < min || change.value > max {
+                return Err(Refusal::SettingOutOfRange { setting: change.setting, min, max });
+            }
+            config.set(change);
+        }
+        check_windows(&config, changes)?;
+        self.config = config;
+        Ok(Success::applied(Outcome::Configured(self.config.clone())))
+    }
+
+    pub(crate) fn trim_ledger(&mut self, step: &mut Step, before: Seq) -> Decision {
+        let last = self.clock.last_seq;
+        if before > last.next() {
+            return Err(Refusal::SeqAhead { last });
+        }
+        if before > self.clock.ledger_start {
+            self.clock.ledger_start = before;
+            step.trim_before = Some(before);
+            if self.rules().timed_facts {
+                self.timeline.note_trim(&mut self.sums.keys, self.clock.utc().0);
+            }
+        }
+        Ok(Success::applied(Outcome::Trimmed(self.clock.ledger_start)))
+    }
+
+    pub(crate) fn raise_model_version(&mut self, step: &mut Step, by: Attribution<'_>, to: u32) -> Decision {
+        let current = self.clock.model_version;
+        if to < current || to > MODEL_VERSION {
+            return Err(Refusal::ModelVersion { current, supported: MODEL_VERSION });
+        }
+        let (old, new) = (self.rules(), Rules::for_version(to));
+        self.clock.model_version = to;
+        if new.fixed_creation_times && !old.fixed_creation_times {
+            self.pin_letter_times();
+            self.pin_api_key_times();
+        }
+        if current == SHOP_FLOOR_VERSION && new.removed_rows_return {
+            self.restore_stranded_units(step, by);
+        }
+        Ok(Success::applied(Outcome::ModelVersion(to)))
+    }
+}
+
+/// Refuses settings that retain ended holds for less time than idempotency keys, because a stored reply refers to a hold only by
+/// id.
+fn check_windows(config: &Config, changes: &[ConfigChange]) -> Result<(), Refusal> {
+    if config.ended_window_ms >= config.key_window_ms {
+        return Ok(());
+    }
+    let names_ended = changes.iter().any(|change| change.setting == Setting::EndedWindowMs);
+    let (setting, min, max) = if names_ended {
+        (Setting::EndedWindowMs, config.key_window_ms, Setting::EndedWindowMs.range().1)
+    } else {
+        (Setting::KeyWindowMs, Setting::KeyWindowMs.range().0, config.ended_window_ms)
+    };
+    Err(Refusal::SettingOutOfRange { setting, min, max })
+}

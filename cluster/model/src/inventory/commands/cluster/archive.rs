@@ -1,0 +1,180 @@
+//! Moves ended records, event ids and idempotency keys to the archive, and brings back those that an entry names.
+//!
+//! `apply` does both before it runs the entry's commands. The commands therefore never see the archive, and an atomic batch has
+//! nothing of it to roll back.
+
+use crate::inventory::commands::booking::step::Step;
+use crate::inventory::dedup::DedupRecord;
+use crate::inventory::state::{Body, Inventory, StoredHold};
+use crate::inventory::tables::archive_tail;
+use crate::inventory::tables::holds::BlockReason;
+use crate::{ArchiveId, ArchiveLookup, ClusterTime, Request, Seq};
+
+/// The base limit on how many records one entry evicts, which bounds the time to apply it.
+const EVICTIONS_PER_ENTRY: usize = 256;
+
+/// How much each request raises that limit. A request adds or brings back at most four records, so a backlog always shrinks.
+const EVICTIONS_PER_REQUEST: usize = 5;
+
+/// The oldest record of one table. Between records of the same age, the earlier variant is evicted first.
+#[derive(Clone, Copy)]
+enum Evictable {
+    Key,
+    Event,
+    Hold(u32),
+    Transfer(u32),
+    Order(u32),
+}
+
+impl Inventory {
+    /// Drops the covered records from the archive tail, and attaches the found ones to `step`. Returns false, and changes nothing,
+    /// if the look-up cannot have seen every record that is no longer in the tail, or has a corrupt record. Ignoring that record
+    /// would let its id take effect again.
+    pub(crate) fn accept_lookup(&mut self, step: &mut Step, lookup: Option<&ArchiveLookup>) -> bool {
+        let (bounds, covered) = (self.archive.bounds(), lookup.map_or(Seq(0), |lookup| lookup.covered));
+        if covered < bounds.covered || covered > bounds.last {
+            return false;
+        }
+        let found = lookup.into_iter().flat_map(|lookup| &lookup.found);
+        let found = found.filter(|record| record.position >= bounds.start);
+        if found.clone().any(|record| Body::of(record, self.rows.slot_count()).is_none()) {
+            return false;
+        }
+        while let Some(record) = self.archive.pop_covered(covered) {
+            self.sums.keys = self.sums.keys.wrapping_sub(archive_tail::digest(&record));
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ArchivedIdTakenForNew) {
+            return true;
+        }
+        for record in found {
+            for id in record.ids() {
+                if step.found.get(&id).is_none_or(|other| other.position < record.position) {
+                    step.found.insert(id, record.clone());
+                }
+            }
+        }
+        true
+    }
+
+    /// Evicts the records that are past their window or beyond a limit on memory, oldest first, up to the per-entry limit.
+    /// `expired` is the number of ledger records with which the entry has expired holds.
+    pub(crate) fn archive_oldest(&mut self, requests: usize, expired: usize) {
+        for _ in 0..EVICTIONS_PER_ENTRY + expired + requests.saturating_mul(EVICTIONS_PER_REQUEST) {
+            let Some(next) = self.next_to_evict() else { return };
+            if let Some(body) = self.take_out(next) {
+                let record = body.archive(self.archive.bounds().last.next());
+                self.sums.keys = self.sums.keys.wrapping_add(archive_tail::digest(&record));
+                self.archive.push(record);
+            }
+        }
+    }
+
+    fn next_to_evict(&self) -> Option<Evictable> {
+        let config = &self.config;
+        let is_over_limit = self.recent_history_bytes() > config.retention.recent_history_bytes;
+        let is_due = |at: ClusterTime, window_ms: u64| is_over_limit || self.is_past_window(at, window_ms);
+        let key = self.keys.oldest().filter(|key| {
+            is_due(key.at, config.key_window_ms) || self.keys.bytes() > config.key_table_cap_bytes
+        });
+        let event = self.events.oldest().filter(|event| {
+            is_due(event.at, config.event_window_ms) || self.events.bytes() > config.event_table_cap_bytes
+        });
+        let ended = |first: Option<(ClusterTime, u32)>, kind: fn(u32) -> Evictable| {
+            first.filter(|&(at, _)| is_due(at, config.ended_window_ms)).map(|(at, ix)| (at, kind(ix)))
+        };
+        let candidates = [
+            key.map(|key| (key.at, Evictable::Key)),
+            event.map(|event| (event.at, Evictable::Event)),
+            ended(self.holds.first_ended(), Evictable::Hold),
+            ended(self.transfers.first_ended(), Evictable::Transfer),
+            ended(self.orders.first_ended(), Evictable::Order),
+        ];
+        candidates.into_iter().flatten().min_by_key(|&(at, _)| at).map(|(_, evictable)| evictable)
+    }
+
+    /// Removes a record from its table. Returns `None` for a key that is past its window, which is not worth archiving.
+    fn take_out(&mut self, evictable: Evictable) -> Option<Body> {
+        Some(match evictable {
+            Evictable::Key => {
+                Body::Key(self.remove_oldest_key().filter(|key| self.is_within_key_window(key))?)
+            }
+            Evictable::Event => Body::Event(self.remove_oldest_event()?),
+            Evictable::Hold(ix) => Body::Hold(self.remove_hold(ix)),
+            Evictable::Transfer(ix) => Body::Transfer(self.remove_transfer(ix)),
+            Evictable::Order(ix) => {
+                let (order, hold) = self.remove_order(ix);
+                Body::Order(order, hold)
+            }
+        })
+    }
+
+    fn is_within_key_window(&self, key: &DedupRecord) -> bool {
+        !self.is_past_window(key.at, self.config.key_window_ms)
+    }
+
+    /// Puts the archived holds, orders and transfers that `requests` need back into their tables.
+    pub(crate) fn bring_back(&mut self, step: &Step, requests: &[Request]) {
+        let bounds = self.archive.bounds();
+        if bounds.covered == bounds.last && step.found.is_empty() {
+            return;
+        }
+        for request in requests {
+            let shown = request.key.and_then(|key| match self.keys.find(key.id) {
+                Some(record) => record.outcome.refers_to(),
+                None => self.archived_key(step, key.id)?.outcome.refers_to(),
+            });
+            for id in request.command.named_records().chain(shown) {
+                if !self.archive.is_newer_than_all(id)
+                    && !self.is_in_tables(id)
+                    && let Some(body) = self.archived(step, id)
+                {
+                    self.put_back(body);
+                }
+            }
+        }
+    }
+
+    fn put_back(&mut self, body: Body) {
+        match body {
+            Body::Hold(stored) if self.holds.find(stored.hold.id).is_none() => self.put_back_hold(stored),
+            Body::Order(order, stored)
+                if self.orders.find(order.id).is_none() && self.holds.find(order.hold).is_none() =>
+            {
+                self.put_back_hold(stored);
+                self.sums.orders = self.sums.orders.wrapping_add(order.digest());
+                self.orders.insert(order);
+            }
+            Body::Transfer(transfer) if self.transfers.find(transfer.id).is_none() => {
+                self.add_transfer(transfer);
+            }
+            Body::Hold(_) | Body::Order(..) | Body::Transfer(_) | Body::Key(_) | Body::Event(_) => {}
+        }
+    }
+
+    fn put_back_hold(&mut self, StoredHold { hold, block_reason, .. }: StoredHold) {
+        if let Some(reason) = block_reason.filter(|_| hold.kind == crate::HoldKind::Block) {
+            let block = BlockReason { hold: hold.id, reason };
+            self.sums.holds = self.sums.holds.wrapping_add(block.digest());
+            self.blocks.insert(block);
+        }
+        self.add_hold(hold);
+    }
+
+    /// The newest archived version of a record. The tail is newer than anything that the leader found.
+    fn archived(&self, step: &Step, id: ArchiveId) -> Option<Body> {
+        Body::of(self.archive.find(id).or_else(|| step.found.get(&id))?, self.rows.slot_count())
+    }
+
+    /// An archived idempotency key that is within its window. A stored reply never changes, so it need not return to its table.
+    pub(crate) fn archived_key(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        let Body::Key(key) = self.archived(step, ArchiveId::Key(id))? else { return None };
+        self.is_within_key_window(&key).then_some(key)
+    }
+
+    /// An archived store event.
+    pub(crate) fn archived_event(&self, step: &Step, id: u128) -> Option<DedupRecord> {
+        let Body::Event(event) = self.archived(step, ArchiveId::Event(id))? else { return None };
+        Some(event)
+    }
+}

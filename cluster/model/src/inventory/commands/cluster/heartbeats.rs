@@ -1,0 +1,110 @@
+//! Decides which stores are silent.
+//!
+//! Nothing here writes to the ledger: released consumers know two kinds of record, and silence concerns neither a row nor an order.
+//! A store's monitor keeps its latest silences instead.
+
+use crate::inventory::commands::booking::success::{Decision, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::monitors::Monitor;
+use crate::{ClusterTime, Heartbeat, Liveness, MAX_MONITORED_STORES, Outcome, Reference, Refusal, StoreId};
+
+/// While a store is live, the leader proposes an entry every second. A longer gap than this means that the cluster was unavailable.
+const OUTAGE_MS: u64 = 2000;
+/// After an outage of the cluster, a store gets its limit anew to reconnect and deliver its backlog, but at most this long.
+const MAX_GRACE_MS: u64 = 300_000;
+/// Several agents count as one again when their heartbeats have not alternated for the store's limit, or at most this long.
+const MAX_ALTERNATION_MS: u64 = 60_000;
+/// The number of past silences that a store keeps.
+const KEPT_SILENCES: usize = 10;
+/// The number of senders that a store keeps. More agents than this could take turns unnoticed.
+const KEPT_AGENTS: usize = 4;
+
+impl Inventory {
+    pub(crate) fn heartbeat(&mut self, heartbeat: &Heartbeat) -> Decision {
+        let Heartbeat { store, backlog, silent_after_ms, .. } = heartbeat;
+        let (now, (now_utc, _)) = (self.clock.now, self.clock.utc());
+        let old = self.monitors.get(store).cloned();
+        if old.is_none() && self.monitors.all().len() as u64 >= MAX_MONITORED_STORES {
+            return Err(Refusal::MonitoringFull);
+        }
+        let excused_until = old.as_ref().map_or(ClusterTime(0), |old| old.excused_until);
+        let old = old.map(|old| old.liveness);
+        let mut liveness = Liveness {
+            complete_through: heartbeat.complete_through.min(now_utc),
+            backlog: *backlog,
+            silent_after_ms: *silent_after_ms,
+            heard_at: now_utc,
+            silent_since: old.as_ref().and_then(|old| old.silent_since),
+            alternated_at: old.as_ref().and_then(|old| old.alternated_at),
+            agents: old.as_ref().map(|old| old.agents.clone()).unwrap_or_default(),
+            silences: old.map(|old| old.silences).unwrap_or_default(),
+        };
+        note_agent(&mut liveness, heartbeat.agent.as_ref());
+        let left_ms = silent_after_ms.saturating_sub(now_utc.0.abs_diff(liveness.complete_through.0));
+        let deadline = now.plus(left_ms).max(excused_until);
+        match liveness.silent_since {
+            Some(since) if left_ms > 0 && *backlog == 0 => {
+                liveness.silent_since = None;
+                push_bounded(&mut liveness.silences, (since, now_utc), KEPT_SILENCES);
+            }
+            None if deadline <= now => liveness.silent_since = Some(now_utc),
+            Some(_) | None => {}
+        }
+        self.set_monitor(store, Some(Monitor { liveness, deadline, excused_until }));
+        Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
+    }
+
+    pub(crate) fn stop_monitoring(&mut self, store: &StoreId) -> Decision {
+        self.set_monitor(store, None);
+        Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
+    }
+
+    /// Marks the stores that are past their deadline as silent. `gap_ms` is the wall-clock time since the previous entry.
+    #[inline]
+    pub(crate) fn sweep_monitors(&mut self, gap_ms: u64) {
+        if gap_ms > OUTAGE_MS && self.monitors.next_due().is_some() {
+            self.excuse_live_stores();
+        }
+        while let Some((_, store)) = self.monitors.next_due().filter(|(due, _)| *due <= self.clock.now) {
+            let store = store.clone();
+            let mut monitor = self.monitors.get(&store).expect("a deadline has a monitor").clone();
+            monitor.liveness.silent_since = Some(self.clock.utc().0);
+            self.set_monitor(&store, Some(monitor));
+        }
+    }
+
+    fn excuse_live_stores(&mut self) {
+        for (store, monitor) in self.monitors.all().clone().iter().filter(|(_, it)| !it.is_silent()) {
+            let excused_until = self.clock.now.plus(monitor.liveness.silent_after_ms.min(MAX_GRACE_MS));
+            let deadline = monitor.deadline.max(excused_until);
+            self.set_monitor(store, Some(Monitor { deadline, excused_until, ..monitor.clone() }));
+        }
+    }
+
+    fn set_monitor(&mut self, store: &StoreId, monitor: Option<Monitor>) {
+        let digest = |monitor: Option<&Monitor>| monitor.map_or(0, |monitor| monitor.digest(store));
+        let added = digest(monitor.as_ref());
+        let removed = digest(self.monitors.set(store, monitor).as_ref());
+        self.sums.registry = self.sums.registry.wrapping_sub(removed).wrapping_add(added);
+    }
+}
+
+/// Records the sender of the last heartbeat. A restart replaces one agent with another for good, so only an agent that reports again
+/// after another one shows that both are running.
+fn note_agent(liveness: &mut Liveness, agent: Option<&Reference>) {
+    let (now, window_ms) = (liveness.heard_at, liveness.silent_after_ms.min(MAX_ALTERNATION_MS));
+    liveness.alternated_at.take_if(|at| now.0.abs_diff(at.0) > window_ms);
+    let Some(agent) = agent else { return };
+    if let Some(position) = liveness.agents.iter().position(|(known, _)| known == agent) {
+        liveness.agents.remove(position);
+        if position < liveness.agents.len() {
+            liveness.alternated_at = Some(now);
+        }
+    }
+    push_bounded(&mut liveness.agents, (agent.clone(), now), KEPT_AGENTS);
+}
+
+fn push_bounded<T>(list: &mut Vec<T>, value: T, limit: usize) {
+    list.push(value);
+    list.drain(..list.len().saturating_sub(limit));
+}

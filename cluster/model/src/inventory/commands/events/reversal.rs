@@ -1,0 +1,295 @@
+//! Reverses movements that never happened, for [`crate::Command::Reverse`] and for a store's void. `reopening` has what a reversal
+//! does to the hold, order or transfer.
+//!
+//! A reversal occurs at the time of its original, so a later count absorbs both. The table of store events remembers which movements
+//! are reversed, and which events were voided before they arrived.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::reopening::{Reopening, Returnable};
+use crate::inventory::commands::booking::live_row::LiveRow;
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::content::hash_of;
+use crate::inventory::commands::rows::stock::out_of_range;
+use crate::inventory::dedup::StoredOutcome;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::Row;
+use crate::inventory::tables::undo::Undo;
+use crate::types::commands::key::{event_id, reversal_id};
+use crate::types::ledger::reversal::CountWithdrawal;
+use crate::{
+    Cause, Conflict, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Reason, Refusal, Reversal,
+    ReversalLookup, Reverse, Seq, StoreEvent,
+};
+
+/// The reason of a void that states none.
+const VOIDED: &str = "voided";
+
+/// A movement that can be reversed.
+pub struct Planned<'a> {
+    pub original: &'a Original,
+    pub row: LiveRow,
+    pub reopening: Reopening,
+}
+
+impl Inventory {
+    pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
+        let originals = match &request.lookup {
+            Some(ReversalLookup::Found(originals)) => originals,
+            Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
+            None => return Err(Refusal::StaleLookup),
+        };
+        let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
+        let content = hash_of(&request.reason);
+        if let Some(withdrawal) = &last.withdrawal
+            && self.known_event(step, reversal_id(last.seq)).is_none()
+        {
+            let row = self.withdraw_count(step, by, last, withdrawal)?;
+            self.remember_event(reversal_id(last.seq), content, StoredOutcome::wrote(self.clock.last_seq));
+            return Ok(Success::applied(OutcomeRef::Row(row)));
+        }
+        let planned = self.plan_reversals(step, originals, |_| false)?;
+        let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
+        self.book_reversals(step, by, &planned, None, content);
+        Ok(Success::applied(OutcomeRef::Row(row.slot())))
+    }
+
+    /// Books what the leader's look-up has worked out, and returns the row.
+    fn withdraw_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        count: &Original,
+        &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
+    ) -> Result<u32, Refusal> {
+        let ix = self.row_of_original(count)?;
+        let counted = self.rows.get(ix.slot()).counted;
+        if read_with != (counted, self.timeline.of_row(ix.slot()).latest_count) {
+            return Err(Refusal::StaleLookup);
+        }
+        self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+        self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
+            row.available += correction;
+            row.counted += correction;
+        });
+        let occurred_at = count.occurred_at.unwrap_or(count.committed_at);
+        let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
+        step.change_last_movement(|movement| movement.set_reversal(reversal));
+        let row = (ix.slot(), self.row_names(ix.slot()));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, previous);
+        Ok(ix.slot())
+    }
+
+    pub(crate) fn is_reversed(&self, step: &Step, original: &Original) -> bool {
+        original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
+    }
+
+    fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
+        let row = self.find_live_row(&original.row.store, &original.row.item);
+        let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
+        row.ok_or(irreversible(Irreversible::RowRemoved))
+    }
+
+    /// Reverses the movements of the event `voided`, or uses up its id if it has not arrived.
+    pub(crate) fn void(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        voided: &EventId,
+    ) -> Result<Option<Conflict>, Refusal> {
+        if *voided == void.event.id {
+            return Err(irreversible(Irreversible::Kind));
+        }
+        let id = event_id(&void.store, voided);
+        let Some(record) = self.known_event(step, id) else {
+            self.remember_event(id, 0, StoredOutcome::voided());
+            return Ok(None);
+        };
+        if record.outcome.records().1 == Seq(0) {
+            return Ok(None);
+        }
+        let originals = match (step.voided.get(&id), &void.lookup) {
+            (Some(Some(originals)), _) | (_, Some(ReversalLookup::Found(originals))) => originals.clone(),
+            (_, Some(ReversalLookup::OutOfReach)) => return Err(irreversible(Irreversible::TooOld)),
+            (_, Some(ReversalLookup::NotYet) | None) => return Err(Refusal::StaleLookup),
+        };
+        // The goods never left, whatever the order has recorded since.
+        let mut conflict = None;
+        let planned = self.plan_reversals(step, &originals, |cause| {
+            let is_tolerated = cause == Irreversible::Returned;
+            conflict = conflict.or(is_tolerated.then_some(Conflict::VoidedAfterReturn));
+            is_tolerated
+        })?;
+        let default = Reason::new(VOIDED).ok();
+        let by = Attribution { reason: by.reason.or(default.as_ref()), ..by };
+        self.book_reversals(step, by, &planned, Some(&void.event.id), 0);
+        Ok(conflict)
+    }
+
+    /// Notes the movements of an event that a later request of the entry voids. The leader cannot have looked them up.
+    pub(crate) fn note_if_voided(&self, step: &mut Step, event: u128, first_record: usize) {
+        let Some(noted) = step.voided.get_mut(&event) else { return };
+        let movements = step.records[first_record..].iter().filter_map(crate::Record::movement);
+        let originals = movements.filter(|movement| movement.event().is_some()).map(|movement| {
+            let row = self.find_row(&movement.store, &movement.item);
+            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false)
+        });
+        *noted = Some(originals.collect());
+    }
+
+    /// Checks the originals that are not reversed yet. If a document cannot be reopened and `tolerates` accepts the cause, only the
+    /// goods are put back.
+    fn plan_reversals<'a>(
+        &self,
+        step: &Step,
+        originals: &'a [Original],
+        mut tolerates: impl FnMut(Irreversible) -> bool,
+    ) -> Result<Vec<Planned<'a>>, Refusal> {
+        let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
+        let mut returnable = Returnable::new();
+        for original in originals {
+            if self.is_reversed(step, original) {
+                continue;
+            }
+            if original.kind == MovementKind::Counted {
+                return Err(irreversible(Irreversible::Count));
+            }
+            let is_repeated =
+                planned.last().is_some_and(|last: &Planned<'_>| last.original.seq >= original.seq);
+            if is_repeated || !is_reversible(original) {
+                return Err(irreversible(Irreversible::Kind));
+            }
+            let row = self.row_of_original(original)?;
+            let reopening = match self.reopening(original, row.slot(), &mut returnable) {
+                Err(cause) if tolerates(cause) => Reopening::Nothing,
+                reopening => reopening.map_err(irreversible)?,
+            };
+            // Each document was checked for one movement of a row, and no command books two.
+            if reopening != Reopening::Nothing && !reopened.insert(row) {
+                return Err(irreversible(Irreversible::Kind));
+            }
+            let projected = rows.entry(row).or_insert_with(|| self.rows.get(row.slot()).clone());
+            take_back_movement(projected, original, reopening.reserves())
+                .ok_or_else(|| out_of_range(original.row.clone()))?;
+            planned.push(Planned { original, row, reopening });
+        }
+        Ok(planned)
+    }
+
+    fn book_reversals(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        planned: &[Planned<'_>],
+        void: Option<&EventId>,
+        content: u64,
+    ) {
+        let (mut booked, mut counted) = (Vec::new(), Vec::new());
+        for one in planned {
+            if self.book_reversal(step, by, one, void) {
+                counted.push(one);
+            }
+            self.reopen_document(step, by, one);
+            booked.push((one, self.clock.last_seq));
+        }
+        self.reopen_orders(step, by, booked);
+        for one in counted {
+            self.cancel_counted(step, by, one.row, -one.original.delta);
+        }
+        for one in planned {
+            self.remember_event(
+                reversal_id(one.original.seq),
+                content,
+                StoredOutcome::wrote(self.clock.last_seq),
+            );
+        }
+    }
+
+    /// Books one reversal on its row. Returns whether the row's latest count includes the original.
+    fn book_reversal(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        &Planned { original, row: ix, reopening }: &Planned<'_>,
+        void: Option<&EventId>,
+    ) -> bool {
+        let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+        let (cause, reopened) = self.cause_of_reversal(reopening, ix.slot(), qty);
+        self.book_with(step, by, ix, (MovementKind::Reversed, delta, cause), |row, extra| {
+            take_back_movement(row, original, reopened.is_some()).expect("the plan has checked the totals");
+            match reopening {
+                Reopening::Fulfillment { .. } => extra.committed += qty,
+                Reopening::Block(_) => extra.blocked += qty,
+                _ => {}
+            }
+        });
+        let occurred_at = original.occurred_at.unwrap_or(original.committed_at);
+        let fact = self.fact_cause(ix.slot(), void, original.occurred_at);
+        step.change_last_movement(|movement| {
+            movement.set_reversal(Reversal { of: original.seq, kind: original.kind, occurred_at, reopened });
+            if void.is_some() || original.occurred_at.is_some() {
+                movement.set_fact(fact);
+            }
+        });
+        let seq = self.clock.last_seq;
+        if let Some(time) = original.occurred_at {
+            self.note_change(ix.slot(), seq, time, delta);
+        } else {
+            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+            let row = (ix.slot(), self.row_names(ix.slot()));
+            self.timeline.push_barrier(&mut self.sums.keys, row, seq);
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ReversalAddedAfterCount) {
+            return false;
+        }
+        self.timeline
+            .of_row(ix.slot())
+            .latest_count
+            .is_some_and(|count| count.includes(original, self.clock.utc()))
+    }
+}
+
+const fn irreversible(cause: Irreversible) -> Refusal {
+    Refusal::NotReversible { cause }
+}
+
+fn is_reversible(original: &Original) -> bool {
+    let has_its_sign = match original.kind {
+        MovementKind::Received | MovementKind::TransferIn => original.delta > 0,
+        MovementKind::Sold
+        | MovementKind::Confirmed
+        | MovementKind::TransferOut
+        | MovementKind::WrittenOff => original.delta < 0,
+        MovementKind::Adjusted => original.delta != 0,
+        _ => false,
+    };
+    has_its_sign && original.delta.unsigned_abs() <= MAX_TOTAL
+}
+
+/// Takes a movement out of a row's balances and totals. With `reserves`, its units are reserved again. Returns `None` if a total
+/// would leave its range.
+fn take_back_movement(row: &mut Row, original: &Original, reserves: bool) -> Option<()> {
+    let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
+    let total = match original.kind {
+        MovementKind::Sold | MovementKind::Confirmed => Some(&mut row.sold),
+        MovementKind::Received => Some(&mut row.received),
+        MovementKind::TransferIn => Some(&mut row.transferred_in),
+        MovementKind::TransferOut => Some(&mut row.transferred_out),
+        _ => None,
+    };
+    match total {
+        Some(total) => *total = total.get().checked_sub(qty)?.try_into().ok()?,
+        None => row.adjusted += delta,
+    }
+    if reserves {
+        row.reserved += qty;
+    } else {
+        row.available += delta;
+    }
+    (row.can_change_by(0) && row.reserved.max(row.adjusted.unsigned_abs()) <= MAX_TOTAL).then_some(())
+}

@@ -1,0 +1,116 @@
+//! Replaces the lines of an open hold.
+
+use std::collections::BTreeMap;
+
+use super::reserve::Claim;
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
+use crate::inventory::commands::op::requests::Terms;
+use crate::inventory::commands::rows::stock::out_of_range;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::HoldLine;
+use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, Seq, SourcedLine};
+
+/// The reason on the movements that release a hold's replaced lines.
+const LINES_REPLACED: &str = "the hold's lines were replaced";
+
+impl Inventory {
+    pub(crate) fn replace_hold_lines(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        lines: &[SourcedLine],
+        terms: &Terms<'_>,
+    ) -> Decision {
+        self.check_is_cart(ix)?;
+        self.check_open(ix)?;
+        let bound = self.source(terms, lines, Some(ix), false)?;
+        // An emptied cart keeps its id and its deadline.
+        let merged =
+            if lines.is_empty() && self.rules().carts_can_be_empty { LineVec::new() } else { merge(&bound)? };
+        if self.reserves_exactly(ix, &merged) {
+            return Ok(Success::unchanged(OutcomeRef::Hold(ix), Seq(self.holds.get(ix).last_seq)));
+        }
+        self.check_hold_limits(merged.len(), None)?;
+        let mut claims = self.claims(&merged, Some(ix))?;
+        self.check_hold_limits(self.with_history(ix, &claims)?.len(), None)?;
+        self.grant(step, terms, &mut claims, false)?;
+        let new_lines = self.with_history(ix, &claims)?;
+        self.rebook(step, by, ix, &claims);
+        let last_seq = self.clock.last_seq.0;
+        self.change_hold(ix, |hold| {
+            (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);
+        });
+        Ok(Success::applied(OutcomeRef::Hold(ix)))
+    }
+
+    /// Books the difference between what hold `ix` reserves and `claims`. A line that grows is released and reserved anew, so that
+    /// a `Reserved` movement always states the whole line, even to a reader that starts in the middle of the ledger.
+    fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, claims: &[Claim]) {
+        let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
+        let releasing = Attribution { reason: reason.as_ref(), ..by };
+        let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
+        let mut to_reserve: BTreeMap<u32, u64> = wanted().collect();
+        let open: Vec<(u32, u64)> = self.holds.get(ix).reserved_lines().collect();
+        for (row, had) in open {
+            let kept = to_reserve.get(&row).copied().filter(|&qty| qty <= had).unwrap_or(0);
+            if kept > 0 {
+                to_reserve.remove(&row);
+            }
+            if kept < had {
+                self.unreserve(
+                    step,
+                    releasing,
+                    row,
+                    had - kept,
+                    (MovementKind::Released, cause.clone(), HoldKind::Reservation),
+                );
+            }
+        }
+        for claim in claims.iter().filter(|claim| to_reserve.contains_key(&claim.line().row)) {
+            self.reserve_claim(step, by, claim, cause.clone());
+        }
+    }
+
+    /// Whether hold `ix` reserves these quantities and nothing else.
+    pub(crate) fn reserves_exactly(&self, ix: u32, lines: &[MergedLine<'_>]) -> bool {
+        let open: BTreeMap<u32, u64> = self.holds.get(ix).reserved_lines().collect();
+        let reserved = |merged: &MergedLine<'_>| {
+            open.get(&self.find_row(&merged.line.store, &merged.line.item)?).copied()
+        };
+        open.len() == lines.len() && lines.iter().all(|merged| reserved(merged) == Some(merged.qty))
+    }
+
+    /// The lines of `claims`, combined with the units that hold `old` has confirmed or released.
+    ///
+    /// # Errors
+    /// If a combined line would exceed [`MAX_TOTAL`].
+    pub(crate) fn with_history(&self, old: u32, claims: &[Claim]) -> Result<Vec<HoldLine>, Refusal> {
+        let mut lines: Vec<HoldLine> = claims.iter().map(Claim::line).collect();
+        let positions: BTreeMap<u32, usize> =
+            lines.iter().enumerate().map(|(position, line)| (line.row, position)).collect();
+        for past in self.holds.get(old).lines.iter() {
+            let ended = past.confirmed + past.released;
+            match positions.get(&past.row).map(|&position| &mut lines[position]) {
+                Some(line) if line.requested + ended > MAX_TOTAL => {
+                    return Err(out_of_range(self.row_key(past.row)));
+                }
+                Some(line) => {
+                    *line = HoldLine {
+                        requested: line.requested + ended,
+                        granted: line.granted + ended,
+                        reserved: line.reserved,
+                        ..past
+                    }
+                }
+                None if ended > 0 => {
+                    lines.push(HoldLine { requested: ended, granted: ended, reserved: 0, ..past });
+                }
+                None => {}
+            }
+        }
+        Ok(lines)
+    }
+}

@@ -1,0 +1,87 @@
+//! Expires holds at their deadline. `apply` expires a bounded number at the start of each entry. A command also expires the overdue
+//! holds that it refers to or whose stock it needs.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::EndedBy;
+use crate::inventory::tables::rows::{Row, signed};
+use crate::{Cause, HoldKind, MovementKind};
+
+/// From model version 8, the sweep ends once it has written this many ledger records, because a hold can have thousands of lines.
+const SWEPT_RECORDS_PER_ENTRY: usize = 5000;
+
+impl Inventory {
+    /// Expires overdue holds, oldest first, up to the per-entry limit.
+    pub(crate) fn sweep(&mut self, step: &mut Step) {
+        for _ in 0..self.config.expiries_per_entry {
+            match self.holds.next_due() {
+                _ if self.rules().bounded_sweep && step.records.len() >= SWEPT_RECORDS_PER_ENTRY => return,
+                Some((deadline, ix)) if deadline <= self.clock.now => self.expire(step, ix),
+                _ => return,
+            }
+            step.mark_signals();
+        }
+    }
+
+    /// The units of a row that are reserved by holds past their deadline. Expiry will free them, so they must never cause a refusal.
+    pub(crate) fn due_on(&mut self, row: u32) -> u64 {
+        self.holds.due_on(row)
+    }
+
+    /// Expires overdue holds on a row, oldest first, until `fits` returns true for the row. Stopping there keeps a command from
+    /// spending time on more of the expiry backlog than it needs.
+    pub(crate) fn expire_due_on(&mut self, step: &mut Step, row: u32, fits: impl Fn(&Row) -> bool) {
+        while !fits(self.rows.get(row))
+            && let Some(ix) = self.holds.next_due_on(row)
+        {
+            self.expire(step, ix);
+        }
+    }
+
+    /// Expires a hold if it is open and overdue.
+    pub(crate) fn expire_if_due(&mut self, step: &mut Step, ix: u32) {
+        let hold = self.holds.get(ix);
+        if hold.ended_by.is_none() && hold.deadline().is_some_and(|deadline| deadline <= self.clock.now) {
+            self.expire(step, ix);
+        }
+    }
+
+    fn expire(&mut self, step: &mut Step, ix: u32) {
+        let hold = self.holds.get(ix);
+        let order = hold.order;
+        let cause = Cause::Hold { hold: hold.id, expires_at: hold.deadline(), order };
+        let open: Vec<(u32, u64)> = hold.reserved_lines().collect();
+        for (row, qty) in open {
+            self.unreserve(
+                step,
+                Attribution::default(),
+                row,
+                qty,
+                (MovementKind::Expired, cause.clone(), HoldKind::Reservation),
+            );
+        }
+        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+        self.change_hold(ix, |hold| {
+            hold.lines.change(|lines| lines.iter_mut().for_each(|line| line.reserved = 0));
+            hold.ended_by = Some(EndedBy::Expiry);
+            hold.ended_at = now;
+            hold.last_seq = last_seq;
+        });
+        if let Some(order) = order {
+            self.expire_order(step, order);
+        }
+    }
+
+    /// Moves `qty` of a row from reserved back to available.
+    pub(crate) fn unreserve(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        row: u32,
+        qty: u64,
+        (kind, cause, held_as): (MovementKind, Cause, HoldKind),
+    ) {
+        let row = self.kept_row(step, by, row);
+        self.book_with(step, by, row, (kind, signed(qty), cause), |_, extra| extra.unreserve(held_as, qty));
+    }
+}

@@ -1,0 +1,577 @@
+//! Binds lines that name a group to the rows of its stores. The caller reserves the result in the same step, so overlapping groups
+//! cannot oversell.
+//!
+//! The choice is a greedy set cover, which aims at few shipments:
+//!
+//! 1. Stores that the command's fixed lines use anyway take every line that they can supply in full.
+//! 2. The store that can supply the most remaining lines in full takes them, with ties going to the earlier store of the group.
+//!    This repeats until no store can supply a remaining line.
+//! 3. A remaining line that allows a split takes what the stores in use have, and then the largest contributions.
+//!
+//! From model version 7 on, these steps count only units on the shelves of live stores. A line that they leave short then takes those
+//! of silent stores, then incoming units if it accepts them, and backorders last. A kit is one line, which is never split.
+//!
+//! With several groups in one command, stores are ranked by their first appearance.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::hint::black_box;
+use std::ops::Range;
+use std::sync::Arc;
+
+use crate::inventory::commands::op::lines::{MergedLine, merge};
+use crate::inventory::commands::op::requests::Terms;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::rows::signed;
+use crate::{
+    ItemId, Line, MAX_PAIRS, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine,
+};
+
+/// How many of the first stores are examined one at a time, in the hope that one has everything. The rest are examined together,
+/// which is cheaper per store.
+const STORES_TRIED_SINGLY: usize = 2;
+/// The number of offers for which a store's list is allocated in advance.
+const USUAL_OFFERS: usize = 16;
+/// An item's rows are scanned, instead of looked up by key, if it has at most this many rows per wanted store. A look-up has
+/// dependent cache misses, and costs about as much as scanning this many rows.
+const SCANNED_ROWS_PER_STORE: usize = 3;
+
+/// All of a command's lines for one item from one group, merged.
+struct Demand<'a> {
+    source: &'a Source,
+    item: &'a ItemId,
+    /// The item's interned number, or `None` if no store has ever had it.
+    item_number: Option<u32>,
+    /// The position of the demand's group in [`Plan::groups`].
+    group: usize,
+    qty: u64,
+    /// The components, if the item is a kit.
+    kit: Option<Components>,
+    /// The chosen stores, as positions in [`Plan::candidates`], with their quantities.
+    bound: Vec<(usize, u64)>,
+}
+
+impl Demand<'_> {
+    fn may_split(&self) -> bool {
+        self.kit.is_none() && matches!(self.source, Source::Group { allow_split: true, .. })
+    }
+}
+
+/// A store that belongs to at least one of the command's groups.
+struct Candidate<'a> {
+    store: &'a StoreId,
+    is_used: bool,
+    is_silent: bool,
+    /// Computed on first use, because the first store of a group can often supply everything.
+    offers: Option<Vec<Offer>>,
+}
+
+/// The units that a store has left for one demand.
+struct Offer {
+    demand: usize,
+    /// For a kit, the row of its first component.
+    row: u32,
+    free: Supply,
+}
+
+/// The units that a row can supply, by what it may draw on. Each kind includes the earlier ones.
+type Supply = [u64; 4];
+
+/// The positions in a [`Supply`]: the shelf if the store is live, the shelf, also the incoming stock, and also the backorder limit.
+const LIVE: usize = 0;
+const SHELF: usize = 1;
+const INCOMING: usize = 2;
+const ALL: usize = 3;
+
+struct Plan<'a> {
+    demands: Vec<Demand<'a>>,
+    /// The positions in `demands`, with the smallest groups first: their lines have the fewest alternatives.
+    priority: Vec<usize>,
+    candidates: Vec<Candidate<'a>>,
+    /// Each group's stores, as sorted positions in `candidates`.
+    groups: Vec<Vec<usize>>,
+    /// By row, the units of the hold that is being replaced, and the units that fixed lines take.
+    own: BTreeMap<u32, u64>,
+    taken: BTreeMap<u32, u64>,
+    terms: &'a Terms<'a>,
+    /// The kind of supply that steps 1 and 2 currently count.
+    covering: usize,
+    /// If the command has a kit, what each offered row has left, because a kit competes with other lines for several rows.
+    stock: Option<BTreeMap<u32, Supply>>,
+    /// By candidate and demand, the rows of a kit's components, each with its quantity in one kit.
+    kit_rows: BTreeMap<(usize, usize), Vec<(u32, u64)>>,
+}
+
+impl Inventory {
+    /// Returns lines that all name a store. It changes nothing. When a hold's lines are replaced, `old` is its slot.
+    ///
+    /// With `allow_partial`, a line that is short is bound to the best store that has a row, where it will be granted in part.
+    pub(crate) fn source(
+        &mut self,
+        terms: &Terms<'_>,
+        lines: &[SourcedLine],
+        old: Option<u32>,
+        allow_partial: bool,
+    ) -> Result<Vec<Line>, Refusal> {
+        let lines = &*self.open_forced_kits(terms, lines)?;
+        let fixed: Vec<Line> = lines.iter().filter_map(|line| self.fixed_line(line)).collect();
+        if fixed.len() == lines.len() {
+            return Ok(fixed);
+        }
+        let groups = Arc::clone(&self.groups);
+        let mut plan = Plan::new(self, terms, lines, |source| match source {
+            Source::Group { group, .. } => groups
+                .get(group)
+                .map(|stores| &**stores)
+                .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
+            Source::Store(store) => Ok(std::slice::from_ref(store)),
+        })?;
+        plan.own = old.map(|old| self.holds.get(old).reserved_lines().collect()).unwrap_or_default();
+        let mut short =
+            if fixed.is_empty() { Vec::new() } else { self.take_fixed(&mut plan, &merge(&fixed)?, old)? };
+        if allow_partial {
+            short.clear();
+        }
+        plan.cover(self);
+        if self.monitors.has_silent() {
+            plan.covering = SHELF;
+            plan.cover(self);
+        }
+        for demand in plan.priority.clone() {
+            if plan.demands[demand].bound.is_empty() {
+                short.extend(plan.bind_rest(demand, allow_partial));
+            }
+        }
+        let bound = plan.into_lines(self, lines);
+        // A part of a kit is no use, so a partial hold leaves out a kit of which there is not one.
+        if allow_partial && !bound.is_empty() {
+            short.retain(|line| self.catalog.components(&line.item).is_none());
+        }
+        let named = short.iter().filter_map(|line| match &line.source {
+            Source::Store(store) => Some(store),
+            Source::Group { .. } => None,
+        });
+        self.check_live(terms, named)?;
+        if short.is_empty() { Ok(bound) } else { Err(Refusal::Unsourced { lines: short, omitted: 0 }) }
+    }
+
+    /// The line as it is, if it names a store and a stocked item.
+    fn fixed_line(&self, line: &SourcedLine) -> Option<Line> {
+        line.fixed().filter(|line| self.catalog.components(&line.item).is_none())
+    }
+
+    /// Sets aside the units of the lines that name a store, and returns those that are short.
+    fn take_fixed(
+        &mut self,
+        plan: &mut Plan<'_>,
+        fixed: &[MergedLine<'_>],
+        old: Option<u32>,
+    ) -> Result<Vec<UnsourcedLine>, Refusal> {
+        let claims = self.claims(fixed, old)?;
+        let (forced, mut short) = (self.forced_rows(plan.terms), Vec::new());
+        for (merged, row) in fixed.iter().zip(claims.iter().map(|claim| claim.line().row)) {
+            let own = plan.own.get(&row).copied().unwrap_or_default();
+            let available = self.available_to(plan.terms, &forced, merged.qty, row, own);
+            if available < signed(merged.qty) {
+                let (source, item) = (Source::Store(merged.line.store.clone()), merged.line.item.clone());
+                short.push(UnsourcedLine { source, item, requested: merged.qty, available });
+            }
+            plan.taken.insert(row, merged.qty);
+        }
+        let used: BTreeSet<&StoreId> = fixed.iter().map(|merged| &merged.line.store).collect();
+        for candidate in &mut plan.candidates {
+            candidate.is_used = used.contains(candidate.store);
+        }
+        Ok(short)
+    }
+
+    /// Fills the empty list `found` with the candidate position and the row slot for each of `stores` that has a row for `item`.
+    /// `stores` has interned numbers and candidate positions, and is sorted.
+    fn find_item_rows(&self, item: u32, stores: &[(u32, usize)], found: &mut Vec<(usize, u32)>) {
+        let rows = self.rows.of_item(item);
+        if rows.len() > SCANNED_ROWS_PER_STORE * stores.len() {
+            found.extend(
+                stores
+                    .iter()
+                    .filter_map(|&(store, position)| Some((position, self.find_interned_row(store, item)?))),
+            );
+            return;
+        }
+        // A loop of its own lets the cache misses overlap. A row spans several cache lines, so read a field in each.
+        found.extend(rows.iter().map(|&ix| {
+            let row = self.rows.get(ix);
+            black_box((row.available, row.backorder_limit, row.retired));
+            (row.store as usize, ix)
+        }));
+        found.retain_mut(|(store, _)| {
+            let wanted = stores.binary_search_by_key(store, |&(number, _)| number as usize);
+            wanted.map(|index| *store = stores[index].1).is_ok()
+        });
+    }
+
+    /// The units of a row that sourcing may bind. The replaced hold's `own` units count only as far as the row still has them, so
+    /// that sourcing again after a short pick leaves the store.
+    fn free_for_sourcing(&mut self, terms: &Terms<'_>, ix: u32, own: u64) -> Supply {
+        let overdue = if self.holds.has_overdue() { self.due_on(ix) } else { 0 };
+        let (row, incoming) = (self.rows.get(ix), self.acceptable_incoming(terms, ix));
+        let limit = row.backorder_limit.get();
+        let beyond_shelf =
+            if self.rules().shelves_first { [0, 0, incoming, incoming + limit] } else { [limit; 4] };
+        let is_silent = self.monitors.has_silent() && self.is_silent(self.stores.text(row.store));
+        let most = if row.retired || (is_silent && terms.live_only) { own } else { MAX_TOTAL };
+        let mut supply = beyond_shelf.map(|more| {
+            row.sendable().saturating_add_unsigned(overdue + own + more).max(0).unsigned_abs().min(most)
+        });
+        if is_silent {
+            supply[LIVE] = 0;
+        }
+        supply
+    }
+}
+
+impl<'a> Plan<'a> {
+    /// Collects the demands and their candidate stores. A kit in a named store is a demand with one candidate.
+    fn new(
+        inventory: &Inventory,
+        terms: &'a Terms<'a>,
+        lines: &'a [SourcedLine],
+        stores_of: impl Fn(&'a Source) -> Result<&'a [StoreId], Refusal>,
+    ) -> Result<Self, Refusal> {
+        let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
+            (Vec::with_capacity(lines.len()), Vec::new());
+        let (mut demand_positions, mut group_positions, mut pairs) = (BTreeMap::new(), BTreeMap::new(), 0);
+        for SourcedLine { source, item, qty } in lines {
+            let kit = inventory.catalog.components(item);
+            if kit.is_none() && matches!(source, Source::Store(_)) {
+                continue;
+            }
+            let stores = stores_of(source)?;
+            let position = *demand_positions.entry((item, source)).or_insert(demands.len());
+            if position == demands.len() {
+                let group = *group_positions.entry(source).or_insert(members.len());
+                if group == members.len() {
+                    members.push(stores);
+                }
+                pairs += (stores.len() * kit.map_or(1, |components| components.len())) as u64;
+                demands.push(Demand {
+                    source,
+                    item,
+                    item_number: inventory.items.find(item.as_str()),
+                    group,
+                    qty: 0,
+                    kit: kit.cloned(),
+                    bound: Vec::new(),
+                });
+            }
+            demands[position].qty += qty.get();
+            if demands[position].qty > MAX_TOTAL {
+                return Err(Refusal::QuantityOutOfRange { row: None });
+            }
+        }
+        if pairs > MAX_PAIRS {
+            return Err(Refusal::TooManyPairs { got: pairs });
+        }
+        // The search is quadratic in the number of demands, so the limit on lines must apply before it.
+        inventory.check_hold_limits(demands.len(), None)?;
+        let mut priority: Vec<usize> = (0..demands.len()).collect();
+        priority.sort_by_key(|&demand| members[demands[demand].group].len());
+        let (stores, groups) = rank_stores(&members);
+        let candidates = stores
+            .into_iter()
+            .map(|store| Candidate {
+                store,
+                is_used: false,
+                is_silent: inventory.is_silent(store),
+                offers: None,
+            })
+            .collect();
+        let stock = demands.iter().any(|demand| demand.kit.is_some()).then(BTreeMap::new);
+        let (own, taken, kit_rows) = Default::default();
+        Ok(Self { demands, priority, candidates, groups, own, taken, terms, covering: LIVE, stock, kit_rows })
+    }
+
+    /// Steps 1 and 2: binds every demand that a single store can supply.
+    fn cover(&mut self, inventory: &mut Inventory) {
+        let mut unbound = self.demands.iter().filter(|demand| demand.bound.is_empty()).count();
+        for candidate in 0..self.candidates.len() {
+            if self.candidates[candidate].is_used {
+                self.load_offers(inventory, candidate..candidate + 1);
+                unbound -= self.bind_whole(candidate);
+            }
+        }
+        while unbound > 0 {
+            let (mut best, mut most) = (0, 0);
+            for candidate in 0..self.candidates.len() {
+                if self.candidates[candidate].offers.is_none() {
+                    let end =
+                        if candidate < STORES_TRIED_SINGLY { candidate + 1 } else { self.candidates.len() };
+                    self.load_offers(inventory, candidate..end);
+                }
+                let covered = self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer)).count();
+                if covered > most {
+                    (best, most) = (candidate, covered);
+                }
+                if most == unbound {
+                    break;
+                }
+            }
+            if most == 0 {
+                return;
+            }
+            unbound -= self.bind_whole(best);
+        }
+    }
+
+    /// Computes the offers of those of `candidates` that have none yet.
+    fn load_offers(&mut self, inventory: &mut Inventory, candidates: Range<usize>) {
+        let mut stores = Vec::with_capacity(candidates.len());
+        for position in candidates {
+            let candidate = &mut self.candidates[position];
+            if candidate.offers.is_none() {
+                candidate.offers = Some(Vec::with_capacity(self.demands.len().min(USUAL_OFFERS)));
+                stores.extend(inventory.stores.find(candidate.store.as_str()).map(|store| (store, position)));
+            }
+        }
+        stores.sort_unstable();
+        let mut rows = Vec::new();
+        for turn in 0..self.priority.len() {
+            let demand = self.priority[turn];
+            let Demand { item_number, group, bound, kit, .. } = &self.demands[demand];
+            if let Some(kit) = kit.clone().filter(|_| bound.is_empty()) {
+                self.load_kit_offers(inventory, demand, &kit, &stores);
+                continue;
+            }
+            let Some(item) = item_number.filter(|_| bound.is_empty()) else { continue };
+            let members = &self.groups[*group];
+            if self.groups.len() == 1 {
+                inventory.find_item_rows(item, &stores, &mut rows);
+            } else {
+                let is_member = |(_, position): &&(u32, usize)| members.binary_search(position).is_ok();
+                inventory.find_item_rows(
+                    item,
+                    &stores.iter().filter(is_member).copied().collect::<Vec<_>>(),
+                    &mut rows,
+                );
+            }
+            for (candidate, row) in rows.drain(..) {
+                if let Some(free) = self.supply_of(inventory, row) {
+                    self.candidates[candidate].offers.get_or_insert_default().push(Offer {
+                        demand,
+                        row,
+                        free,
+                    });
+                }
+            }
+        }
+    }
+
+    /// Adds the offers for a kit. `stores` has interned numbers and candidate positions.
+    fn load_kit_offers(
+        &mut self,
+        inventory: &mut Inventory,
+        demand: usize,
+        kit: &Components,
+        stores: &[(u32, usize)],
+    ) {
+        for &(store, candidate) in stores {
+            if self.groups[self.demands[demand].group].binary_search(&candidate).is_err() {
+                continue;
+            }
+            let part_row = |(item, per): &(ItemId, Quantity)| {
+                let row = inventory.find_interned_row(store, inventory.items.find(item.as_str())?)?;
+                self.supply_of(inventory, row).map(|_| (row, per.get()))
+            };
+            let Some(rows) = kit.iter().map(part_row).collect::<Option<Vec<_>>>() else { continue };
+            let offer =
+                Offer { demand, row: rows[0].0, free: whole_kits(self.stock.get_or_insert_default(), &rows) };
+            self.candidates[candidate].offers.get_or_insert_default().push(offer);
+            self.kit_rows.insert((candidate, demand), rows);
+        }
+    }
+
+    /// What a row has left after the fixed lines, or `None` if it takes no holds.
+    #[inline]
+    fn supply_of(&mut self, inventory: &mut Inventory, row: u32) -> Option<Supply> {
+        let [own, taken] = [&self.own, &self.taken].map(|units| units.get(&row).copied().unwrap_or_default());
+        if own == 0 && inventory.rows.get(row).retired {
+            return None;
+        }
+        let free = without(inventory.free_for_sourcing(self.terms, row, own), taken);
+        Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
+    }
+
+    fn offers(&self, candidate: usize) -> &[Offer] {
+        self.candidates[candidate].offers.as_deref().unwrap_or_default()
+    }
+
+    fn is_covered_by(&self, offer: &Offer) -> bool {
+        let demand = &self.demands[offer.demand];
+        // A line that may be split takes what the live stores have before it takes any unit from a silent one.
+        offer.free[self.covering] >= demand.qty
+            && demand.bound.is_empty()
+            && (self.covering == LIVE || !demand.may_split())
+    }
+
+    /// Binds the demands that a store can supply in full, and returns their number.
+    fn bind_whole(&mut self, candidate: usize) -> usize {
+        let mut bound = 0;
+        for position in 0..self.offers(candidate).len() {
+            self.refresh(candidate, position);
+            let offer = &self.offers(candidate)[position];
+            if self.is_covered_by(offer) {
+                self.bind(offer.demand, (candidate, offer.row), self.demands[offer.demand].qty);
+                bound += 1;
+            }
+        }
+        (0..self.offers(candidate).len()).for_each(|position| self.refresh(candidate, position));
+        bound
+    }
+
+    /// What an offer has left. With kits, binding one demand only lowers `stock`, because updating all other offers would be quadratic.
+    fn supply_left(&self, candidate: usize, offer: &Offer) -> Supply {
+        match (&self.stock, self.kit_rows.get(&(candidate, offer.demand))) {
+            (None, _) => offer.free,
+            (Some(stock), None) => stock[&offer.row],
+            (Some(stock), Some(rows)) => whole_kits(stock, rows),
+        }
+    }
+
+    fn refresh(&mut self, candidate: usize, position: usize) {
+        let offer = &self.offers(candidate)[position];
+        if self.demands[offer.demand].bound.is_empty() {
+            let free = self.supply_left(candidate, offer);
+            self.candidates[candidate].offers.get_or_insert_default()[position].free = free;
+        }
+    }
+
+    fn bind(&mut self, demand: usize, (candidate, row): (usize, u32), qty: u64) {
+        self.demands[demand].bound.push((candidate, qty));
+        let Candidate { is_used, offers, .. } = &mut self.candidates[candidate];
+        *is_used = true;
+        if let Some(stock) = &mut self.stock {
+            let single = [(row, 1)];
+            for &(row, per) in self.kit_rows.get(&(candidate, demand)).map_or(&single[..], Vec::as_slice) {
+                stock.entry(row).and_modify(|free| *free = without(*free, qty.saturating_mul(per)));
+            }
+        } else if self.groups.len() > 1 {
+            // Demands from different sources can be for the same item, and then compete for the row.
+            for offer in offers.iter_mut().flatten().filter(|offer| offer.row == row) {
+                offer.free = without(offer.free, qty);
+            }
+        }
+    }
+
+    /// Step 3: binds a demand that no single store can supply, or returns it as short. `cover` has loaded every offer by then.
+    fn bind_rest(&mut self, demand: usize, allow_partial: bool) -> Option<UnsourcedLine> {
+        let Demand { source, item, qty: requested, group, .. } = self.demands[demand];
+        let offer_of = |&candidate: &usize| {
+            let offer = self.offers(candidate).iter().find(|offer| offer.demand == demand)?;
+            Some(((candidate, offer.row), self.supply_left(candidate, offer)))
+        };
+        let offers: Vec<((usize, u32), Supply)> = self.groups[group].iter().filter_map(offer_of).collect();
+        let is_kit = self.demands[demand].kit.is_some();
+        let may_split = self.demands[demand].may_split();
+        let free = offers.iter().map(|(_, free)| free[ALL]);
+        let available =
+            if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
+        if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
+            let (source, item) = (source.clone(), item.clone());
+            return Some(UnsourcedLine { source, item, requested, available: signed(available) });
+        }
+        if may_split && available > 0 {
+            self.split(demand, offers);
+            // The first store is also asked for what nobody has, so that the hold shows the full request.
+            self.demands[demand].bound[0].1 += requested.saturating_sub(available);
+        } else {
+            // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
+            let rank = |((candidate, _), free): &&((usize, u32), Supply)| {
+                let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
+                (Reverse(supply), self.candidates[*candidate].is_silent)
+            };
+            let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
+            self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
+        }
+        None
+    }
+
+    /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
+    fn split(&mut self, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
+        let mut missing = self.demands[demand].qty;
+        for kind in LIVE..=ALL {
+            let rank = |(position, ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
+                let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
+                (missing > 0 && free[kind] > 0).then_some((
+                    (!is_silent, is_used),
+                    free[kind],
+                    Reverse(position),
+                ))
+            };
+            let mut best: BinaryHeap<_> = offers.iter().enumerate().filter_map(rank).collect();
+            while missing > 0
+                && let Some((class, units, Reverse(mut position))) = best.pop()
+            {
+                // Among the stores that can supply all of the rest, the earliest wins.
+                if units >= missing {
+                    let equals = best.iter().filter(|other| other.0 == class && other.1 >= missing);
+                    position = equals.fold(position, |first, other| first.min(other.2.0));
+                }
+                let (target, free) = &mut offers[position];
+                let qty = free[kind].min(missing);
+                (*free, missing) = (without(*free, qty), missing - qty);
+                self.bind(demand, *target, qty);
+            }
+        }
+    }
+
+    /// The fixed and the bound lines, in request order.
+    fn into_lines(self, inventory: &Inventory, lines: &[SourcedLine]) -> Vec<Line> {
+        let mut demands = self.demands.iter().peekable();
+        let mut result = Vec::with_capacity(lines.len());
+        for line in lines {
+            result.extend(inventory.fixed_line(line));
+            let is_next = |demand: &&Demand<'_>| *demand.item == line.item && *demand.source == line.source;
+            let Some(demand) = demands.next_if(is_next) else { continue };
+            for &(candidate, qty) in &demand.bound {
+                let part = |item: &ItemId, qty| Line {
+                    store: self.candidates[candidate].store.clone(),
+                    item: item.clone(),
+                    qty: Quantity::new(qty).expect("a bound part is within its request or its row's supply"),
+                };
+                match &demand.kit {
+                    Some(kit) => result.extend(kit.iter().map(|(item, per)| part(item, qty * per.get()))),
+                    None => result.push(part(&line.item, qty)),
+                }
+            }
+        }
+        result
+    }
+}
+
+/// The distinct stores of `groups` in order of first appearance, and each group's stores as sorted positions in that list.
+fn rank_stores<'a>(groups: &[&'a [StoreId]]) -> (Vec<&'a StoreId>, Vec<Vec<usize>>) {
+    if let [stores] = groups {
+        return (stores.iter().collect(), vec![(0..stores.len()).collect()]);
+    }
+    let (mut ranked, mut positions) = (Vec::new(), BTreeMap::new());
+    let mut position_of = |store: &'a StoreId| {
+        *positions.entry(store).or_insert_with(|| {
+            ranked.push(store);
+            ranked.len() - 1
+        })
+    };
+    let mut members: Vec<Vec<usize>> =
+        groups.iter().map(|stores| stores.iter().map(&mut position_of).collect()).collect();
+    members.iter_mut().for_each(|positions| positions.sort_unstable());
+    (ranked, members)
+}
+
+fn without(supply: Supply, units: u64) -> Supply {
+    supply.map(|free| free.saturating_sub(units))
+}
+
+/// The whole kits that the `rows` of their components can supply.
+fn whole_kits(stock: &BTreeMap<u32, Supply>, rows: &[(u32, u64)]) -> Supply {
+    let kits = rows.iter().map(|(row, per)| stock[row].map(|units| units / per));
+    kits.reduce(|least, next| std::array::from_fn(|kind| least[kind].min(next[kind]))).unwrap_or_default()
+}

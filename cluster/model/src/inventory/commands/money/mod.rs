@@ -1,0 +1,5 @@
+//! The rules for an order's payments, refunds and chargebacks.
+
+pub mod chargebacks;
+pub mod payments;
+pub mod refunds;

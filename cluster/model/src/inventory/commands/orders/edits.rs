@@ -1,0 +1,55 @@
+//! Edits an order: substitutes, adds or removes open units in one step, with an optional refund.
+
+use std::collections::BTreeMap;
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::money::refunds::{plan_refunds, unused_refund_id};
+use crate::inventory::commands::op::requests::{Conditions, Terms};
+use crate::inventory::state::Inventory;
+use crate::{Edit, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart};
+
+impl Inventory {
+    pub(crate) fn edit_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: &EditRequest,
+        terms: &Terms<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let (order, old) = (self.orders.get(ix), self.hold_of(ix));
+        let (content, part) =
+            (self.content(&(order.id, request, terms)), OrderPart::Edit(request.id.clone()));
+        self.check_changeable(ix, conditions, order.progress().edited_lines())?;
+        let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
+            Some(amount) => plan_refunds(order, Some(amount), false)?,
+            None => Vec::new(),
+        };
+        let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
+        let before: BTreeMap<u32, u64> = self.holds.get(old).reserved_lines().collect();
+        let bound = self.source(terms, &request.lines, Some(old), false)?;
+        self.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
+        self.end_rerouting_unless_covering(ix, &request.lines);
+        let after: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
+        let (added, removed) = (self.excess_over(&after, &before), self.excess_over(&before, &after));
+        let seq = self.clock.last_seq.next();
+        let edit = Edit { id: request.id.clone(), added, removed, refund: refund.clone(), seq, content };
+        self.change_order(ix, |order| order.progress_mut().edits.push(edit));
+        let lines = self.excess_over(&after, &BTreeMap::new());
+        self.emit_part_event(step, by, ix, OrderEventKind::Edited, OrderEventDetail { part, lines }, None);
+        if let Some(refund) = refund {
+            self.record_refunds(step, by, ix, (refund, content), Vec::new(), shares);
+        }
+        self.update_picks(step, by, ix, &[]);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// The units by which each row of `units` exceeds `base`.
+    fn excess_over(&self, units: &BTreeMap<u32, u64>, base: &BTreeMap<u32, u64>) -> Vec<Line> {
+        let excess =
+            |(&row, qty): (&u32, &u64)| self.line_on(row, qty.saturating_sub(*base.get(&row).unwrap_or(&0)));
+        units.iter().filter_map(excess).collect()
+    }
+}

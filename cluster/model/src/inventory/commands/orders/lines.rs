@@ -1,0 +1,238 @@
+//! Replaces an order's lines. Before payment anything may change. After the payment of a deferred order, its open units may only
+//! move to other stores. In both cases a new hold takes over, so that a payment can name the lines that the buyer saw.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::holds::reserve::Claim;
+use crate::inventory::commands::op::content::{Content, NewLines, hash_of};
+use crate::inventory::commands::op::lines::merge;
+use crate::inventory::commands::op::requests::{Basket, Conditions, HoldRequest, Terms};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::{EndedBy, HoldLine};
+use crate::inventory::tables::orders::Replacement;
+use crate::{
+    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, Record, Refusal, RowKey,
+    Seq, SourcedLine,
+};
+
+/// The reason on the movements that release an order's replaced lines.
+const LINES_REPLACED: &str = "the order's lines were replaced";
+/// The reason on the order event and the new reservations of a rerouted order.
+const REROUTED: &str = "rerouted";
+
+impl Inventory {
+    pub(crate) fn replace_lines(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        hold: HoldId,
+        basket: &Basket<'_>,
+        conditions: Conditions,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        self.check_changeable(ix, conditions, order.replacements().len())?;
+        if order.awaits_fulfillment() {
+            self.check_totals(ix, basket.items())?;
+        }
+        let request = (hold, &NewLines(order.id, basket));
+        let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
+        let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
+        let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
+        let is_change =
+            self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
+        Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
+    }
+
+    /// Moves the lines that [`Self::rerouted_lines`] can place elsewhere.
+    pub(crate) fn reroute(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        hold: HoldId,
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let order = self.orders.get(ix);
+        let Some(lines) = self.rerouted_lines(order, self.holds.get(self.hold_of(ix))) else {
+            return Ok(Success::unchanged(OutcomeRef::Order(ix), Seq(0)));
+        };
+        let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
+        let (content, reason) = (hash_of(&(order.id, hold)), Reason::new(REROUTED).ok());
+        let by = Attribution { reason: reason.as_ref(), ..by };
+        self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
+    }
+
+    /// A caller who names a store or another group has chosen where the goods come from, perhaps because the buyer collects them.
+    /// Returns whether the rerouting has ended.
+    pub(crate) fn end_rerouting_unless_covering(&mut self, ix: u32, lines: &[SourcedLine]) -> bool {
+        let rerouting = self.orders.get(ix).progress().rerouting.as_ref();
+        let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
+        if ends {
+            self.change_order(ix, |order| order.progress_mut().rerouting = None);
+        }
+        ends
+    }
+
+    /// Refuses to change the lines of an order that has ended, or has `recorded` too many such changes.
+    pub(crate) fn check_changeable(
+        &self,
+        ix: u32,
+        conditions: Conditions,
+        recorded: usize,
+    ) -> Result<(), Refusal> {
+        if !self.orders.get(ix).awaits_fulfillment() {
+            self.check_placed(ix)?;
+        }
+        self.check_conditions(conditions, self.hold_of(ix), None)?;
+        if recorded as u64 >= MAX_RECORDED_LINES { Err(Refusal::OrderHistoryFull) } else { Ok(()) }
+    }
+
+    fn replace_and_record(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let success = self.swap_hold(step, by, ix, (hold, request), lines, terms)?;
+        if self.rules().replacements_recorded {
+            let seq = success.repeats.unwrap_or(self.clock.last_seq);
+            let replacement = Replacement { hold, content: self.content(request), seq };
+            self.change_order(ix, |order| {
+                order.extension.get_or_insert_default().replacements.push(replacement);
+            });
+        }
+        if success.repeats.is_none() {
+            self.update_picks(step, by, ix, &[]);
+        }
+        Ok(success)
+    }
+
+    /// Refuses lines whose total of any item differs from the order's open units.
+    fn check_totals<'a>(
+        &self,
+        ix: u32,
+        requested: impl Iterator<Item = (&'a ItemId, u64)>,
+    ) -> Result<(), Refusal> {
+        let mut totals: BTreeMap<&ItemId, (u128, u128)> = BTreeMap::new();
+        for (item, qty) in requested {
+            match self.catalog.components(item) {
+                Some(parts) => parts.iter().for_each(|(part, per)| {
+                    totals.entry(part).or_default().0 += u128::from(qty) * u128::from(per.get());
+                }),
+                None => totals.entry(item).or_default().0 += u128::from(qty),
+            }
+        }
+        for (row, qty) in self.holds.get(self.hold_of(ix)).reserved_lines() {
+            totals.entry(self.items.text(self.rows.get(row).item)).or_default().1 += u128::from(qty);
+        }
+        let capped = |total: u128| u64::try_from(total).unwrap_or(u64::MAX);
+        let changed = totals.into_iter().filter(|(_, (requested, open))| requested != open);
+        let items: Vec<ChangedTotal> = changed
+            .map(|(item, (requested, open))| ChangedTotal {
+                item: item.clone(),
+                requested: capped(requested),
+                open: capped(open),
+            })
+            .collect();
+        if items.is_empty() {
+            Ok(())
+        } else {
+            Err(Refusal::TotalsChanged { order: self.orders.get(ix).id, items, omitted: 0 })
+        }
+    }
+
+    /// Releases the order's hold and reserves `lines` in a new one, with the same owner and deadline.
+    pub(crate) fn swap_hold(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        (hold, request): (HoldId, &impl Content),
+        lines: &[Line],
+        terms: &Terms<'_>,
+    ) -> Decision {
+        let (merged, content) = (merge(lines)?, self.content(request));
+        let (order, old) = (self.orders.get(ix), self.hold_of(ix));
+        let (id, is_paid, had) = (order.id, order.awaits_fulfillment(), self.holds.get(old));
+        // Before model version 7, an order without a detail got a new hold unless the request was the same as that of its old one.
+        let may_keep = order.detail.is_some()
+            || (self.rules().replacements_recorded && self.has_content(had.content, request));
+        if may_keep && self.reserves_exactly(old, &merged) {
+            return Ok(Success::unchanged(
+                OutcomeRef::Order(ix),
+                Seq(had.made_seq.max(order.made_seq - 1)).next(),
+            ));
+        }
+        let (owner, deadline) = (had.owner.clone(), had.deadline());
+        self.check_new_hold(step, hold)?;
+        self.check_hold_limits(merged.len(), None)?;
+        let mut claims = self.claims(&merged, Some(old))?;
+        if is_paid {
+            self.with_history(old, &claims)?;
+        }
+        self.grant(step, terms, &mut claims, false)?;
+        let carried = if is_paid { Some(self.with_history(old, &claims)?) } else { None };
+        if is_paid {
+            // The order's fulfilled and cancelled units move to the new hold, so the old one must not count them too.
+            let open_only = |(row, qty)| HoldLine {
+                row,
+                requested: qty,
+                granted: qty,
+                reserved: qty,
+                confirmed: 0,
+                released: 0,
+            };
+            self.change_hold(old, |hold| hold.lines = hold.reserved_lines().map(open_only).collect());
+        }
+        let reason = Reason::new(LINES_REPLACED).ok();
+        self.release_parts(
+            step,
+            Attribution { reason: reason.as_ref(), ..by },
+            old,
+            None,
+            EndedBy::Replacement,
+        )?;
+        let ask = HoldRequest::for_order(id, hold, None, owner.as_ref());
+        let new = self.make_hold(step, by, &ask, (content, deadline), &claims);
+        if let Some(lines) = carried {
+            self.commit(step, by, new);
+            self.change_hold(new, |hold| {
+                (hold.lines, hold.made_seq) = (lines.into_iter().collect(), hold.last_seq);
+            });
+        }
+        self.change_order(ix, |order| order.hold = hold);
+        // The order queues for a row that is new to it, or of which it needs more than there is. Forced goods are in hand already.
+        let forced = self.forced_rows(terms);
+        let must_queue = |claim: &&Claim| {
+            let HoldLine { row, granted, .. } = claim.line();
+            let RowKey { store, item } = self.row_key(row);
+            (claim.more() == granted || (claim.more() > 0 && self.rows.get(row).available < 0))
+                && !forced.contains(&store, &item)
+        };
+        let claimed: BTreeSet<u32> = claims.iter().filter(must_queue).map(|claim| claim.line().row).collect();
+        // A place from an earlier claim on a row does not outlive that claim's units.
+        let new_rows = claims.iter().filter(|claim| claim.more() == claim.line().granted);
+        let new_rows: BTreeSet<u32> = new_rows.map(|claim| claim.line().row).collect();
+        self.change_order(ix, |order| {
+            order
+                .extension
+                .iter_mut()
+                .for_each(|it| it.row_places.retain(|known| !new_rows.contains(&known.row)));
+        });
+        self.queue_order(ix, |row| claimed.contains(&row));
+        self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+        // A store that loses the order must hear of it too.
+        if let Some(Record::Order(event)) =
+            step.records.last_mut().filter(|_| self.rules().events_list_stores)
+        {
+            event.stores = self.stores_of(&[old, new]);
+        }
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+}

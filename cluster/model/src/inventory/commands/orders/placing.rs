@@ -1,0 +1,150 @@
+//! Places an order, from lines or from a cart, and extends its time to pay.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::content::OrderedLines;
+use crate::inventory::commands::op::requests::{HoldRequest, OrderRequest, Terms};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::orders::{Order, OrderExtension};
+use crate::inventory::tables::undo::Undo;
+use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
+
+impl Inventory {
+    pub(crate) fn place_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        request: &OrderRequest<'_>,
+    ) -> Decision {
+        let OrderRequest { id, hold, basket, .. } = request;
+        if request.fulfillment.is_some() {
+            self.check_hold_limits(0, hold.ttl_ms)?;
+            if let Some(rerouting) = basket.terms.rerouting.filter(|it| self.group(&it.group).is_none()) {
+                return Err(Refusal::UnknownGroup { group: rerouting.group.clone() });
+            }
+        }
+        let place = if request.is_cart {
+            self.adopt_cart(step, by, hold, &basket.terms)?
+        } else {
+            self.check_new_hold(step, hold.hold)?;
+            let claims = self.claim_basket(step, hold, basket)?;
+            let made = (self.content(&OrderedLines(*id, basket)), self.order_deadline(hold.ttl_ms));
+            self.make_hold(step, by, hold, made, &claims);
+            self.clock.last_seq.0
+        };
+        Ok(self.add_order(step, Attribution { reference: request.reference, ..by }, request, place))
+    }
+
+    /// The default is no part of the request's content, so a retry is recognised after the setting has changed.
+    fn order_deadline(&self, ttl_ms: Option<u64>) -> Option<ClusterTime> {
+        let default_ms = self.config.retention.unpaid_order_ms.min(self.config.max_ttl_ms);
+        self.deadline_of(ttl_ms.or((default_ms > 0).then_some(default_ms)))
+    }
+
+    /// Makes an open hold the hold of a new order. Its units stay reserved throughout. Returns the sequence number of the
+    /// cart's last change, which is the order's place in the queues for its goods.
+    fn adopt_cart(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ask: &HoldRequest<'_>,
+        terms: &Terms<'_>,
+    ) -> Result<u64, Refusal> {
+        let ix = self.find_and_expire_hold(step, ask.hold).ok_or(Refusal::UnknownHold { hold: ask.hold })?;
+        self.check_is_cart(ix)?;
+        self.check_open(ix)?;
+        // Units that the cart has already sold would count as having left with the order.
+        if self.holds.get(ix).lines.iter().any(|line| line.confirmed > 0) {
+            return Err(Refusal::HoldConfirmed { hold: ask.hold });
+        }
+        if self.holds.get(ix).is_emptied() {
+            return Err(Refusal::NoLines);
+        }
+        let rows = self.holds.get(ix).reserved_lines();
+        self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
+        let place = self.holds.get(ix).last_seq;
+        let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
+        self.change_hold(ix, |hold| {
+            // On an order, released units mean cancelled ones.
+            if keeps_cart {
+                let kept = hold.lines.iter().filter(|line| line.released == 0 || line.reserved > 0);
+                let without_released = |line: HoldLine| HoldLine {
+                    requested: line.requested - line.released,
+                    granted: line.granted - line.released,
+                    released: 0,
+                    ..line
+                };
+                hold.lines = kept.map(without_released).collect();
+            }
+            hold.order = ask.order;
+            hold.owner = ask.owner.or(hold.owner.as_ref()).cloned();
+        });
+        let may_set = |new: &ClusterTime| !keeps_cart || old_deadline.is_none_or(|old| old < *new);
+        let wanted = if old_deadline.is_some() {
+            self.deadline_of(ask.ttl_ms)
+        } else {
+            self.order_deadline(ask.ttl_ms)
+        };
+        if let Some(deadline) = wanted.filter(may_set) {
+            self.set_deadline(step, by, ix, deadline);
+        }
+        Ok(place)
+    }
+
+    pub(crate) fn extend_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        ttl_ms: u64,
+    ) -> Decision {
+        self.check_ttl(ttl_ms)?;
+        self.check_placed(ix)?;
+        self.postpone(step, by, self.hold_of(ix), ttl_ms);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Creates an order, with this `place` in the queues for its goods.
+    pub(crate) fn add_order(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        request: &OrderRequest<'_>,
+        place: u64,
+    ) -> Success {
+        let (seq, hold, terms) = (self.clock.last_seq.next(), request.hold.hold, request.basket.terms);
+        let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
+        let mut order = Order {
+            id: request.id,
+            content: self.content(request),
+            reference: by.reference.cloned(),
+            hold,
+            detail: request.fulfillment.map(detail),
+            status: OrderStatus::Placed,
+            payments: Vec::new(),
+            made_seq: seq.0,
+            status_seq: seq.0,
+            ended_at: None,
+            extension: self.rules().orders_queue.then(|| {
+                Box::new(OrderExtension {
+                    created_at: Some(self.clock.utc().0),
+                    place: Some(place),
+                    row_places: self.waiting_places(hold, place),
+                    ..OrderExtension::default()
+                })
+            }),
+        };
+        if !terms.metadata.is_empty() {
+            order.progress_mut().metadata = terms.metadata.clone();
+        }
+        if terms.rerouting.is_some() {
+            order.progress_mut().rerouting = terms.rerouting.cloned();
+        }
+        self.sums.orders = self.sums.orders.wrapping_add(order.digest());
+        let ix = self.orders.insert(order);
+        self.undo.push(|| Undo::OrderAdded(ix));
+        self.emit_order_event(step, by, ix, OrderEventKind::Placed, None);
+        Success::applied(OutcomeRef::Order(ix))
+    }
+}

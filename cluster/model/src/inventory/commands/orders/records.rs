@@ -1,0 +1,125 @@
+//! What the rules for orders share: finding an order, changing it and emitting its events.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::undo::Undo;
+use crate::{
+    HoldId, OrderEvent, OrderEventDetail, OrderEventKind, OrderId, OrderStatus, Payment, Record, Refusal,
+    StoreId,
+};
+
+impl Inventory {
+    /// Refuses a hold id that is already in use.
+    pub(crate) fn check_new_hold(&mut self, step: &mut Step, id: HoldId) -> Result<(), Refusal> {
+        match self.find_and_expire_hold(step, id) {
+            Some(ix) => Err(Refusal::HoldExists { hold: id, state: self.holds.get(ix).status() }),
+            None => Ok(()),
+        }
+    }
+
+    /// Marks an order as expired after its hold has expired.
+    pub(crate) fn expire_order(&mut self, step: &mut Step, id: OrderId) {
+        if let Some(ix) = self.orders.find(id) {
+            self.set_status(ix, OrderStatus::Expired);
+            self.emit_order_event(step, Attribution::default(), ix, OrderEventKind::Expired, None);
+            self.refund_deposits(step, Attribution::default(), ix);
+        }
+    }
+
+    /// Finds an order, and expires it first if its hold is overdue. A command therefore never sees an overdue order that is still
+    /// open.
+    pub(crate) fn find_and_expire_order(&mut self, step: &mut Step, id: OrderId) -> Option<u32> {
+        let ix = self.orders.find(id)?;
+        self.expire_if_due(step, self.hold_of(ix));
+        Some(ix)
+    }
+
+    /// The slot of an order's hold.
+    ///
+    /// # Panics
+    /// If the hold is missing. That cannot happen, because it is evicted only together with the order.
+    pub(crate) fn hold_of(&self, ix: u32) -> u32 {
+        self.holds.find(self.orders.get(ix).hold).expect("an order keeps its hold")
+    }
+
+    pub(crate) fn check_placed(&self, ix: u32) -> Result<(), Refusal> {
+        let order = self.orders.get(ix);
+        if order.status == OrderStatus::Placed { Ok(()) } else { Err(order.conflict()) }
+    }
+
+    /// Sets an order's status. The caller must emit the matching event next, because this records that event's sequence number.
+    pub(crate) fn set_status(&mut self, ix: u32, status: OrderStatus) {
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        self.change_order(ix, |order| order.set_status(status, now, seq));
+    }
+
+    /// Appends an order event that shows the order's current state. Every change of an order ends with one, so this also updates
+    /// the queues for its goods.
+    pub(crate) fn emit_order_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        kind: OrderEventKind,
+        payment: Option<&Payment>,
+    ) {
+        let seq = self.clock.last_seq.next();
+        self.clock.last_seq = seq;
+        self.index_claims(ix);
+        let stores =
+            if self.rules().events_list_stores { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
+        let (at, order) = (self.clock.now, self.orders.get(ix));
+        step.records.push(Record::Order(OrderEvent {
+            seq,
+            at,
+            at_utc: at.to_utc(self.clock.utc_offset_ms.unwrap_or_default()),
+            kind,
+            order: order.id,
+            status: order.status,
+            hold: order.hold,
+            payment: payment.map(|payment| payment.id.clone()),
+            amount: payment.and_then(|payment| payment.amount),
+            actor: by.actor.cloned(),
+            reason: by.reason.cloned(),
+            reference: by.reference.cloned(),
+            detail: None,
+            stores,
+        }));
+    }
+
+    /// The stores in which any of `holds` has a line, sorted.
+    pub(crate) fn stores_of(&self, holds: &[u32]) -> Vec<StoreId> {
+        let lines = holds.iter().flat_map(|&hold| self.holds.get(hold).lines.iter());
+        let mut stores: Vec<&StoreId> =
+            lines.map(|line| self.stores.text(self.rows.get(line.row).store)).collect();
+        stores.sort_unstable();
+        stores.dedup();
+        stores.into_iter().cloned().collect()
+    }
+
+    /// Appends an order event about a fulfillment, refund or return.
+    pub(crate) fn emit_part_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        kind: OrderEventKind,
+        detail: OrderEventDetail,
+        refunded: Option<&Payment>,
+    ) {
+        self.emit_order_event(step, by, ix, kind, refunded);
+        if let Some(Record::Order(event)) = step.records.last_mut() {
+            event.detail = Some(Box::new(detail));
+        }
+    }
+
+    /// Changes an order and updates the digest.
+    pub(crate) fn change_order(&mut self, ix: u32, change: impl FnOnce(&mut Order)) {
+        let before = self.orders.get(ix).digest();
+        self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
+        self.orders.change(ix, change);
+        let after = self.orders.get(ix).digest();
+        self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
+    }
+}

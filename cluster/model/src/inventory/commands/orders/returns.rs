@@ -1,0 +1,127 @@
+//! Takes back units that have left with an order, whether at payment or in a fulfillment.
+
+use std::collections::BTreeMap;
+
+use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::lines::{MergedLine, merge};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::signed;
+use crate::{
+    Cause, FactCause, Line, MAX_RECORDED_LINES, MovementKind, OrderEventDetail, OrderEventKind, OrderId,
+    OrderPart, Quantity, Reason, ReceiptKind, Refusal, Return, ReturnRequest,
+};
+
+/// The reason of the block for a return that states none.
+const RETURNED_UNSELLABLE: &str = "returned unsellable";
+
+impl Inventory {
+    pub(crate) fn take_back(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        request: &ReturnRequest,
+    ) -> Decision {
+        let ReturnRequest { id, lines, to, block, .. } = request;
+        let (order, content, part) =
+            (self.orders.get(ix).id, self.content(request), OrderPart::Return(id.clone()));
+        let merged = merge(lines)?;
+        self.check_returnable(ix, &merged)?;
+        let arriving: Vec<Line> = lines
+            .iter()
+            .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
+            .collect();
+        let arriving = merge(&arriving)?;
+        let has_row =
+            |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
+        // From model version 7 on, a store without a row for the item gets one.
+        let stocked: Vec<_> = arriving
+            .iter()
+            .filter(|merged| !self.rules().returns_create_rows || has_row(merged))
+            .copied()
+            .collect();
+        for (row, qty) in self.units_on_rows(&stocked)? {
+            self.check_bookable(row, MovementKind::Received, signed(qty))?;
+            if block.is_some() {
+                self.check_blockable(row, qty)?;
+            }
+        }
+        if let Some(block) = *block {
+            self.check_new_hold(step, block)?;
+        }
+
+        let on_row = |merged: &MergedLine<'_>| {
+            (
+                self.row_or_create(step, by, RowName { store: &merged.line.store, item: &merged.line.item })
+                    .slot(),
+                merged.qty,
+            )
+        };
+        let units: Vec<(u32, u64)> = arriving.iter().map(on_row).collect();
+        self.book_return(step, by, order, &units);
+        if let Some(block) = *block {
+            let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
+            self.make_block(step, by, (block, content), &units, by.reason.unwrap_or(&default));
+        }
+        let as_line = |merged: &MergedLine<'_>| Line {
+            qty: Quantity::new(merged.qty).expect("merging checks the sum"),
+            ..merged.line.clone()
+        };
+        let lines: Vec<Line> = merged.iter().map(as_line).collect();
+        let (now, seq) = (self.clock.now, self.clock.last_seq.next());
+        let record =
+            Return { id: id.clone(), lines: lines.clone(), to: to.clone(), block: *block, seq, content };
+        self.change_order(ix, |order| {
+            order.detail.get_or_insert_default().returns.push(record);
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        self.emit_part_event(step, by, ix, OrderEventKind::Returned, OrderEventDetail { part, lines }, None);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// For each row of order `ix`, the units that have left it with the order and not come back.
+    pub(crate) fn returnable(&self, ix: u32) -> Vec<(u32, u64)> {
+        let mut returned: BTreeMap<Option<u32>, u64> = BTreeMap::new();
+        for line in self.orders.get(ix).returns().iter().flat_map(|known| &known.lines) {
+            *returned.entry(self.row_slot(&line.store, &line.item)).or_default() += line.qty.get();
+        }
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::ReturnedTwice) {
+            returned.clear();
+        }
+        let lines = self.holds.get(self.hold_of(ix)).lines.iter();
+        lines
+            .map(|line| {
+                (line.row, line.confirmed.saturating_sub(*returned.get(&Some(line.row)).unwrap_or(&0)))
+            })
+            .collect()
+    }
+
+    /// Refuses lines that return more than has left their row with order `ix` and not come back yet.
+    fn check_returnable(&self, ix: u32, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let returnable: BTreeMap<u32, u64> = self.returnable(ix).into_iter().collect();
+        let outstanding = self.parts(self.hold_of(ix), Some(lines), |line| returnable[&line.row]);
+        outstanding.map_err(|refusal| match refusal {
+            Refusal::ExceedsHold { lines, omitted, .. } => Refusal::OverReturn { lines, omitted },
+            other => other,
+        })?;
+        // A reversed return keeps its place in the list.
+        let recorded: usize =
+            self.orders.get(ix).returns().iter().map(|known| known.lines.len().max(1)).sum();
+        if (recorded + lines.len()) as u64 > MAX_RECORDED_LINES {
+            Err(Refusal::OrderHistoryFull)
+        } else {
+            Ok(())
+        }
+    }
+
+    fn book_return(&mut self, step: &mut Step, by: Attribution<'_>, order: OrderId, units: &[(u32, u64)]) {
+        for &(row, qty) in units {
+            let cause = Cause::Fact(FactCause::new(None, None, Some(ReceiptKind::Return), None));
+            let row = self.kept_row(step, by, row);
+            self.book(step, by, row, (MovementKind::Received, signed(qty), cause));
+            step.annotate(|detail| detail.returned_from = Some(order));
+        }
+    }
+}

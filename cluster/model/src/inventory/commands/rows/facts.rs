@@ -1,0 +1,222 @@
+//! Sales, receipts and counts. A balance depends on when facts occurred
+//! and not on their arrival order:
+//!
+//! > on hand = what the latest count saw + every change that occurred after that count
+//!
+//! `state::count_lookup` is the leader's part of a late count.
+
+use super::stock::out_of_range;
+use crate::inventory::commands::booking::live_row::LiveRow;
+use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::timeline::BeyondWindow;
+use crate::inventory::tables::undo::Undo;
+use crate::types::stores::fact::FactRef;
+use crate::{
+    Cause, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount, Quantity,
+    ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
+};
+
+/// Where a stock count falls in time, relative to its row's other counts and stock changes.
+pub enum Placement {
+    /// The stock count is treated as taken now, after every stock change recorded so far.
+    Now,
+    /// The count is the row's latest. `changed_after` is the net stock change that occurred after it.
+    Latest { time: CountTime, changed_after: i128 },
+    /// The row already has a stock count that was taken later than this one.
+    Superseded,
+}
+
+impl Inventory {
+    pub(crate) fn report_fact(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+    ) -> Decision {
+        let name = RowName { store: fact.store, item: fact.item };
+        if self.catalog.count() > 0
+            && self.find_row(fact.store, fact.item).is_none()
+            && let Some(success) = self.report_goods(step, by, fact)?
+        {
+            return Ok(success);
+        }
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let takes_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return))
+            && self.rules().returns_create_rows
+            && self.items.find(fact.item.as_str()).is_some();
+        let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
+        match fact.kind {
+            FactKind::Sale(qty) => self.book_change(step, by, ix, fact, qty, None)?,
+            FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, fact, qty, Some(kind))?,
+            FactKind::Count { counted, as_of_seq } => {
+                self.book_count(step, by, ix, fact, counted, as_of_seq)?;
+            }
+        }
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
+    }
+
+    /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
+    /// correcting movement cancels it.
+    pub(crate) fn book_change(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<(), Refusal> {
+        let (is_counted, occurred_at) =
+            (self.check_change(ix.slot(), fact, qty, receipt_kind)?, self.stated_time(fact));
+        let qty = qty.get();
+        let (kind, delta) = match receipt_kind {
+            None => (MovementKind::Sold, -signed(qty)),
+            Some(_) => (MovementKind::Received, signed(qty)),
+        };
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
+        self.book(step, by, ix, (kind, signed(qty), cause));
+        if let Some(time) = occurred_at {
+            let row = (ix.slot(), self.row_names(ix.slot()));
+            self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
+        }
+        if is_counted {
+            self.cancel_counted(step, by, ix, delta);
+        }
+        Ok(())
+    }
+
+    /// Refuses a sale or receipt that would take a total beyond the limit. Returns whether the row's latest count includes it.
+    pub(crate) fn check_change(
+        &self,
+        ix: u32,
+        fact: &FactRef<'_>,
+        qty: Quantity,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Result<bool, Refusal> {
+        let (row, qty) = (self.rows.get(ix), qty.get());
+        let (delta, total) = match receipt_kind {
+            None => (-signed(qty), row.sold.get() + qty),
+            Some(_) => (signed(qty), row.received.get() + qty),
+        };
+        self.check_overflow(ix, delta, total)?;
+        let is_counted = self.stated_time(fact).is_some_and(|time| self.is_counted(ix, time));
+        #[cfg(feature = "planted-bugs")]
+        let is_counted = is_counted
+            && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
+        if is_counted {
+            self.check_overflow(ix, 0, (row.counted - delta).unsigned_abs())?;
+        }
+        Ok(is_counted)
+    }
+
+    pub(crate) fn book_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        fact: &FactRef<'_>,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+    ) -> Result<(), Refusal> {
+        let lookup = match fact.lookup {
+            _ if as_of_seq.is_none() && fact.occurred_at.is_none() => CountLookup::OnArrival,
+            Some(lookup) => *lookup,
+            // The leader prepared the command just before the model version was raised.
+            None => return Err(Refusal::StaleLookup),
+        };
+        let (placement, occurred_at) = match lookup {
+            CountLookup::OnArrival => (Placement::Now, None),
+            CountLookup::SeqAhead => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            CountLookup::Past(past) => {
+                let occurred_at = fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)));
+                let time = match past.time {
+                    CountTime::Stated(at) if self.rules().counts_keep_position => CountTime::Placed {
+                        at,
+                        through: as_of_seq.unwrap_or(past.read_at),
+                        is_named: as_of_seq.is_some(),
+                    },
+                    time => time,
+                };
+                (self.place_count(ix.slot(), &PastCount { time, ..past })?, occurred_at)
+            }
+        };
+        let row = self.rows.get(ix.slot());
+        let difference = i128::from(counted) - i128::from(row.on_hand());
+        let (correction, time) = match placement {
+            Placement::Now => {
+                let (seq, at, (at_utc, _)) = (self.clock.last_seq.next(), self.clock.now, self.clock.utc());
+                (difference, Some(CountTime::Committed { seq, at, at_utc }))
+            }
+            Placement::Latest { time, changed_after } => (difference + changed_after, Some(time)),
+            Placement::Superseded => (0, None),
+        };
+        let correction = i64::try_from(correction).ok().filter(|_| counted <= MAX_TOTAL);
+        let correction = correction.ok_or_else(|| out_of_range(self.row_key(ix.slot())))?;
+        self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
+        let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
+        self.book(step, by, ix, (MovementKind::Counted, correction, cause));
+        if let Some(time) = time {
+            let row = (ix.slot(), self.row_names(ix.slot()));
+            self.timeline.set_latest_count(&mut self.sums.keys, row, time);
+        }
+        Ok(())
+    }
+
+    /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the
+    /// ledger before proposing the count, with the movements that were committed after that read.
+    pub(crate) fn place_count(&self, ix: u32, past: &PastCount) -> Result<Placement, Refusal> {
+        let (row, clock) = (self.rows.get(ix), self.clock.utc());
+        let history = match past.time {
+            _ if past.row_number == Some(row.number.get()) => past.history,
+            // The row was created after the look-up, so all its movements are newer than the look-up.
+            CountTime::Stated(_) | CountTime::Placed { .. } => RowHistory::SeenByCount(0),
+            CountTime::Committed { .. } => RowHistory::CreatedLater,
+        };
+        let latest = self.timeline.of_row(ix).latest_count;
+        let seen = match history {
+            RowHistory::CreatedLater => {
+                return Err(Refusal::UnknownItem { rows: vec![self.row_key(ix)], omitted: 0 });
+            }
+            _ if latest.is_some_and(|latest| past.time.is_before(latest, clock)) => {
+                return Ok(Placement::Superseded);
+            }
+            RowHistory::Skipped => return Err(Refusal::StaleLookup),
+            RowHistory::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
+            RowHistory::SeenByCount(seen) => i128::from(seen),
+        };
+        let seen_since = if Seq(row.last_seq) <= past.read_at {
+            0
+        } else {
+            let since = self.timeline.stated_since(ix, past.read_at, past.time.recorded_utc());
+            since.map_err(|BeyondWindow| Refusal::StaleLookup)?
+        };
+        let changed_after = i128::from(row.net_changes()) - seen - seen_since;
+        Ok(Placement::Latest { time: past.time, changed_after })
+    }
+
+    /// The time at which the store says that a sale or receipt occurred, or `None` if it gave no time or a future one.
+    fn stated_time(&self, fact: &FactRef<'_>) -> Option<UtcMillis> {
+        let (now, _) = self.clock.utc();
+        fact.occurred_at.filter(|time| *time <= now)
+    }
+
+    fn cause_of_fact(
+        &self,
+        ix: u32,
+        fact: &FactRef<'_>,
+        occurred_at: Option<UtcMillis>,
+        receipt_kind: Option<ReceiptKind>,
+    ) -> Cause {
+        let event = fact.event.map(|event| event.id.clone());
+        if occurred_at.is_none() && receipt_kind.is_none() {
+            return event.map_or(Cause::Row, |event| Cause::Event { event });
+        }
+        let newest_before = occurred_at.and_then(|_| self.timeline.of_row(ix).newest_stated);
+        Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
+    }
+}

@@ -1,0 +1,7 @@
+//! The rules for stock rows.
+
+pub mod arrival_order;
+pub mod facts;
+pub mod lifecycle;
+pub mod repair;
+pub mod stock;

@@ -1,0 +1,76 @@
+//! Creates and adjusts rows.
+
+use crate::inventory::commands::booking::live_row::LiveRow;
+use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::Timing;
+use crate::inventory::commands::op::lines::MergedLine;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::Row;
+use crate::{CatalogRefusal, Cause, MAX_TOTAL, MovementKind, Refusal, RowKey};
+
+impl Inventory {
+    pub(crate) fn create_sku(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        (name, found): (RowName<'_>, Option<u32>),
+        opening: u64,
+    ) -> Decision {
+        if let Some(ix) = found {
+            let current_version = self.rows.get(ix).version.get();
+            return Err(Refusal::SkuExists { row: name.key(), current_version });
+        }
+        if self.catalog.components(name.item).is_some() {
+            return Err(CatalogRefusal::IsKit(name.item.clone()).into());
+        }
+        if opening > MAX_TOTAL {
+            return Err(out_of_range(name.key()));
+        }
+        Ok(Success::applied(OutcomeRef::Row(self.create_row(step, by, name, opening).slot())))
+    }
+
+    /// Refuses the lines of items that no store has ever had.
+    pub(crate) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
+        let unknown = lines.iter().filter(|merged| self.items.find(merged.line.item.as_str()).is_none());
+        let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
+        if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
+    }
+
+    pub(crate) fn adjust(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: LiveRow,
+        delta: i64,
+        timing: Timing,
+    ) -> Decision {
+        let fits = |row: &Row| delta > 0 || row.available.saturating_add(delta) >= 0;
+        if !timing.is_fact() && !fits(self.rows.get(ix.slot())) {
+            let available =
+                self.rows.get(ix.slot()).available.saturating_add_unsigned(self.due_on(ix.slot()));
+            if available.saturating_add(delta) < 0 {
+                return Err(Refusal::BelowZero { available, delta });
+            }
+            // Expiring holds increments the row's version, which is why `expected_version` was checked first.
+            self.expire_due_on(step, ix.slot(), fits);
+        }
+        self.check_bookable(ix.slot(), MovementKind::Adjusted, delta)?;
+        self.book(step, by, ix, (MovementKind::Adjusted, delta, Cause::Row));
+        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
+    }
+
+    pub(crate) fn check_version(&self, ix: u32, expected: Option<u64>) -> Result<(), Refusal> {
+        let current_version = self.rows.get(ix).version.get();
+        match expected {
+            Some(expected) if expected != current_version => {
+                Err(Refusal::VersionConflict { current_version })
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+pub fn out_of_range(row: RowKey) -> Refusal {
+    Refusal::QuantityOutOfRange { row: Some(row) }
+}

@@ -1,0 +1,5 @@
+//! The rules for transfers between stores and for expected deliveries.
+
+pub mod arrival;
+pub mod shipping;
+pub mod transit;

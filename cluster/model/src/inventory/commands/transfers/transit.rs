@@ -1,0 +1,127 @@
+//! Reschedules, closes and cancels a transfer or an expected delivery, and records what is left in transit.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::requests::Conditions;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::transfers::Transfer;
+use crate::{Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
+
+impl Inventory {
+    /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
+    /// shipping books nothing on the destination row.
+    pub(crate) fn annotate_incoming(&self, step: &mut Step, ix: u32) {
+        let transfer = self.transfers.get(ix);
+        if self.rules().incoming_on_movements && transfer.blocked().is_none() {
+            step.annotate(|detail| {
+                detail.incoming = Some(transfer.incoming(self.row_key(transfer.to).store));
+            });
+        }
+    }
+
+    /// Changes when an open transfer is expected. Its movement tells the feed, and changes no balance.
+    pub(crate) fn reschedule(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        expected_at: Option<UtcMillis>,
+    ) -> Decision {
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if transfer.status != TransferStatus::Shipped {
+            return Err(conflict(transfer));
+        }
+        self.book_transfer(step, by, id, transfer.to, MovementKind::Expected, 0);
+        Ok(self.advance_transfer(step, ix, TransferStatus::Shipped, |transfer| {
+            transfer.detail.get_or_insert_default().expected_at = expected_at;
+        }))
+    }
+
+    pub(crate) fn close_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        conditions: Conditions,
+    ) -> Decision {
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if transfer.status != TransferStatus::Shipped {
+            return Err(conflict(transfer));
+        }
+        let (to, rest) = (transfer.to, transfer.in_transit());
+        conditions.check_open_qty(rest)?;
+        if transfer.is_delivery() {
+            // The goods never entered the chain, so none are lost.
+            self.book_transfer(step, by, id, to, MovementKind::Expected, -signed(rest));
+            return Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+                transfer.shortfall += rest;
+            }));
+        }
+        let item = self.rows.get(to).item;
+        if self.transfers.sums(item).shortfall + rest > MAX_TOTAL {
+            return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(to)) });
+        }
+        self.book_transfer(step, by, id, to, MovementKind::Shortfall, signed(rest));
+        self.change_sums(item, |sums| sums.shortfall += rest);
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| transfer.shortfall += rest))
+    }
+
+    pub(crate) fn cancel_transfer(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) -> Decision {
+        let transfer @ &Transfer { id, .. } = self.transfers.get(ix);
+        if transfer.in_transit() < transfer.qty {
+            return Err(conflict(transfer));
+        }
+        let (from, qty) = (transfer.from, transfer.qty);
+        if transfer.is_delivery() {
+            self.book_transfer(step, by, id, from, MovementKind::Expected, -signed(qty));
+        } else {
+            // The source row can have been removed before the receipt was reversed.
+            self.kept_row(step, by, from);
+            self.check_arrival(ix, from, qty)?;
+            self.block_arrival(step, by, ix, (from, qty));
+            self.book_transfer(step, by, id, from, MovementKind::TransferIn, signed(qty));
+        }
+        Ok(self.advance_transfer(step, ix, TransferStatus::Cancelled, |transfer| transfer.returned = qty))
+    }
+
+    /// Updates a transfer after its movement was booked. If nothing is left in transit, the transfer ends with status `end`.
+    pub(crate) fn advance_transfer(
+        &mut self,
+        step: &mut Step,
+        ix: u32,
+        end: TransferStatus,
+        change: impl FnOnce(&mut Transfer),
+    ) -> Success {
+        let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
+        self.change_transfer(ix, |transfer| {
+            change(transfer);
+            transfer.last_seq = last_seq;
+            if transfer.in_transit() == 0 {
+                transfer.status = end;
+                transfer.ended_at = Some(now);
+            }
+        });
+        self.annotate_incoming(step, ix);
+        self.recheck_preorders(step, ix, 0);
+        Success::applied(OutcomeRef::Transfer(ix))
+    }
+
+    pub(crate) fn book_transfer(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        transfer: TransferId,
+        slot: u32,
+        kind: MovementKind,
+        qty: i64,
+    ) {
+        let row = self.kept_row(step, by, slot);
+        self.book(step, by, row, (kind, qty, Cause::Transfer { transfer }));
+    }
+}
+
+pub fn conflict(transfer: &Transfer) -> Refusal {
+    let (id, state, received) = (transfer.id, transfer.status, transfer.received);
+    Refusal::TransferConflict { transfer: id, state, received }
+}

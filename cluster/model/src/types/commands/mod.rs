@@ -1,0 +1,10 @@
+//! The commands in their wire forms, and what other components need to know about them.
+
+pub mod command;
+pub mod entry;
+pub mod ids;
+pub mod key;
+pub mod properties;
+pub mod qualified;
+pub mod readable;
+pub mod records;

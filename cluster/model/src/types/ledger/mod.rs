@@ -1,0 +1,6 @@
+//! The records of the ledger and of the archive.
+
+pub mod archive;
+pub mod movement;
+pub mod record;
+pub mod reversal;

@@ -1,0 +1,5 @@
+//! The parts of an order's life.
+
+pub mod fulfillment;
+pub mod progress;
+pub mod sourcing;

@@ -1,0 +1,7 @@
+//! What stores report, and the catalog by which they name goods.
+
+pub mod catalog;
+pub mod fact;
+pub mod heartbeat;
+pub mod stocktake;
+pub mod store_event;
