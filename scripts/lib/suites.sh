@@ -93,6 +93,17 @@ cargo_test() {
     --config "target.'cfg(all())'.runner = ['scripts/lib/time-limit', '$time_limit_seconds']" "$@"
 }
 
+# Fails if the test runner would refuse these arguments. It parses all that precede --help, and then builds nothing.
+check_test_arguments() {
+  local own=() nextest
+  while [ $# -gt 0 ] && [ "$1" != -- ]; do own+=("$1"); shift; done
+  if nextest=$(scripts/lib/tool nextest 2>/dev/null); then
+    PATH=$nextest:$PATH cargo nextest run "${own[@]}" --help >/dev/null
+  else
+    cargo test "${own[@]}" --help >/dev/null
+  fi
+}
+
 run_tests() {
   # End-to-end tests often wait for other processes, so two run on each core.
   local threads=$((2 * $(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN))) nextest
