@@ -30,7 +30,7 @@ const SDKS: [&str; 4] = ["Rust", "TypeScript", "async Python", "Java"];
 #[rustfmt::skip]
 const COSTS: &[Row] = &[
     ("Reservations: order service / leader", Part::Order, "order service", Some("leader")),
-    ("Reservations with two worker threads", Part::Threads, "reservations", None),
+    ("Reservations, two worker threads (no control)", Part::Threads, "reservations", None),
     ("Trading: last / second quarter", Part::Trading, "rate in the last quarter", Some("rate in the second quarter")),
     ("Trading memory: end / one quarter", Part::Trading, "memory at the end", Some("memory at one quarter")),
     ("UUIDv4 holds: full / empty archive", Part::Archive, "UUIDv4 holds, full archive", Some("UUIDv4 holds, empty archive")),
@@ -44,9 +44,9 @@ const COSTS: &[Row] = &[
     ("Snapshot of many rows", Part::Growth, "a snapshot takes", None),
     ("Restart with many rows, one node", Part::Growth, "restart of a member with many rows", None),
     ("The same, all three nodes", Part::Growth, "restart of all three at once", None),
-    ("Loading a million rows: of 30 / 3 million", Part::Restart, "per million of 30 million rows", Some("per million of 3 million rows")),
+    ("Load time per million rows: 30 / 3 million", Part::Restart, "per million of 30 million rows", Some("per million of 3 million rows")),
     ("Reservations, p99: during / before mass expiry", Part::Expiry, "p99 while they are swept", Some("p99 before")),
-    ("Reservations: this release / 0.2", Part::Baseline, "single", Some("baseline single")),
+    ("Reservations: measured commit / release 0.2", Part::Baseline, "single", Some("baseline single")),
     ("The same in binary batches", Part::Baseline, "bincode batches", Some("baseline bincode batches")),
     ("The same in JSON batches", Part::Baseline, "JSON batches", Some("baseline JSON batches")),
 ];
