@@ -25,28 +25,34 @@ pub use inventory::{
     ReversalQuery, RowFilter, RowHead, RowSlot, STRANDED_UNITS, Scan, ScopeCheck, Stats, TransferFilter,
     Verdict, Violation,
 };
+pub use types::commands::action::Action;
 pub use types::commands::command::{Command, CountBasis, Event, Line, OrderAction, ReceiptKind};
 pub use types::commands::entry::{Applied, Entry, Request};
-pub use types::commands::key::{Key, fingerprint};
+pub use types::commands::key::{Key, fingerprint, notice_id};
 pub use types::commands::properties::{Effect, Properties, Target};
-pub use types::commands::qualified::{CommandOptions, Qualified, share_scopes, split_requests};
+pub use types::commands::qualified::{
+    CommandOptions, Qualified, TaggedOptions, share_scopes, split_requests,
+};
 pub use types::encoding::reply::{
     decode_replies, encode_released_replies, encode_replies, encode_version_6_replies,
+    encode_version_7_replies,
 };
 pub use types::ledger::archive::{ArchiveBounds, ArchiveId, ArchiveLookup, ArchivedRecord, ReferenceKey};
+pub use types::ledger::links::{ReasonCode, StatedCount, TaggedMovement};
 pub use types::ledger::movement::{Cause, FactCause, Movement, MovementKind, Policy, Seq};
 pub use types::ledger::record::{OrderEvent, OrderEventKind, Record};
 pub use types::ledger::reversal::{Irreversible, Original, Reversal, ReversalLookup, Reverse};
 pub use types::orders::fulfillment::{
     ChangedTotal, Checkout, Fulfillment, FulfillmentMode, Goods, MAX_RECORDED_LINES, OrderDetail,
-    OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest,
+    OrderEventDetail, OrderPart, Owed, Refund, RefundKey, Return, ReturnRequest, TaggedOrder,
 };
 pub use types::orders::progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
 pub use types::orders::sourcing::{
     GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine,
 };
 pub use types::replies::detail::{
-    BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TransferDetail,
+    BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TaggedTransfer,
+    TransferDetail,
 };
 pub use types::replies::outcome::{Outcome, Reply};
 pub use types::replies::refusal::{Refusal, ShortLine};
@@ -73,8 +79,8 @@ pub use types::values::config::{Config, ConfigChange, Retention, Setting};
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
     Actor, Code, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId,
-    ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId, StocktakeId, StoreId,
-    SubscriptionId, TallyId, TransferId,
+    ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId, RunId, StocktakeId,
+    StoreId, SubscriptionId, TallyId, TransferId,
 };
 pub use types::values::metadata::{
     MAX_METADATA_ENTRIES, MAX_METADATA_KEY_BYTES, MAX_METADATA_VALUE_BYTES, Metadata, MetadataError,

@@ -94,4 +94,16 @@ rules! {
     ending_rerouting_is_change: 8,
     /// A keyed retry gets its first reply even where kits, groups or options shaped it.
     exact_stored_replies: 8,
+    /// A movement records its command's first record, what it corrects and a reason code.
+    linked_movements: 8,
+    /// An order has a version.
+    order_versions: 8,
+    /// One account per payment decides every refund, and a chargeback withdraws those that are due.
+    payment_accounts: 8,
+    /// An immediate order cannot take incoming units.
+    preorders_are_deferred: 8,
+    /// A fact that arrives before its document settles it later, and any event can be voided.
+    pending_matches: 8,
+    /// Codes and kits resolve as of the time of an event, and a kit never has a row.
+    dated_catalog: 8,
 }

@@ -2,9 +2,9 @@
 
 use holdfast_api::routes::{AvailabilityRoute, HoldRoute, OrderRoute, RowHoldRoute};
 use holdfast_api::{
-    CancelOrder, CommitOrder, Extend, HoldConfirmation, LineConfirmation, LineReservation, NewFulfillment,
-    NewHoldLines, NewOrder, NewOrderLines, NewReturn, NewSourcedHold, OrderPicks, Release, ReleaseHold,
-    ReportPayment, ReportRefund, RerouteOrder,
+    CancelOrder, CommitOrder, Extend, ExtendOrder, HoldConfirmation, LineConfirmation, LineReservation,
+    NewChargeback, NewFulfillment, NewHoldLines, NewOrder, NewOrderLines, NewRefund, NewReturn,
+    NewSourcedHold, OrderPicks, Release, ReleaseHold, ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_http::Routes;
 use holdfast_sdk::model::{HoldId, OrderId};
@@ -33,7 +33,13 @@ fn orders() -> Routes<App> {
         }
         OrderRoute::Cancel => write(route, none, |body: CancelOrder, order| body.into_command(order).ok()),
         OrderRoute::Refund => write(route, none, |body: ReportRefund, order| body.into_command(order).ok()),
-        OrderRoute::Extend => write(route, none, |body: Extend, order| Some(body.into_order_command(order))),
+        OrderRoute::Extend => write(route, none, |body: ExtendOrder, order| Some(body.into_command(order))),
+        OrderRoute::RequestRefund => {
+            write(route, none, |body: NewRefund, order| body.into_command(order).ok())
+        }
+        OrderRoute::Chargeback => {
+            write(route, none, |body: NewChargeback, order| Some(body.into_command(order)))
+        }
         OrderRoute::Fulfil => {
             write(route, none, |body: NewFulfillment, order| Some(body.into_command(order)))
         }

@@ -1,8 +1,8 @@
 //! The catalog: the names, barcodes and components of items.
 
 use holdfast_api::routes::CatalogRoute;
-use holdfast_api::{CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, Retire};
-use holdfast_model::{Code, Command, ItemId, ItemName, Quantity, StoreId};
+use holdfast_api::{CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage};
+use holdfast_model::{Code, ItemId, ItemName, Quantity, StoreId};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -53,8 +53,13 @@ impl Client {
 
     /// Deletes an item's catalog entry, which frees its codes. Its rows stay.
     pub async fn delete_catalog_item(&self, item: &ItemId) -> Result<(), Error> {
-        let command = Command::DeleteCatalogItem { item: item.clone() };
-        let _: CatalogItemRef = self.execute(at(CatalogRoute::Delete, &[item]), &Retire {}, command).await?;
+        self.delete_catalog_item_with(item, &CatalogDeletion::new()).await
+    }
+
+    /// Like [`Self::delete_catalog_item`]. After a `correction`, late events do not use the entry either.
+    pub async fn delete_catalog_item_with(&self, item: &ItemId, body: &CatalogDeletion) -> Result<(), Error> {
+        let command = body.clone().into_command(item.clone());
+        let _: CatalogItemRef = self.execute(at(CatalogRoute::Delete, &[item]), body, command).await?;
         Ok(())
     }
 

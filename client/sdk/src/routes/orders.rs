@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
-    CancelOrder, CommitOrder, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPicks,
-    ReportPayment, ReportRefund, RerouteOrder,
+    CancelOrder, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines, NewRefund,
+    NewReturn, Order, OrderPicks, ReportPayment, ReportRefund, RerouteOrder,
 };
 use holdfast_model::OrderId;
 
@@ -69,9 +69,13 @@ impl Client {
 
     /// Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already.
     pub async fn extend_order(&self, order: OrderId, ttl_seconds: u64) -> Result<Order, Error> {
-        let body = Extend { ttl_seconds };
-        let command = body.clone().into_order_command(order);
-        self.execute(at(OrderRoute::Extend, &[&order]), &body, command).await
+        self.extend_order_with(order, &ExtendOrder::new(ttl_seconds)).await
+    }
+
+    /// Like [`Self::extend_order`], with the conditions in `body`.
+    pub async fn extend_order_with(&self, order: OrderId, body: &ExtendOrder) -> Result<Order, Error> {
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Extend, &[&order]), body, command).await
     }
 
     /// Records that all open units of a paid or committed order have left their stores, or only the lines given in `body`.
@@ -93,6 +97,18 @@ impl Client {
             Some(refund) => error.about(&format!("repeat it with the refund ID {refund}")),
             None => error,
         })
+    }
+
+    /// Makes a refund due, in any state of the order. No goods move.
+    pub async fn request_refund(&self, order: OrderId, body: &NewRefund) -> Result<Order, Error> {
+        let command = body.clone().into_command(order).ok();
+        self.execute(at(OrderRoute::RequestRefund, &[&order]), body, command).await
+    }
+
+    /// Records that the buyer's bank has taken a payment back, which withdraws the refunds that are due from it.
+    pub async fn record_chargeback(&self, order: OrderId, body: &NewChargeback) -> Result<Order, Error> {
+        let command = body.clone().into_command(order);
+        self.execute(at(OrderRoute::Chargeback, &[&order]), body, command).await
     }
 
     /// Records that a refund has been paid, either of a whole payment or for cancelled units.

@@ -1,12 +1,15 @@
 //! Creating, reading and changing stock rows.
 
-use holdfast_api::routes::{ReversalRoute, StockRoute};
-use holdfast_api::{Adjustment, Count, NewReversal, NewSku, Receive, Retire, Row, RowPolicy, Sale};
-use holdfast_model::{Command, ItemId, StoreId};
+use holdfast_api::routes::{MovementRoute, ReversalRoute, StockRoute};
+use holdfast_api::{
+    Adjustment, Count, MovementPage, NewCount, NewReceipt, NewReversal, NewRow, NewSku, Receive, Retire, Row,
+    RowPolicy, Run, Sale,
+};
+use holdfast_model::{Command, ItemId, RunId, StoreId};
 use serde_json::Value;
 
 use crate::routes::write::at;
-use crate::transport::url::path;
+use crate::transport::url::{Url, path};
 use crate::{Client, Error};
 
 /// Creating, reading and changing stock rows.
@@ -18,6 +21,11 @@ impl Client {
     pub async fn create_sku(&self, body: &NewSku) -> Result<Row, Error> {
         let command = body.clone().into_command();
         self.execute(at(StockRoute::Create, &[]), body, command).await
+    }
+
+    /// Like [`Self::create_sku`], for a row that can belong to a run.
+    pub async fn create_row(&self, body: &NewRow) -> Result<Row, Error> {
+        self.execute(at(StockRoute::Create, &[]), body, body.clone().into_command()).await
     }
 
     /// Returns a stock row.
@@ -51,6 +59,18 @@ impl Client {
 
     /// Records goods that have arrived.
     pub async fn receive(&self, store: &StoreId, item: &ItemId, body: &Receive) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
+    }
+
+    /// Like [`Self::count`], with the fields of model version 8, such as a run.
+    pub async fn count_row(&self, store: &StoreId, item: &ItemId, body: &NewCount) -> Result<Row, Error> {
+        let command = body.clone().into_command(store.clone(), item.clone()).ok();
+        self.execute(at(StockRoute::Count, &[store, item]), body, command).await
+    }
+
+    /// Like [`Self::receive`], with the fields of model version 8, such as a run.
+    pub async fn receive_row(&self, store: &StoreId, item: &ItemId, body: &NewReceipt) -> Result<Row, Error> {
         let command = body.clone().into_command(store.clone(), item.clone()).ok();
         self.execute(at(StockRoute::Receive, &[store, item]), body, command).await
     }
@@ -89,5 +109,23 @@ impl Client {
     pub async fn reverse_movement(&self, seq: u64, body: &NewReversal) -> Result<Row, Error> {
         let command = body.clone().into_command(seq);
         self.execute(at(ReversalRoute::Reverse, &[&seq]), body, command).await
+    }
+
+    /// Returns the part of the ledger that has the movements of an import or a posted stocktake.
+    pub async fn run(&self, run: RunId) -> Result<Run, Error> {
+        self.get(&path(MovementRoute::Run, &[&run])).await
+    }
+
+    /// Returns a page of a run's movements after the sequence number `after`, oldest first. A caller that is restricted to stores
+    /// must name one.
+    pub async fn run_movements(
+        &self,
+        run: RunId,
+        store: Option<&StoreId>,
+        after: u64,
+        limit: usize,
+    ) -> Result<MovementPage, Error> {
+        let url = Url(path(MovementRoute::List, &[])).with("runId", Some(run)).with("storeId", store);
+        self.get(&url.with("after", Some(after)).with("limit", Some(limit)).0).await
     }
 }

@@ -17,6 +17,7 @@ const TABLES: [&[Operation]; 8] = [
 ];
 
 // The match has no wildcard, so a new command does not compile until it has an operation or is listed here.
+#[allow(unreachable_patterns, reason = "a pattern cannot tell one boxed `Action` from another")]
 const _: fn(&Command) = |command| match command {
     stock::routes::stock_commands!() => {}
     holds::routes::hold_commands!() => {}

@@ -72,6 +72,7 @@ impl BatchOutcome<AnswerBody> {
 /// The response body of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
+#[allow(clippy::large_enum_variant, reason = "released programs match on the unboxed variants")]
 pub enum AnswerBody {
     /// The row after the command.
     Row(Row),

@@ -19,6 +19,17 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_ITEM_PARTS)))]
         components: Vec<Component>,
+        /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        correction: bool,
+    }
+
+    /// Deletes an item's catalog entry.
+    CatalogDeletion {
+        ;
+        /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        correction: bool,
     }
 
     /// A barcode of an item.
@@ -100,7 +111,15 @@ impl CatalogEntry {
         entry.codes =
             self.codes.into_iter().map(|code| (code.code, code.qty.unwrap_or(Quantity::ONE))).collect();
         entry.components = self.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
-        Command::PutCatalogItem(Box::new(entry))
+        Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| tagged.correction = self.correction)
+    }
+}
+
+impl CatalogDeletion {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, item: ItemId) -> Command {
+        Command::DeleteCatalogItem { item }.with_tagged(|tagged| tagged.correction = self.correction)
     }
 }
 
@@ -109,7 +128,7 @@ impl From<CatalogItem> for CatalogEntry {
     fn from(item: CatalogItem) -> Self {
         let codes = item.codes.into_iter().map(|CatalogCode { code, qty }| ItemCode { code, qty: Some(qty) });
         let components = item.components.into_iter().map(|part| Component::new(part.item_id, part.qty));
-        Self { name: item.name, codes: codes.collect(), components: components.collect() }
+        Self { name: item.name, codes: codes.collect(), components: components.collect(), correction: false }
     }
 }
 

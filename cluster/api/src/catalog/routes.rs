@@ -1,10 +1,9 @@
 //! The routes of the catalog, with their batch operations and OpenAPI descriptions.
 
-use holdfast_model::{Command, ItemId};
+use holdfast_model::ItemId;
 
-use super::bodies::CatalogEntry;
+use super::bodies::{CatalogDeletion, CatalogEntry};
 use crate::wire::operation::operations;
-use crate::wire::parameters::Retire;
 use crate::wire::route::{ANY_ROLE, STOCK, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
@@ -24,7 +23,7 @@ operations! {
     Command::PutCatalogItem(_) =>
         "putCatalogItem" ["itemId" item: ItemId] (body: CatalogEntry) => body.into_command(item);
     Command::DeleteCatalogItem { .. } =>
-        "deleteCatalogItem" ["itemId" item: ItemId] (_: Retire) => Command::DeleteCatalogItem { item };
+        "deleteCatalogItem" ["itemId" item: ItemId] (body: CatalogDeletion) => body.into_command(item);
 }
 
 #[cfg(feature = "openapi")]
@@ -69,6 +68,7 @@ pub(crate) mod openapi {
                     .refuses(&[Code::CodeInUse, Code::KitConflict, Code::InvalidCatalogItem, Code::CatalogFull]),
                 CatalogRoute::Delete => document
                     .operation(route, "deleteCatalogItem", "Delete an item's catalog entry, and keep its rows")
+                    .query::<bool>("correction", "Whether the entry was a mistake, so that late events do not use it either.")
                     .changes()
                     .answers::<CatalogItemRef>(200, "The item.")
                     .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType]),

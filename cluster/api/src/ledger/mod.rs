@@ -7,6 +7,7 @@ mod record;
 mod report;
 mod requests;
 pub(crate) mod routes;
+mod run;
 pub mod ticket;
 
 pub use cursor::*;
@@ -15,3 +16,4 @@ pub use movement::*;
 pub use record::*;
 pub use report::*;
 pub use requests::*;
+pub use run::*;

@@ -100,6 +100,28 @@ bodies! {
         /// `SHELF` if the row's signals leave out its backorder limit after the movement. Absent otherwise.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         signal_basis: Option<String>,
+        /// The first record of the same command. Absent on that record, and on movements that only reserve or release.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        first_seq: Option<u64>,
+        /// The sequence number of the movement that this one reverses or cancels.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        corrects: Option<u64>,
+        /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
+        /// `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason_code: Option<String>,
+        /// The import or the stocktake that booked the movement.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        run_id: Option<String>,
+        /// For a count: true if it only restates the books, and nobody has looked at the shelf.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        book_entry: bool,
+        /// For a count: the units that were counted. Absent before model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        counted: Option<u64>,
+        /// For a count: true if the row had a later count already, so that this one changed nothing.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        superseded: bool,
     }
 
     /// A page of ledger records.
@@ -114,6 +136,8 @@ bodies! {
 
 impl From<&model::Movement> for Movement {
     fn from(movement: &model::Movement) -> Self {
+        let untagged = model::TaggedMovement::default();
+        let tagged = movement.tagged().unwrap_or(&untagged);
         let mut body = Self {
             seq: movement.seq.0,
             at: rfc3339(movement.at_utc),
@@ -147,6 +171,13 @@ impl From<&model::Movement> for Movement {
             preordered: Some(movement.preordered()).filter(|&qty| qty > 0),
             signal_basis: unless_default(movement.signal_basis()),
             already_counted: movement.is_already_counted_correction(),
+            first_seq: tagged.first_seq.map(|seq| seq.0),
+            corrects: tagged.corrects.map(|seq| seq.0),
+            reason_code: tagged.reason_code.map(|code| code.name().to_owned()),
+            run_id: tagged.run.map(|run| run.to_string()),
+            book_entry: tagged.book_entry,
+            counted: tagged.count.map(|count| count.counted),
+            superseded: tagged.count.is_some_and(|count| count.is_superseded),
         };
         if let Some(detail) = &movement.detail {
             [body.committed, body.blocked] =

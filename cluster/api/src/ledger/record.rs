@@ -19,7 +19,8 @@ pub struct OrderEvent {
     pub at: String,
     /// `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     /// `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
-    /// `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`.
+    /// `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`,
+    /// `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`.
     pub kind: String,
     /// The order that changed.
     pub order_id: String,
@@ -70,6 +71,7 @@ pub struct OrderEvent {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
 #[serde(untagged)]
+#[allow(clippy::large_enum_variant, reason = "released programs match on the unboxed variants")]
 pub enum Record {
     /// A change of a stock row.
     Movement(Movement),

@@ -10,6 +10,7 @@ families! {
     MovementRoute {
         List: ("GET", "/movements", READ, Parameter),
         History: ("GET", "/inventory/{storeId}/items/{itemId}/movements", READ, Named),
+        Run: ("GET", "/runs/{runId}", READ, NoStore),
     }
     /// The route that takes back a movement that never happened.
     ReversalRoute {
@@ -42,12 +43,12 @@ operations! {
 
 #[cfg(feature = "openapi")]
 pub(crate) mod openapi {
-    use holdfast_model::{ItemId, Reference, StoreId};
+    use holdfast_model::{ItemId, Reference, RunId, StoreId};
     use serde_json::json;
 
     use super::{FeedRoute, MovementRoute, ReportRoute, ReversalRoute, TicketCheckRoute, TicketRoute};
     use crate::header;
-    use crate::ledger::{Cursor, FeedLine, MovementPage, NewReversal, Report, SnapshotLine};
+    use crate::ledger::{Cursor, FeedLine, MovementPage, NewReversal, Report, Run, SnapshotLine};
     use crate::openapi::Document;
     use crate::openapi::codes::LEDGER;
     use crate::problem::ErrorCode as Code;
@@ -67,10 +68,17 @@ pub(crate) mod openapi {
                     .query::<StoreId>("storeId", "Filter by store.")
                     .query::<ItemId>("itemId", "Filter by item.")
                     .query::<Reference>("reference", "Only records with exactly this reference.")
+                    .query::<RunId>("runId", "Only the movements of this import or stocktake.")
+                    .refuses(&[Code::UnknownRun])
                     .pages()
                     .looks()
                     .answers::<MovementPage>(200, "A page of records.")
                     .refuses(LEDGER),
+                MovementRoute::Run => document
+                    .operation(route, "run", "Find the movements of an import or a posted stocktake")
+                    .looks()
+                    .answers::<Run>(200, "The run.")
+                    .refuses(&[Code::UnknownRun]),
                 MovementRoute::History => document
                     .operation(route, "history", "List a row's movements, newest first")
                     .query::<u64>("before", "Start before this sequence number.")

@@ -173,6 +173,7 @@ impl Document {
             "holdId" => read.subschema_for::<HoldId>(),
             "transferId" => read.subschema_for::<TransferId>(),
             "orderId" => read.subschema_for::<OrderId>(),
+            "runId" => read.subschema_for::<holdfast_model::RunId>(),
             "stocktakeId" => read.subschema_for::<holdfast_model::StocktakeId>(),
             "groupId" => read.subschema_for::<GroupId>(),
             "name" => read.subschema_for::<Actor>(),

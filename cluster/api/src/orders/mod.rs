@@ -1,10 +1,12 @@
 //! Orders, from checkout to return.
 
+mod money;
 mod progress;
 mod requests;
 mod responses;
 pub(crate) mod routes;
 
+pub use money::*;
 pub use progress::*;
 pub use requests::*;
 pub use responses::*;

@@ -8,7 +8,7 @@ use holdfast_model::{
 use super::responses::{OrderUnits, units_of};
 use crate::wire::lines::or_generated;
 use crate::wire::macros::{open_requests, open_responses};
-use crate::wire::parameters::only_if;
+use crate::wire::parameters::{at_version, only_if};
 
 open_requests! {
     /// Commits a deferred order without a payment, as for cash on delivery or an invoice.
@@ -17,6 +17,9 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
@@ -25,6 +28,9 @@ open_requests! {
         /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Says how many open units of a committed or paid order are set aside. No balance changes.
@@ -37,6 +43,9 @@ open_requests! {
         /// If given, the request is refused unless this is still the order's `holdId`, which every move changes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_hold_id: Option<HoldId>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// The picked units of one row.
@@ -95,7 +104,8 @@ impl CommitOrder {
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
         let options = only_if(CommandOptions::default(), self.if_hold_id, None);
-        Command::Order { order, action: OrderAction::Commit }.with_options(options)
+        Command::Order { order, action: OrderAction::Commit }
+            .with_options(at_version(options, self.if_version))
     }
 }
 
@@ -104,6 +114,7 @@ impl RerouteOrder {
     #[must_use]
     pub fn into_command(self, order: OrderId) -> Command {
         Command::Order { order, action: OrderAction::Reroute { hold: or_generated(self.hold_id) } }
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
     }
 }
 
@@ -130,7 +141,7 @@ impl OrderPicks {
             }
         }
         let action = OrderAction::Pick { lines: names_rows.then_some(picked), cleared };
-        Ok(Command::Order { order, action }.with_options(options))
+        Ok(Command::Order { order, action }.with_options(at_version(options, self.if_version)))
     }
 }
 

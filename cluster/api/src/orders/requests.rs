@@ -8,10 +8,11 @@ use holdfast_model::{
 use uuid::Uuid;
 
 use super::responses::fulfillment_name;
+use crate::holds::Extend;
 use crate::problem::{order_status_name, payment_state_name};
 use crate::wire::lines::{LineBody, Lines, SourcedLineBody, lines_of, or_generated, reserving};
 use crate::wire::macros::open_requests;
-use crate::wire::parameters::{dated, only_if, ttl_ms};
+use crate::wire::parameters::{at_version, dated, only_if, ttl_ms};
 use crate::wire::time::Timestamp;
 
 open_requests! {
@@ -103,6 +104,9 @@ open_requests! {
         /// Why the order was edited. It requires `editId`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason: Option<Reason>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Reports the result of a payment attempt.
@@ -131,6 +135,9 @@ open_requests! {
         /// order ends unpaid.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         partial: bool,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Cancels an unpaid order, or open units of a paid order with deferred fulfillment.
@@ -166,6 +173,9 @@ open_requests! {
         /// refunded as usual.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         charged_back: Option<Vec<PaymentId>>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required.
@@ -175,9 +185,30 @@ open_requests! {
         /// A payment that is `REFUND_DUE` as a whole.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         payment_id: Option<PaymentId>,
-        /// A refund for cancelled units.
+        /// One of the order's `refunds` or `withdrawnRefunds`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         refund_id: Option<RefundId>,
+        /// What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: Option<u64>,
+        /// The currency of the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        currency: Option<Currency>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+
+    /// Extends an unpaid order's deadline.
+    ExtendOrder {
+        /// The new deadline, in seconds from now. It has no effect if the current deadline is later.
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TTL_SECONDS)))]
+        ttl_seconds: u64,
+        ;
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Records that units of a paid order have left their stores.
@@ -201,6 +232,9 @@ open_requests! {
         /// If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         if_open_qty: Option<u64>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 
     /// Takes back units that have left with an order.
@@ -223,6 +257,9 @@ open_requests! {
         /// When the units came back, in RFC 3339.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
     }
 }
 
@@ -323,7 +360,7 @@ impl NewOrderLines {
             (None, Lines::Fixed(lines)) => OrderAction::ReplaceLines { hold, lines },
             (None, Lines::Sourced(lines)) => OrderAction::ReplaceSourced { hold, lines },
         };
-        Ok(Command::Order { order, action }.with_options(options))
+        Ok(Command::Order { order, action }.with_options(at_version(options, self.if_version)))
     }
 }
 
@@ -358,7 +395,7 @@ impl ReportPayment {
         };
         let mut options = CommandOptions::default();
         options.partial = self.partial;
-        Ok(Command::Order { order, action }.with_options(options))
+        Ok(Command::Order { order, action }.with_options(at_version(options, self.if_version)))
     }
 }
 
@@ -383,7 +420,7 @@ impl CancelOrder {
                     OrderAction::CancelLines { refund, lines, amount, reason: self.reason }
                 }
             };
-        Ok(Command::Order { order, action }.with_options(options))
+        Ok(Command::Order { order, action }.with_options(at_version(options, self.if_version)))
     }
 }
 
@@ -391,14 +428,31 @@ impl ReportRefund {
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If it has both ids or neither.
+    /// If it has both ids or neither, or its amount is invalid.
     pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        let paid = amount_of(self.amount_minor, self.currency)?;
         let action = match (self.payment_id, self.refund_id) {
+            (Some(_), None) if paid.is_some() => {
+                return Err(
+                    "amountMinor needs a refundId, because a payment is refunded as a whole".to_owned()
+                );
+            }
             (Some(payment), None) => OrderAction::Refund { payment },
             (None, Some(refund)) => OrderAction::RefundLines { refund },
             _ => return Err("a refund must have either a paymentId or a refundId".to_owned()),
         };
-        Ok(Command::Order { order, action })
+        Ok(Command::Order { order, action }
+            .with_tagged(|tagged| (tagged.if_version, tagged.refunded) = (self.if_version, paid)))
+    }
+}
+
+impl ExtendOrder {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        Extend { ttl_seconds: self.ttl_seconds }
+            .into_order_command(order)
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
     }
 }
 
@@ -410,7 +464,7 @@ impl NewFulfillment {
         options.force = self.force;
         let action =
             OrderAction::Fulfil { fulfillment: self.fulfillment_id, lines: self.lines.map(lines_of) };
-        Command::Order { order, action }.with_options(options)
+        Command::Order { order, action }.with_options(at_version(options, self.if_version))
     }
 }
 
@@ -422,7 +476,7 @@ impl NewReturn {
         (request.to, request.block, request.reason) =
             (self.to_store_id, self.blocked.then(|| or_generated(None)), self.reason);
         Command::Order { order, action: OrderAction::Return(Box::new(request)) }
-            .with_options(dated(self.occurred_at))
+            .with_options(at_version(dated(self.occurred_at), self.if_version))
     }
 }
 

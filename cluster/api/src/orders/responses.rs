@@ -36,20 +36,21 @@ open_responses! {
         seq: u64,
     }
 
-    /// The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`.
+    /// The money that is owed for cancelled units, for an edit or on request. The payment itself stays `ACCEPTED`.
     Refund {
         /// The refund's id, which is unique within its order.
         refund_id: String,
         /// The payment from which the money is refunded.
         payment_id: String,
-        /// `REFUND_DUE` or `REFUNDED`.
+        /// `REFUND_DUE` or `REFUNDED`, and in `withdrawnRefunds`, `WITHDRAWN`.
         status: String,
         /// The cancelled units.
         lines: Vec<OrderUnits>,
-        /// The amount in minor units. Without it, the recipient of the refund prices the lines.
+        /// The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines
+        /// either, it refunds the rest of the payment.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         amount_minor: Option<u64>,
-        /// The currency of the amount.
+        /// The currency of `amountMinor` or `maxAmountMinor`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         currency: Option<String>,
         /// The sequence number of the order event that recorded the cancellation.
@@ -57,6 +58,9 @@ open_responses! {
         /// The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         idempotency_key: Option<String>,
+        /// For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        max_amount_minor: Option<u64>,
     }
 
     /// Units of an order that came back together.
@@ -119,7 +123,7 @@ pub struct Order {
     /// The shipments and pick-ups, oldest first. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub fulfillments: Vec<Fulfillment>,
-    /// The refunds for units that were cancelled after payment, oldest first. Absent if there are none.
+    /// The refunds that are due or paid, oldest first. Absent if there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refunds: Vec<Refund>,
     /// The returns, oldest first. Absent if there are none.
@@ -149,6 +153,15 @@ pub struct Order {
     /// The group within which its lines move if their rows become oversold. Absent if they never do.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reroute_group_id: Option<String>,
+    /// A number that rises with every change of the order, for `ifVersion`. Absent before model version 8.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<u64>,
+    /// The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withdrawn_refunds: Vec<Refund>,
+    /// The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub withdrawn_payments: Vec<String>,
 }
 
 impl From<&OrderView> for Order {
@@ -186,11 +199,32 @@ impl From<&OrderView> for Order {
             charged_back: progress.charged_back.contains(&payment.id),
             ..payment.into()
         };
-        let refund = |refund: &holdfast_model::Refund| Refund {
-            idempotency_key: order.refund_key(&Owed::Refund(refund.id.clone())),
-            ..refund.into()
+        let tagged = detail.clone().map(|detail| &detail.tagged);
+        let refund = |refund: &model::Refund| {
+            let mut caps = tagged.clone().flat_map(|tagged| &tagged.refund_caps);
+            let cap = caps
+                .find(|(payment, _)| refund.amount.is_none() && *payment == refund.payment)
+                .map(|&(_, cap)| cap);
+            Refund {
+                idempotency_key: order.refund_key(&Owed::Refund(refund.id.clone())),
+                max_amount_minor: cap.map(Amount::minor_units),
+                currency: refund.amount.or(cap).map(|amount| amount.currency().to_string()),
+                ..refund.into()
+            }
         };
+        let withdrawn = |part| Refund { status: "WITHDRAWN".to_owned(), ..refund(part) };
         Self {
+            version: order.version(),
+            withdrawn_refunds: tagged
+                .clone()
+                .flat_map(|tagged| &tagged.withdrawn_refunds)
+                .map(withdrawn)
+                .collect(),
+            withdrawn_payments: tagged
+                .clone()
+                .flat_map(|tagged| &tagged.withdrawn_payments)
+                .map(ToString::to_string)
+                .collect(),
             order_id: order.order.to_string(),
             status: order_status_name(order.status).to_owned(),
             hold_id: hold.hold_id,
@@ -242,7 +276,7 @@ pub struct Payment {
     /// Whether it is a deposit or a gift card that covers only part of the price. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub partial: bool,
-    /// Whether a cancellation has named it as taken back by the buyer's bank. Absent if not.
+    /// Whether the buyer's bank has taken it back. Absent if not.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub charged_back: bool,
 }
@@ -289,6 +323,7 @@ impl From<&model::Refund> for Refund {
             currency: part.amount.map(|amount| amount.currency().to_string()),
             seq: part.seq.0,
             idempotency_key: None,
+            max_amount_minor: None,
         }
     }
 }
@@ -354,5 +389,7 @@ pub const fn order_event_name(kind: OrderEventKind) -> &'static str {
         OrderEventKind::Edited => "ORDER_EDITED",
         OrderEventKind::Picked => "ORDER_PICKED",
         OrderEventKind::Ready => "ORDER_READY",
+        OrderEventKind::ChargedBack => "ORDER_CHARGED_BACK",
+        OrderEventKind::RefundWithdrawn => "ORDER_REFUND_WITHDRAWN",
     }
 }

@@ -2,11 +2,11 @@
 
 use holdfast_model::OrderId;
 
+use super::money::{NewChargeback, NewRefund};
 use super::progress::{CommitOrder, OrderPicks, RerouteOrder};
 use super::requests::{
-    CancelOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
+    CancelOrder, ExtendOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, ReportPayment, ReportRefund,
 };
-use crate::holds::Extend;
 use crate::wire::operation::operations;
 use crate::wire::route::{ANY_ROLE, READ, SELL, families};
 
@@ -29,6 +29,8 @@ families! {
         Pick: ("POST", "/orders/{orderId}/picks", ANY_ROLE, Named),
         Commit: ("POST", "/orders/{orderId}/commit", SELL, Named),
         Reroute: ("POST", "/orders/{orderId}/reroute", SELL, Named),
+        RequestRefund: ("POST", "/orders/{orderId}/refunds", SELL, Named),
+        Chargeback: ("POST", "/orders/{orderId}/chargebacks", SELL, Named),
     }
 }
 
@@ -46,7 +48,7 @@ operations! {
     Command::Order { action: OrderAction::Refund { .. } | OrderAction::RefundLines { .. }, .. } =>
         "refundOrder" ["orderId" order: OrderId] (body: ReportRefund) => body.into_command(order)?;
     Command::Order { action: OrderAction::Extend { .. }, .. } =>
-        "extendOrder" ["orderId" order: OrderId] (body: Extend) => body.into_order_command(order);
+        "extendOrder" ["orderId" order: OrderId] (body: ExtendOrder) => body.into_command(order);
     Command::Order { action: OrderAction::Fulfil { .. }, .. } =>
         "fulfilOrder" ["orderId" order: OrderId] (body: NewFulfillment) => body.into_command(order);
     Command::Order { action: OrderAction::Return(_), .. } =>
@@ -57,6 +59,10 @@ operations! {
         "rerouteOrder" ["orderId" order: OrderId] (body: RerouteOrder) => body.into_command(order);
     Command::Order { action: OrderAction::Pick { .. }, .. } =>
         "pickOrder" ["orderId" order: OrderId] (body: OrderPicks) => body.into_command(order)?;
+    Command::Action(_) =>
+        "requestRefund" ["orderId" order: OrderId] (body: NewRefund) => body.into_command(order)?;
+    Command::Action(_) =>
+        "recordChargeback" ["orderId" order: OrderId] (body: NewChargeback) => body.into_command(order);
 }
 
 #[cfg(feature = "openapi")]
@@ -64,12 +70,12 @@ pub(crate) mod openapi {
     use holdfast_model::{ItemId, Owner, Reference, StoreId};
 
     use super::OrderRoute;
-    use crate::holds::Extend;
     use crate::openapi::Document;
     use crate::openapi::codes::{CART, RESERVE, SOURCE};
     use crate::orders::{
-        CancelOrder, CommitOrder, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order, OrderPage,
-        OrderPicks, ReportPayment, ReportRefund, RerouteOrder, order_selections,
+        CancelOrder, CommitOrder, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines,
+        NewRefund, NewReturn, Order, OrderPage, OrderPicks, ReportPayment, ReportRefund, RerouteOrder,
+        order_selections,
     };
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
@@ -84,7 +90,7 @@ pub(crate) mod openapi {
         document.tag("Orders");
         let selections: Vec<&str> = order_selections().map(|(name, _)| name).collect();
         for &route in OrderRoute::ALL {
-            match route {
+            let operation = match route {
                 OrderRoute::Place => document
                     .operation(route, "placeOrder", "Place an order, from lines or from an open hold")
                     .takes::<NewOrder>()
@@ -176,10 +182,25 @@ pub(crate) mod openapi {
                         Code::UnknownPayment,
                         Code::UnknownRefund,
                         Code::RefundNotDue,
+                        Code::RefundExists,
+                        Code::RefundExceedsPayment,
                     ]),
+                OrderRoute::RequestRefund => document
+                    .operation(route, "requestRefund", "Make a refund due, in any state of the order")
+                    .takes::<NewRefund>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[Code::UnknownOrder, Code::UnknownPayment, Code::OrderConflict])
+                    .refuses(&[Code::RefundExists, Code::RefundExceedsPayment, Code::OrderHistoryFull]),
+                OrderRoute::Chargeback => document
+                    .operation(route, "recordChargeback", "Record that a payment was charged back")
+                    .takes::<NewChargeback>()
+                    .changes()
+                    .answers::<Order>(200, "The order.")
+                    .refuses(&[Code::UnknownOrder, Code::UnknownPayment, Code::PaymentExists]),
                 OrderRoute::Extend => document
                     .operation(route, "extendOrder", "Extend an unpaid order's deadline")
-                    .takes::<Extend>()
+                    .takes::<ExtendOrder>()
                     .changes()
                     .answers::<Order>(200, "The order.")
                     .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::TtlOutOfRange]),
@@ -223,6 +244,9 @@ pub(crate) mod openapi {
                     .answers::<Order>(200, "The order.")
                     .refuses(&[Code::UnknownOrder, Code::OrderConflict, Code::RecordChanged]),
             };
+            if !matches!(route, OrderRoute::Place | OrderRoute::List | OrderRoute::Get) {
+                operation.refuses(&[Code::VersionConflict]);
+            }
         }
     }
 }

@@ -274,6 +274,8 @@ codes! {
     InvalidTally = "invalid_tally", 422, "Invalid tally";
     /// The enrolment code is unknown, used or expired.
     InvalidEnrolment = "invalid_enrolment", 403, "Invalid enrolment code";
+    /// No movement has this `runId`, or newer runs have displaced the record of it.
+    UnknownRun = "unknown_run", 404, "Unknown run";
 }
 
 impl ErrorCode {
@@ -389,6 +391,7 @@ impl ErrorCode {
             | Self::StoreSilent
             | Self::MonitoringFull
             | Self::UnknownStocktake
+            | Self::UnknownRun
             | Self::StocktakeExists
             | Self::StocktakeClosed
             | Self::StocktakeLimit

@@ -60,7 +60,8 @@ pub(crate) fn not_reversible(cause: Irreversible) -> Problem {
              the movement again"
         }
         Irreversible::Count => {
-            "a count cannot be reversed; count again, or take back a row's last count with withdrawCount"
+            "a count cannot be reversed; count again, or take back a row's last count with withdrawCount. An alreadyCounted \
+             correction is no count: reverse the late movement that it cancels"
         }
         Irreversible::SoldAtPayment => {
             "the payment of an IMMEDIATE order sold these units; take them back with a return"

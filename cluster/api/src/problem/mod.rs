@@ -217,7 +217,7 @@ impl From<&Refusal> for Problem {
                     .with("delta", *delta)
             }
             Refusal::VersionConflict { current_version } => {
-                Self::new(Code::VersionConflict, format!("the row is at version {current_version}"))
+                Self::new(Code::VersionConflict, format!("the row or order is at version {current_version}; read it again, and check that the change still applies"))
                     .with("currentVersion", *current_version)
             }
             Refusal::CursorCompacted { oldest } => {
@@ -243,8 +243,14 @@ impl From<&Refusal> for Problem {
                     .with("remaining", *remaining)
             }
             Refusal::TransferConflict { transfer, state, received } => {
+                let advice = if *state == holdfast_model::TransferStatus::Shipped {
+                    "; only a supplier's delivery can change its qty, and not to less than has arrived: receive or close the rest"
+                } else {
+                    "; it has ended, so create another for further goods"
+                };
                 let state = transfer_status_name(*state);
-                Self::new(Code::TransferConflict, format!("{transfer} is {state}, {received} have arrived"))
+                let detail = format!("{transfer} is {state}, {received} have arrived{advice}");
+                Self::new(Code::TransferConflict, detail)
                     .with("state", state)
                     .with("received", *received)
             }
@@ -450,7 +456,8 @@ impl From<&Refusal> for Problem {
                     "the order has a deposit or a refund with an amount, so this refund needs amountMinor, or it could exceed a \
                      payment; a key that is scoped to stores needs all of the order's stores for that"
                 } else {
-                    "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment"
+                    "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment; from \
+                     model version 8, first record what that refund paid, with amountMinor in POST /orders/{orderId}/refund"
                 };
                 Self::new(Code::RefundExceedsPayment, detail)
                     .with("remainingMinor", remaining.minor_units())
@@ -481,7 +488,7 @@ impl From<&Refusal> for Problem {
     }
 }
 
-/// Explains a `model_version` refusal. Unicode ids are the only feature for which a node does not raise the version itself.
+/// Explains a `model_version` refusal. A node does not raise the version itself for Unicode ids, or to version 8.
 fn model_version_detail(current: u32, supported: u32) -> String {
     let needed = holdfast_model::UNICODE_IDS_VERSION;
     if current < needed && needed == supported {
@@ -489,7 +496,7 @@ fn model_version_detail(current: u32, supported: u32) -> String {
             "at model version {current}, an id is limited to 64 ASCII letters, digits and any of - _ . : ~ @ + = , and other ids \
              need version {needed}: upgrade every node and client, then run `holdfast cluster raise-model-version`"
         )
-    } else if (current, supported) == (holdfast_model::SHOP_FLOOR_VERSION, holdfast_model::VERSION_8) {
+    } else if current < supported && supported == holdfast_model::VERSION_8 {
         format!(
             "this request needs the rules of model version {supported}, and the cluster is at {current}: upgrade every node, then \
              run `holdfast cluster raise-model-version`"

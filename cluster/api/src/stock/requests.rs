@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     Command, CommandOptions, Event, EventId, Fact, FactKind, ItemId, Occurred, Quantity, Reason, ReceiptKind,
-    Reference, Seq, SignalBasis, StoreId, UtcMillis,
+    Reference, RunId, Seq, SignalBasis, StoreId, UtcMillis,
 };
 
 use crate::wire::macros::{closed_requests, open_requests};
@@ -107,6 +107,9 @@ open_requests! {
         /// When the goods were lost or found, in RFC 3339. With it, the available quantity may fall below zero.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         occurred_at: Option<Timestamp>,
+        /// The import that this request belongs to. A retry may name another.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        run_id: Option<RunId>,
     }
 
     /// Changes a row's policy. An absent member stays unchanged.
@@ -156,9 +159,10 @@ impl Adjustment {
     /// Converts the body into its command.
     #[must_use]
     pub fn into_command(self, store: StoreId, item: ItemId) -> Command {
-        let Self { delta, reason, reference, expected_version, occurred_at } = self;
+        let Self { delta, reason, reference, expected_version, occurred_at, run_id } = self;
         Command::Adjust { store, item, delta, reason, reference, expected_version }
             .with_options(dated(occurred_at))
+            .with_tagged(|tagged| tagged.run = run_id)
     }
 }
 
@@ -247,7 +251,7 @@ impl RowPolicy {
     }
 }
 
-fn delivery() -> String {
+pub(super) fn delivery() -> String {
     "DELIVERY".to_owned()
 }
 

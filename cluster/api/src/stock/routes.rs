@@ -3,7 +3,7 @@
 use holdfast_model::{Command, GroupId, ItemId, StoreId};
 
 use super::availability::GroupStores;
-use super::requests::{Adjustment, Count, NewSku, Receive, RowPolicy, Sale};
+use super::{Adjustment, NewCount, NewReceipt, NewRow, RowPolicy, Sale};
 use crate::wire::operation::operations;
 use crate::wire::parameters::Retire;
 use crate::wire::route::{READ, STOCK, families};
@@ -44,18 +44,18 @@ operations! {
     stock_commands:
 
     Command::CreateSku { .. } =>
-        "createSku" [] (body: NewSku) => body.into_command();
+        "createSku" [] (body: NewRow) => body.into_command();
     Command::Adjust { .. } =>
         "adjust" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Adjustment) =>
         body.into_command(store, item);
     Command::Count { .. } =>
-        "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Count) =>
+        "count" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewCount) =>
         body.into_command(store, item)?;
     Command::RecordSale { .. } =>
         "sale" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Sale) =>
         body.into_command(store, item)?;
     Command::Receive { .. } =>
-        "receive" ["storeId" store: StoreId, "itemId" item: ItemId] (body: Receive) =>
+        "receive" ["storeId" store: StoreId, "itemId" item: ItemId] (body: NewReceipt) =>
         body.into_command(store, item)?;
     Command::SetPolicy { .. } | Command::SetLowStock { .. } =>
         "policy" ["storeId" store: StoreId, "itemId" item: ItemId] (body: RowPolicy) =>
@@ -85,8 +85,8 @@ pub(crate) mod openapi {
     use crate::orders::OrdersAtRisk;
     use crate::problem::ErrorCode as Code;
     use crate::stock::{
-        Adjustment, Availability, AvailabilityQuery, Count, Group, GroupPage, GroupStores, NewSku, Receive,
-        Row, RowPage, RowPolicy, Sale,
+        Adjustment, Availability, AvailabilityQuery, Group, GroupPage, GroupStores, NewCount, NewReceipt,
+        NewRow, Row, RowPage, RowPolicy, Sale,
     };
     use crate::wire::parameters::Retire;
     use crate::wire::route::Route;
@@ -131,7 +131,7 @@ pub(crate) mod openapi {
                     .answers::<RowPage>(200, "A page of rows."),
                 StockRoute::Create => document
                     .operation(route, "createSku", "Create a row")
-                    .takes::<NewSku>()
+                    .takes::<NewRow>()
                     .changes()
                     .creates::<Row>("The row")
                     .refuses(&[Code::SkuExists, Code::KitConflict]),
@@ -148,7 +148,7 @@ pub(crate) mod openapi {
                     .refuses(&[Code::UnknownItem, Code::BelowZero, Code::VersionConflict]),
                 StockRoute::Count => document
                     .operation(route, "count", "Record a stocktake")
-                    .takes::<Count>()
+                    .takes::<NewCount>()
                     .changes()
                     .answers::<Row>(200, "The row.")
                     .refuses(EVENT)
@@ -161,7 +161,7 @@ pub(crate) mod openapi {
                     .refuses(EVENT),
                 StockRoute::Receive => document
                     .operation(route, "receive", "Record a delivery")
-                    .takes::<Receive>()
+                    .takes::<NewReceipt>()
                     .changes()
                     .answers::<Row>(200, "The row.")
                     .refuses(EVENT),

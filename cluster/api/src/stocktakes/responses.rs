@@ -1,7 +1,7 @@
 //! Response bodies for stocktakes.
 
 use holdfast_model::{
-    self as model, Actor, CountResult, ItemId, ItemName, Place, Reference, StocktakeId, StocktakeView,
+    self as model, Actor, CountResult, ItemId, ItemName, Place, Reference, RunId, StocktakeId, StocktakeView,
     StoreId, TallyId,
 };
 use serde::{Deserialize, Serialize};
@@ -80,6 +80,9 @@ open_responses! {
         /// Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         lines_removed: bool,
+        /// The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        run_id: Option<RunId>,
     }
 
     /// A stocktake with one page of its lines.
@@ -200,6 +203,7 @@ impl From<&StocktakeView> for Stocktake {
             booked_items: view.booked_items,
             failed_items: view.failed_items,
             lines_removed: view.lines_removed,
+            run_id: None,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Request bodies for transfers and expected deliveries, and their conversion into commands.
 
 use holdfast_model::{
-    Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId,
+    Action, Command, CommandOptions, HoldId, ItemId, Origin, Quantity, Reason, Reference, StoreId, TransferId,
 };
 use uuid::Uuid;
 
@@ -70,14 +70,16 @@ open_requests! {
         allow_excess: bool,
     }
 
-    /// Changes an open transfer or delivery.
-    #[cfg_attr(feature = "openapi", schemars(extend("required" = ["expectedAt"])))]
+    /// Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required.
     TransferChange {
         ;
         /// When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered.
         #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
         #[cfg_attr(feature = "openapi", schemars(schema_with = "crate::openapi::optional_utc"))]
         expected_at: Option<Option<String>>,
+        /// The new total of a supplier's delivery, which includes the units that have arrived.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        qty: Option<Quantity>,
     }
 
     /// Closes a transfer whose remaining units will not arrive.
@@ -155,17 +157,23 @@ impl TransferChange {
     /// A change of the time at which the goods are expected.
     #[must_use]
     pub const fn expected_at(time: Option<String>) -> Self {
-        Self { expected_at: Some(time) }
+        Self { expected_at: Some(time), qty: None }
     }
 
     /// Converts the body into its command.
     ///
     /// # Errors
-    /// If `expectedAt` is absent, or is neither a time nor null.
+    /// If it changes nothing, or `expectedAt` is neither a time nor null.
     pub fn into_command(self, transfer: TransferId) -> Result<Command, String> {
-        let text =
-            self.expected_at.ok_or("there is nothing to change: give expectedAt, as a time or as null")?;
-        Ok(Command::Reschedule { transfer, expected_at: time::parse_member("expectedAt", text.as_deref())? })
+        let expected_at =
+            self.expected_at.map(|text| time::parse_member("expectedAt", text.as_deref())).transpose()?;
+        match (self.qty, expected_at) {
+            (Some(qty), expected_at) => Ok(Action::AmendDelivery { transfer, qty, expected_at }.into()),
+            (None, Some(expected_at)) => Ok(Command::Reschedule { transfer, expected_at }),
+            (None, None) => {
+                Err("there is nothing to change: give expectedAt, as a time or as null, or qty".to_owned())
+            }
+        }
     }
 }
 

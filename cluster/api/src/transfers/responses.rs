@@ -48,7 +48,8 @@ bodies! {
         /// The part of `received` that arrived beyond `qty`. Absent if there is none.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         excess: Option<u64>,
-        /// The reference with which it was created. Present only in a list with `withReference`, while the ledger has it.
+        /// The reference with which it was created. If that was before model version 8, it is present only in a list
+        /// with `withReference`, while the ledger has it.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reference: Option<String>,
     }
@@ -92,7 +93,7 @@ impl From<&TransferView> for Transfer {
             to_store_id: transfer.to.to_string(),
             qty: transfer.qty - transfer.detail.excess,
             excess: Some(transfer.detail.excess).filter(|&qty| qty > 0),
-            reference: None,
+            reference: transfer.detail.tagged.reference.as_ref().map(ToString::to_string),
             received: transfer.received,
             in_transit: transfer.in_transit(),
             shortfall: transfer.shortfall,

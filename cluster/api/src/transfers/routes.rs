@@ -113,11 +113,11 @@ pub(crate) mod openapi {
                         Code::IdempotencyKeyRequired,
                     ]),
                 TransferRoute::Change => document
-                    .operation(route, "changeTransfer", "Change when a transfer or delivery is expected")
+                    .operation(route, "changeTransfer", "Change when goods are expected, or a delivery's quantity")
                     .takes::<TransferChange>()
                     .changes()
                     .answers::<Transfer>(200, "The transfer.")
-                    .refuses(&[Code::UnknownTransfer, Code::TransferConflict]),
+                    .refuses(&[Code::UnknownTransfer, Code::TransferConflict, Code::QuantityOutOfRange]),
                 TransferRoute::Close => document
                     .operation(route, "closeTransfer", "Close a transfer whose remainder will not arrive")
                     .takes::<TransferClosure>()

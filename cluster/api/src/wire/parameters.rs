@@ -35,6 +35,12 @@ pub(crate) const fn only_if(
     options
 }
 
+/// `options` with the version that the caller expects of an order.
+pub(crate) const fn at_version(mut options: CommandOptions, version: Option<u64>) -> CommandOptions {
+    options.tagged.if_version = version;
+    options
+}
+
 /// Tells a null member from an absent one.
 pub(crate) fn present<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     deserializer: D,

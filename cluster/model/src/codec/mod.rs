@@ -6,6 +6,7 @@
 //! [`encode_fast`] and [`decode_fast`] handle the same bytes without serde, which makes binary batches about 10 % faster.
 
 mod bounded;
+pub(crate) mod tagged;
 
 use bincode::de::read::{Reader, SliceReader};
 use bincode::de::{Decoder, DecoderImpl};

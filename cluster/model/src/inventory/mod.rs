@@ -39,7 +39,7 @@ use self::dedup::{DedupRecord, StoredOutcome, event_fingerprint};
 use self::state::PREFETCH_REQUESTS;
 use self::tables::digest::DigestKind;
 use self::tables::undo::Undo;
-use crate::types::commands::key::event_key;
+use crate::types::commands::key::{event_key, reinstated_id};
 use crate::version::{FULFILLMENT_VERSION, MODEL_VERSION, UNICODE_IDS_VERSION};
 use crate::{Applied, Command, Entry, Event, Key, Record, Refusal, Reply, Request, Seq};
 
@@ -115,6 +115,7 @@ impl Inventory {
         let room = (4 * entry.requests.len()).min(2 * DRAIN_THRESHOLD);
         let mut step = Step { records: Vec::with_capacity(room), ..Step::default() };
         self.sweep(&mut step);
+        self.forget_recent(entry.requests.len());
         let mut rest = &entry.requests[..];
         if !self.archives() {
             self.evict(rest.len());
@@ -142,7 +143,7 @@ impl Inventory {
                     } else if let Some(reply) = decide(self, &mut step, request) {
                         replies.push(reply);
                     }
-                    step.mark_signals();
+                    self.end_command(&mut step);
                 }
             }
             if step.records.len() >= DRAIN_THRESHOLD {
@@ -227,7 +228,16 @@ impl Inventory {
     fn decide_once(&mut self, step: &mut Step, request: &Request) -> Reply {
         let command = &request.command;
         let Some((store, event)) = command.event() else { return self.perform_and_reply(step, request) };
-        let key = event_key(store, event, event_fingerprint(command));
+        let mut key = event_key(store, event, event_fingerprint(command));
+        let id = key.id;
+        let early_voids = self.recent.event(id).filter(|known| known.is_awaited()).map(|known| known.voids);
+        if early_voids > Some(0) {
+            self.set_aside(id, request);
+        } else if early_voids.is_some()
+            || (self.recent.event(id).is_some() && self.known_event(step, reinstated_id(id)).is_some())
+        {
+            key.id = reinstated_id(id);
+        }
         if let Some(record) = self.known_event(step, key.id) {
             // A void has used up the id without knowing the event's content.
             let key =
@@ -244,11 +254,14 @@ impl Inventory {
             && let Some(outcome) = StoredOutcome::of(&reply, command, self)
         {
             // A void must find every movement of a kit.
-            let is_resolved = self.catalog.count() > 0
-                && command.fact().is_some_and(|fact| self.find_row(fact.store, fact.item).is_none());
+            let is_resolved = command.fact().is_some_and(|fact| {
+                self.find_row(fact.store, fact.item).is_none()
+                    || step.moved_goods(first_record, reply.seq).nth(1).is_some()
+                    || step.moved_goods(first_record, reply.seq).any(|it| it.item != *fact.item)
+            });
             let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };
             self.remember_event(key.id, key.fingerprint, outcome);
-            self.note_if_voided(step, key.id, first_record);
+            self.note_booked_event(step, id, (first_record, reply.seq), request);
         }
         reply
     }
@@ -280,12 +293,12 @@ impl Inventory {
     fn perform_and_reply(&mut self, step: &mut Step, request: &Request) -> Reply {
         let before = self.clock.last_seq;
         match self.perform(step, request) {
-            Ok(Success { what, repeats: Some(seq) }) => {
+            Ok(Success { what, repeats: Some(seq), .. }) => {
                 Reply { result: Ok(self.outcome(what)), seq, replayed: true }
             }
-            Ok(Success { what, repeats: None }) => {
+            Ok(Success { what, repeats: None, last }) => {
                 let made = self.clock.last_seq > before;
-                let seq = if made { self.clock.last_seq } else { Seq(0) };
+                let seq = if made { last.unwrap_or(self.clock.last_seq) } else { Seq(0) };
                 Reply { result: Ok(self.outcome(what)), seq, replayed: false }
             }
             Err(refusal) => refused(refusal),

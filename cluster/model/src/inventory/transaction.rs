@@ -81,7 +81,7 @@ impl Inventory {
         }
         let mutations = self.undo.end();
         if replies[1..].iter().all(|reply| reply.result.is_ok()) {
-            step.mark_signals();
+            self.end_command(step);
             replies[0] = Reply { result: Ok(Outcome::Ticked), seq: Seq(0), replayed: false };
             // A batch from before model version 7 has no key on its marker, and its retry must change nothing.
             let is_retry = replies[1..].iter().all(|reply| reply.replayed);
@@ -164,6 +164,7 @@ impl Inventory {
             Undo::TransferAdded(ix) => _ = self.transfers.evict(ix),
             Undo::ItemSums(item, old) => self.transfers.set_sums(item, old),
             Undo::Timeline(mark) => self.timeline.roll_back(&mark),
+            Undo::Recent(id, old) => _ = self.recent.set(id, old),
             Undo::KeyAdded => self.keys.pop(),
             Undo::EventAdded => self.events.pop(),
         }

@@ -3,13 +3,11 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::CatalogRoute;
-use holdfast_api::{CatalogEntry, CatalogItem, CatalogPage, ErrorCode, Problem, Retire};
+use holdfast_api::{CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{
-    CatalogFilter, CatalogRefusal, Code, Command, Inventory, ItemId, ItemName, Refusal, StoreId,
-};
+use holdfast_model::{CatalogFilter, CatalogRefusal, Code, Inventory, ItemId, ItemName, Refusal, StoreId};
 use tokio::time::timeout;
 
 use crate::auth::Principal;
@@ -119,7 +117,11 @@ async fn put(State(app): State<App>, Path(item): Path<String>, request: Request)
 async fn delete(State(app): State<App>, Path(item): Path<String>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     let item = id(&item)?;
-    let Retire {} = buffered.json()?;
-    let request = keyed(Command::DeleteCatalogItem { item }, "catalog/delete", &buffered.parts)?;
+    let mut body: CatalogDeletion = buffered.json()?;
+    // Released clients may send any other query, which is ignored.
+    if buffered.parts.uri.query().is_some_and(|query| query.contains("correction")) {
+        body.correction |= parse_query(&buffered.parts.uri, &["correction"])?.boolean("correction")?;
+    }
+    let request = keyed(body.into_command(item), "catalog/delete", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
 }

@@ -4,8 +4,8 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{RowHoldRoute, StockRoute};
 use holdfast_api::{
-    Adjustment, Count, ErrorCode, LineConfirmation, LineReservation, NewSku, OrdersAtRisk, Problem, Receive,
-    Release, Retire, Row, RowPage, RowPolicy, Sale,
+    Adjustment, ErrorCode, LineConfirmation, LineReservation, NewCount, NewReceipt, NewRow, OrdersAtRisk,
+    Problem, Release, Retire, Row, RowPage, RowPolicy, Sale,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -66,7 +66,7 @@ pub fn unknown_item(store: &StoreId, item: &ItemId) -> Problem {
 
 async fn new_sku(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
-    let body: NewSku = buffered.json()?;
+    let body: NewRow = buffered.json()?;
     let request = keyed(body.into_command(), "newSKU", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, true).await)
 }
@@ -245,7 +245,7 @@ async fn adjust(State(app): State<App>, path: RowPath, request: Request) -> Hand
 }
 
 async fn count(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Count, store, item| body.into_command(store, item).map_err(malformed);
+    let command = |body: NewCount, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "count", false, command).await
 }
 
@@ -255,7 +255,7 @@ async fn sale(State(app): State<App>, path: RowPath, request: Request) -> Handle
 }
 
 async fn receive(State(app): State<App>, path: RowPath, request: Request) -> HandlerResult {
-    let command = |body: Receive, store, item| body.into_command(store, item).map_err(malformed);
+    let command = |body: NewReceipt, store, item| body.into_command(store, item).map_err(malformed);
     on_row(&app, names(&path), request, "receive", false, command).await
 }
 

@@ -4,10 +4,11 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::{MovementRoute, ReversalRoute};
-use holdfast_api::{ErrorCode, Movement, MovementPage, NewReversal, Problem, Record};
+use holdfast_api::{ErrorCode, Movement, MovementPage, NewReversal, Problem, Record, Run};
+use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{ItemId, Reference, RowView, Seq, StoreId};
+use holdfast_model::{ItemId, Reference, Refusal, RowView, RunId, Seq, StoreId, VERSION_8};
 
 use holdfast_replica::{LedgerError, Replica};
 
@@ -26,6 +27,7 @@ pub fn routes() -> Routes<App> {
     Routes::of(|route| match route {
         MovementRoute::List => endpoint(movements),
         MovementRoute::History => endpoint(history),
+        MovementRoute::Run => endpoint(run),
     })
     .merge(Routes::of(|ReversalRoute::Reverse| endpoint(reverse)))
 }
@@ -40,19 +42,41 @@ async fn reverse(State(app): State<App>, Path(seq): Path<String>, request: Reque
     Ok(execute(&app, &buffered, request, false).await)
 }
 
+async fn run(State(app): State<App>, Path(run): Path<String>, uri: Uri) -> HandlerResult {
+    let run = id(&run)?;
+    await_consistency(&app, &parse_query(&uri, &[])?).await?;
+    Ok(json(200, &find_run(&app, run)?))
+}
+
+fn find_run(app: &App, run: RunId) -> Result<Run, Problem> {
+    let (current, found) =
+        app.replica().read(|inventory| (inventory.model_version(), inventory.run_records(run)));
+    if current < VERSION_8 {
+        return Err(Problem::from(&Refusal::ModelVersion { current, supported: VERSION_8 }));
+    }
+    let detail = || format!("there is no run {run}: it has booked nothing, or is no longer retained");
+    let (first, last) = found.ok_or_else(|| Problem::new(ErrorCode::UnknownRun, detail()))?;
+    Ok(Run::new(run, first, last))
+}
+
 async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["after", "limit", "storeId", "itemId", "reference"])?;
+    let params = parse_query(&uri, &["after", "limit", "storeId", "itemId", "reference", "runId"])?;
+    let run = params.id::<RunId>("runId")?;
     let reference = params.id::<Reference>("reference")?;
     let (mut after, limit) = (Seq(params.number("after")?.unwrap_or(0)), params.limit()?);
     let (store, item) = (params.id::<StoreId>("storeId")?, params.id::<ItemId>("itemId")?);
     await_consistency(&app, &params).await?;
-    let last = app.replica().applied_seq();
+    let mut last = app.replica().applied_seq();
     if after > last {
         let detail = format!("the last sequence is {last}");
         return Err(Problem::new(ErrorCode::SeqAhead, detail).with("lastSeq", last.0).into());
     }
+    if let Some(run) = run {
+        let run = find_run(&app, run)?;
+        (after, last) = (after.max(Seq(run.first_seq - 1)), Seq(run.last_seq));
+    }
     let (mut found, mut looked_through) = (Vec::new(), 0);
-    while found.len() < limit && looked_through < MAX_SCANNED_RECORDS {
+    while after < last && found.len() < limit && looked_through < MAX_SCANNED_RECORDS {
         let block =
             app.replica().movements(after, limit.max(1000)).map_err(|error| of_ledger_error(&error))?;
         let Some(end) = block.last() else { break };
@@ -61,7 +85,8 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         for record in block {
             let fits = store.as_ref().is_none_or(|store| Some(store) == record.store())
                 && item.as_ref().is_none_or(|item| Some(item) == record.item())
-                && reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(&record));
+                && reference.as_ref().is_none_or(|reference| Some(reference) == reference_of(&record))
+                && (run.is_none() || run == run_of(&record));
             after = record.seq();
             if fits {
                 found.push(Record::from(&record));
@@ -78,6 +103,11 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
     }
     let next = (after < last).then_some(after.0);
     Ok(json(200, &MovementPage { movements: found, next }))
+}
+
+fn run_of(record: &holdfast_model::Record) -> Option<RunId> {
+    let holdfast_model::Record::Movement(movement) = record else { return None };
+    movement.tagged()?.run
 }
 
 /// The external reference of a movement, or of the order that an `ORDER_PLACED` event announces.

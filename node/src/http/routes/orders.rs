@@ -4,8 +4,9 @@ use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::OrderRoute;
 use holdfast_api::{
-    CancelOrder, CommitOrder, ErrorCode, Extend, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order,
-    OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, RerouteOrder, order_selections, time,
+    CancelOrder, CommitOrder, ErrorCode, ExtendOrder, NewChargeback, NewFulfillment, NewOrder, NewOrderLines,
+    NewRefund, NewReturn, Order, OrderPage, OrderPicks, Problem, ReportPayment, ReportRefund, RerouteOrder,
+    order_selections, time,
 };
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
@@ -39,6 +40,8 @@ pub fn routes() -> Routes<App> {
         OrderRoute::Pick => endpoint(pick),
         OrderRoute::Commit => endpoint(commit),
         OrderRoute::Reroute => endpoint(reroute),
+        OrderRoute::RequestRefund => endpoint(request_refund),
+        OrderRoute::Chargeback => endpoint(record_chargeback),
     })
 }
 
@@ -165,8 +168,25 @@ async fn refund(State(app): State<App>, Path(order): Path<String>, request: Requ
     on_order(&app, &order, request, "orders/refund", ReportRefund::into_command).await
 }
 
+async fn request_refund(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    on_order(&app, &order, request, "orders/refunds", NewRefund::into_command).await
+}
+
+async fn record_chargeback(
+    State(app): State<App>,
+    Path(order): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    let command = |body: NewChargeback, order| Ok(body.into_command(order));
+    on_order(&app, &order, request, "orders/chargebacks", command).await
+}
+
 async fn extend(State(app): State<App>, Path(order): Path<String>, request: Request) -> HandlerResult {
-    let command = |body: Extend, order| Ok(body.into_order_command(order));
+    let command = |body: ExtendOrder, order| Ok(body.into_command(order));
     on_order(&app, &order, request, "orders/extend", command).await
 }
 

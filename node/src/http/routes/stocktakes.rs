@@ -17,8 +17,8 @@ use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    self as model, Command, ItemId, LineCursor, LineQuery, Refusal, StocktakeAction, StocktakeId,
-    StocktakeRefusal, StoreId,
+    self as model, Command, Inventory, ItemId, LineCursor, LineQuery, Refusal, RunId, StocktakeAction,
+    StocktakeId, StocktakeRefusal, StocktakeView, StoreId,
 };
 use tokio::task::yield_now;
 use tokio::time::{Instant, sleep};
@@ -69,12 +69,19 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
             status.is_none_or(|status| status == view.status.into())
                 && stores.is_none_or(|stores| stores.contains(&view.store))
         });
-        found.take(limit + 1).map(Stocktake::from).collect()
+        found.take(limit + 1).map(|view| body_of(inventory, view)).collect()
     });
     let has_more = found.len() > limit;
     found.truncate(limit);
     let next = found.last().filter(|_| has_more).map(|last| last.stocktake_id);
     Ok(json(200, &StocktakePage::new(found, next)))
+}
+
+/// A stocktake has a run only if it booked counts under model version 8 or later.
+fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
+    let mut body = Stocktake::from(view);
+    body.run_id = Some(RunId::from_uuid(view.id.uuid())).filter(|&run| inventory.run_records(run).is_some());
+    body
 }
 
 async fn report(
@@ -98,7 +105,8 @@ async fn report(
     } else {
         page_of_lines(&app, stocktake, filter, after, limit).await?
     };
-    Ok(json(200, &StocktakeReport::new(Stocktake::from(&view), lines, next.map(|next| next.to_string()))))
+    let body = app.replica().read(|inventory| body_of(inventory, &view));
+    Ok(json(200, &StocktakeReport::new(body, lines, next.map(|next| next.to_string()))))
 }
 
 async fn page_of_lines(
@@ -200,7 +208,7 @@ async fn once_posted(
             sleep(POSTING_POLL_INTERVAL).await;
             continue;
         }
-        let body: Body = json(200, &Stocktake::from(&view)).into_body();
+        let body: Body = json(200, &app.replica().read(|inventory| body_of(inventory, &view))).into_body();
         response.headers_mut().remove(CONTENT_LENGTH);
         *response.body_mut() = body;
         *response.status_mut() = if is_posting { StatusCode::ACCEPTED } else { StatusCode::OK };

@@ -8,6 +8,7 @@ use super::footprint::RecordSize;
 use crate::inventory::state::Body;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::recent::Class;
 use crate::{
     ArchiveId, Command, GroupId, ItemId, ItemRef, MAX_PAIRS, OrderAction, Source, StoreEventKind, StoreId,
 };
@@ -86,12 +87,19 @@ impl Admission<'_> {
     /// The rows of a sale, receipt, count or store event, which may name a kit by its id or by a code.
     fn reported_rows(&self, command: &Command) -> u64 {
         let parts = |named: &ItemRef| {
+            let may_be_kit =
+                self.inventory.catalog.has_kits() || self.inventory.recent.weight(Class::Catalog) > 0;
             let item =
-                self.inventory.catalog.has_kits().then(|| self.inventory.resolve(named).ok()).flatten();
-            let known = item.and_then(|(item, _)| self.kit_parts(&item)).unwrap_or(1);
+                may_be_kit.then(|| self.inventory.resolve(named, command.occurred_at()).ok()).flatten();
+            let known = item
+                .and_then(|(item, _)| {
+                    let past = self.inventory.past_kits(&item).iter().map(|(_, parts)| parts.len() as u64);
+                    past.chain(self.kit_parts(&item)).max()
+                })
+                .unwrap_or(1);
             self.pending().fold(known, |most, it| most.max(it.largest_kit))
         };
-        let Command::StoreEvent(event) = command else {
+        let Command::StoreEvent(event) = command.plain() else {
             return command.fact().map_or(0, |fact| parts(&fact.item.clone().into()));
         };
         match &event.kind {

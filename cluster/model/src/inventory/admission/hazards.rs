@@ -2,7 +2,7 @@
 //! refuses such commands until an operator raises the version.
 
 use super::Admission;
-use crate::inventory::state::Body;
+use crate::inventory::state::{Body, components_of};
 use crate::version::VERSION_8;
 use crate::{
     ArchiveId, Command, FactKind, ItemId, ItemRef, OrderAction, ReceiptKind, Refusal, Request, RowKey,
@@ -65,7 +65,9 @@ impl Admission<'_> {
             inventory.row_slot(store, item).is_some_and(|ix| inventory.rows.get(ix).has_stranded_units())
         };
         let names_stranded = |store: &StoreId, named: &ItemRef| {
-            let goods = inventory.resolve(named).and_then(|(item, _)| inventory.components_of(&item, 1));
+            let goods = inventory
+                .resolve(named, None)
+                .and_then(|(item, _)| components_of(&item, inventory.catalog.components(&item), 1));
             goods.is_ok_and(|goods| goods.iter().any(|(item, _)| is_stranded(store, item)))
         };
         match (command.plain(), command.properties().target) {

@@ -8,11 +8,13 @@ use super::footprint::RecordSize;
 use super::{Admission, BUDGET, too_much_work};
 use crate::inventory::state::Body;
 use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::recent::Topic;
 use crate::types::commands::key::event_id;
 use crate::types::commands::qualified::Scope;
 use crate::{
-    ApiKeyAction, ArchiveId, Command, LetterAction, MAX_GROUP_STORES, MAX_TALLIES_PER_COMMAND, MovementKind,
-    OrderAction, Original, Refusal, Request, StocktakeAction, StoreEventKind, Target,
+    Action, ApiKeyAction, ArchiveId, Command, FactKind, LetterAction, MAX_GROUP_STORES,
+    MAX_TALLIES_PER_COMMAND, MovementKind, OrderAction, Original, Refusal, Request, StocktakeAction,
+    StoreEventKind, Target,
 };
 
 pub const RESERVATION: u64 = COMMAND + LISTED + BOOKED;
@@ -39,6 +41,8 @@ const DELIVERY: u64 = 60;
 const COMPARISON: u64 = 3;
 /// A catalog entry's code or component.
 const CODE: u64 = 6000;
+/// Storing one line of an event whose booking may have to change.
+const FOLLOWED: u64 = 6000;
 /// An item or a count of a stocktake.
 const STOCKTAKE_RECORD: u64 = 2000;
 
@@ -133,7 +137,7 @@ impl Admission<'_> {
             };
             self.footprint.grow(id, growth);
         }
-        Ok((avoidable + inherent + reply).max(RESERVATION))
+        Ok((avoidable + inherent + reply + self.consequent_work(command, change)).max(RESERVATION))
     }
 
     fn access(command: &Command, lines: &Expansion, size: RecordSize) -> Access {
@@ -235,6 +239,7 @@ impl Admission<'_> {
                 Command::SetGroup { group, stores } => {
                     (count(stores.len().min(MAX_GROUP_STORES)) + self.group_stores(group)) * PAIR
                 }
+                Command::Action(action) => action.work() * RESERVATION,
                 Command::DeleteGroup { group } => self.group_stores(group) * SCANNED,
                 Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. } => {
                     count(stores.len().min(crate::MAX_KEY_STORES)) * PAIR
@@ -303,6 +308,49 @@ impl Admission<'_> {
                 | Command::StopMonitoring { .. }
                 | Command::Enrolment { .. } => 0,
             }
+    }
+
+    /// The work of settling pending matches and of withdrawing refunds. Their own limits bound it, so it refuses nothing.
+    fn consequent_work(&self, command: &Command, change: u64) -> u64 {
+        let inventory = self.inventory;
+        let mut work = 0;
+        if inventory.recent.has_pending() {
+            let by_reference = match command.plain() {
+                Command::Ship { to, item, reference: Some(reference), .. }
+                | Command::Transfer { to, item, reference: Some(reference), .. } => {
+                    Some(Topic::Reference(to, item, reference))
+                }
+                _ => None,
+            };
+            for topic in inventory.needed_records(command).map(Topic::Document).chain(by_reference) {
+                let (events, lines) = inventory
+                    .recent
+                    .events_of(topic.id())
+                    .fold((0, 0), |(events, lines), (_, it)| (events + 1, lines + it.lines() as u64));
+                work += if command.event().is_some() && command.voided_event().is_none() {
+                    lines * SCANNED
+                } else {
+                    lines * 4 * FOLLOWED + events * (change + lines * HISTORY)
+                };
+            }
+        }
+        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. }))
+            || !command.options().charged_back.is_empty();
+        if let Some(ix) =
+            command.order().filter(|_| is_chargeback).and_then(|order| inventory.orders.find(order))
+        {
+            work += inventory.orders.get(ix).refunds().len() as u64 * change;
+        }
+        let may_be_followed = match command.plain() {
+            Command::StoreEvent(event) if event.document().is_some() => event.items().count(),
+            Command::StoreEvent(_) if command.voided_event().is_some() => 1 + command.originals().len(),
+            _ => usize::from(
+                command
+                    .fact()
+                    .is_some_and(|it| it.reference.is_some() && matches!(it.kind, FactKind::Receipt(..))),
+            ),
+        };
+        work + if inventory.rules().pending_matches { may_be_followed as u64 * FOLLOWED } else { 0 }
     }
 
     /// The work on rows that lack units. An order's reply walks their queues and deliveries, and so does a change of a delivery.

@@ -30,6 +30,8 @@ pub(super) struct OpenWork {
     committed: BTreeSet<OrderId>,
     /// Refunds that are due for cancelled units.
     pub due_for_lines: BTreeSet<(OrderId, RefundId)>,
+    /// The refunds that were withdrawn, and may yet turn out to be paid.
+    withdrawn: BTreeSet<(OrderId, PaymentId, Option<RefundId>)>,
 }
 
 /// Identifies a hold line by a 96-bit hash of its hold id and row slot, which takes 12 bytes instead of 20.
@@ -100,17 +102,17 @@ impl OpenWork {
             OrderEventKind::Picked | OrderEventKind::Ready => is_open && may_be_committed,
             OrderEventKind::Edited if is_placed => may_be_placed,
             OrderEventKind::Edited => is_open && may_be_committed,
-            // A further refund of one cancellation has no lines, and the first may have ended the order.
+            // A refund without lines can become due in any state.
             OrderEventKind::LinesCancelled
                 if event.detail.as_ref().is_some_and(|detail| detail.lines.is_empty()) =>
             {
-                !is_placed
+                !is_placed || may_be_placed
             }
             OrderEventKind::Placed => is_placed && !self.placed.contains(&event.order),
             OrderEventKind::LinesReplaced if is_open => may_be_committed,
             OrderEventKind::LinesReplaced => is_placed && may_be_placed,
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled => !is_placed && may_be_committed,
-            OrderEventKind::LinesRefunded | OrderEventKind::Returned => !is_placed,
+            OrderEventKind::Returned => !is_placed,
             OrderEventKind::Reversed => match event.detail.as_ref().map(|detail| &detail.part) {
                 Some(OrderPart::Fulfillment(_)) => is_open && may_be_committed,
                 Some(OrderPart::Return(_)) => !is_placed,
@@ -129,6 +131,9 @@ impl OpenWork {
             OrderEventKind::PaymentFailed
             | OrderEventKind::PartlyPaid
             | OrderEventKind::RefundDue
+            | OrderEventKind::LinesRefunded
+            | OrderEventKind::ChargedBack
+            | OrderEventKind::RefundWithdrawn
             | OrderEventKind::Refunded => {
                 self.first > Seq(1) || self.placed.contains(&event.order) == is_placed
             }
@@ -159,7 +164,24 @@ impl OpenWork {
             )
             | None => None,
         };
+        let owed = |(order, payment): &(OrderId, PaymentId)| {
+            (*order, payment.clone(), for_lines.clone().map(|(_, id)| id))
+        };
         let is_possible = match (event.kind, due) {
+            (OrderEventKind::ChargedBack, Some(_)) => true,
+            (OrderEventKind::RefundWithdrawn, Some(due)) => {
+                self.withdrawn.insert(owed(&due));
+                let was_due = match &for_lines {
+                    Some(due) => self.due_for_lines.remove(due),
+                    None => self.due.remove(&due),
+                };
+                was_due || self.first > Seq(1)
+            }
+            (OrderEventKind::LinesRefunded | OrderEventKind::Refunded, Some(due))
+                if self.withdrawn.remove(&owed(&due)) =>
+            {
+                true
+            }
             (OrderEventKind::LinesCancelled, Some(_)) => {
                 for_lines.is_some_and(|due| self.due_for_lines.insert(due))
             }

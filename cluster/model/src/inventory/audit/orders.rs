@@ -9,7 +9,7 @@ use crate::inventory::snapshot::Frozen;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{LIVE_SECRETS, Subscription, have_valid_numbers};
-use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, PaymentState, Seq, StoreId};
+use crate::{HoldId, HoldStatus, ItemId, Line, OrderStatus, Owed, PaymentState, Seq, StoreId};
 
 impl Frozen {
     /// Checks each order against its hold and its payments, and that no hold belongs to a missing order.
@@ -50,11 +50,14 @@ impl Frozen {
                 .map(|totals| totals.get(&key).copied().unwrap_or_default());
             (0..found.len()).for_each(|list| unmatched[list] -= usize::from(found[list] > 0));
             let (left, released) = (u128::from(line.confirmed), u128::from(line.released));
-            if (order.is_deferred() && found[0] != left) || found[1] > released || found[2] > left {
+            if (order.is_deferred() && found[0] != left)
+                || found[1] > released
+                || (found[2] > left && !order.tagged.has_early_returns)
+            {
                 audit.fault(6, || format!("order {}: {}/{} has {left} sold and {released} released, but {found:?} fulfilled, cancelled and returned", order.id, key.0, key.1));
             }
         }
-        if unmatched != [0; 3] {
+        if unmatched[..2] != [0; 2] || (unmatched[2] > 0 && !order.tagged.has_early_returns) {
             audit.fault(6, || {
                 format!(
                     "order {}: a fulfillment, refund or return names a row that the order does not have",
@@ -91,6 +94,9 @@ impl Frozen {
             }
             for known in order.payments.iter().filter(|known| known.payment.state == PaymentState::RefundDue)
             {
+                if order.tagged.withdrawn.contains(&Owed::Payment(known.payment.id.clone())) {
+                    continue;
+                }
                 let is_told = work.due.contains(&(order.id, known.payment.id.clone()));
                 due += usize::from(is_told);
                 if !is_told && !is_older(known.seq) {
@@ -101,7 +107,13 @@ impl Frozen {
                 }
             }
         }
-        let stored = self.orders().flat_map(|order| order.refunds().iter().map(|refund| (order.id, refund)));
+        let stored = self.orders().flat_map(|order| {
+            order
+                .refunds()
+                .iter()
+                .filter(|refund| !order.is_withdrawn(refund))
+                .map(|refund| (order.id, refund))
+        });
         let stored = stored.filter(|(_, refund)| refund.is_due() && refund.seq >= first);
         if stored.map(|(order, refund)| (order, refund.id.clone())).collect::<BTreeSet<_>>()
             != work.due_for_lines
@@ -142,8 +154,8 @@ fn status_of_hold(order: &Order) -> HoldStatus {
 /// Whether the order has one accepted payment if it was paid and none otherwise, and has an end time unless it is open.
 fn is_consistent(order: &Order) -> bool {
     let (progress, paid) = (order.progress(), order.final_payments().count());
-    // A committed order can give back a part of its deposits before it is paid.
-    let is_of_deposit = |payment| progress.committed_at.is_some() && progress.deposits.contains(payment);
+    // An order can give back a part of its deposits before it is paid.
+    let is_of_deposit = |payment| progress.deposits.contains(payment);
     // Its refunds may also all come from deposits after that, if the final payment was 0 or has been charged back.
     let was_paid = order.extension.as_ref().is_some_and(|known| known.paid_at.is_some());
     #[cfg(feature = "planted-bugs")]

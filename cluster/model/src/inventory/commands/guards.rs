@@ -11,8 +11,10 @@ impl Inventory {
     #[inline]
     pub(super) fn check_guards(&self, step: &Step, request: &Request) -> Result<(), Refusal> {
         let Command::Qualified(qualified) = &request.command else { return Ok(()) };
-        let Qualified { command, options, scope, only_row } = &**qualified;
+        let Qualified { command, options, scope, only_row, .. } = &**qualified;
         if scope.is_some() {
+            // Model version 7 did not see that a chargeback concerns the whole order.
+            let command = if self.rules().payment_accounts { &request.command } else { command };
             self.check_scope(command, options, step.scope_of(request.actor.as_ref()))?;
         }
         only_row.as_ref().map_or(Ok(()), |row| self.check_only_row(command, row))

@@ -1,12 +1,12 @@
 //! The one path from a request to its rule.
 
-use super::booking::step::Step;
+use super::booking::step::{Attribution, Step};
 use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use super::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
-use crate::{MAX_GROUP_STORES, Refusal, Request};
+use crate::{Action, MAX_GROUP_STORES, Refusal, Request, Target};
 
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
@@ -18,15 +18,41 @@ impl Inventory {
         if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
             return Ok(replayed);
         }
+        self.check_order_version(&operation.op, subject)?;
         let first = step.records.len();
-        let success = self.run(step, &operation, subject)?;
+        let mut success = self.run(step, &operation, subject)?;
         // A reversal takes the time of its original.
         if let Timing::Fact { occurred_at } = operation.timing
             && !matches!(operation.op, Op::Reverse(_))
         {
             self.date_movements(step, first, None, occurred_at);
         }
+        if self.rules().linked_movements {
+            step.link_movements(first);
+            self.add_to_run(step, first, operation.tagged.run, operation.tagged.book_entry);
+        }
+        if self.recent.has_pending() && step.records.len() > first {
+            success.last = Some(self.clock.last_seq);
+            self.settle_pending(step, first);
+        }
         Ok(success)
+    }
+
+    #[inline]
+    fn check_order_version(&self, op: &Op<'_>, subject: Option<u32>) -> Result<(), Refusal> {
+        let expected = match op {
+            Op::Order(_, _, conditions) => conditions.version,
+            Op::Action(action, conditions) if matches!(action.properties().target, Target::Order(_)) => {
+                conditions.version
+            }
+            _ => None,
+        };
+        match expected.and(subject).map(|ix| self.orders.get(ix).version()) {
+            Some(current_version) if Some(current_version) != expected => {
+                Err(Refusal::VersionConflict { current_version })
+            }
+            _ => Ok(()),
+        }
     }
 
     /// The slot of the record that an operation creates or changes, if that exists. An overdue hold or order expires first.
@@ -46,6 +72,11 @@ impl Inventory {
             Op::Place(OrderRequest { id, .. }) | Op::Order(id, ..) => self.find_and_expire_order(step, id),
             Op::Ship(Shipment { id, .. }) | Op::Transfer(id, ..) => self.transfers.find(id),
             Op::Subscribe(id, _) | Op::Unsubscribe(id) => self.subscriptions.find(id.uuid()),
+            Op::Action(action, _) => match action.properties().target {
+                Target::Order(id) => self.find_and_expire_order(step, id),
+                Target::Transfer(id) => self.transfers.find(id),
+                _ => None,
+            },
             Op::DeadLetter(id, _) => self.letters.find(id.uuid()),
             _ => None,
         }
@@ -72,7 +103,7 @@ impl Inventory {
 
     #[inline]
     fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Option<u32>) -> Decision {
-        let Operation { ref op, by, timing } = *operation;
+        let Operation { ref op, by, timing, tagged } = *operation;
         match *op {
             Op::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
             Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject), opening),
@@ -88,7 +119,7 @@ impl Inventory {
                     RowOp::Reactivate => self.reactivate_sku(step, by, ix),
                 }
             }
-            Op::Report(ref fact) => self.report_fact(step, by, fact),
+            Op::Report(ref fact) => self.report_fact(step, by, fact, tagged.run.is_none()),
             Op::ReportOnArrival(ref fact, basis) => self.report_on_arrival(step, by, fact, basis),
             Op::Event(event) => self.apply_store_event(step, by, event),
             Op::Reverse(request) => self.reverse(step, by, request),
@@ -129,7 +160,7 @@ impl Inventory {
                     OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
                     OrderOp::Return(request) => self.take_back(step, by, ix, request),
                     OrderOp::PaymentRefunded(payment) => self.refund(step, by, ix, payment),
-                    OrderOp::RefundPaid(refund) => self.refund_lines(step, by, ix, refund),
+                    OrderOp::RefundPaid(refund, amount) => self.refund_lines(step, by, ix, refund, amount),
                 }
             }
             Op::Ship(shipment) => self.ship(step, by, shipment, timing),
@@ -144,9 +175,25 @@ impl Inventory {
                     TransferOp::Cancel => self.cancel_transfer(step, by, ix),
                 }
             }
+            Op::Action(action, conditions) => {
+                let known_order = |order| subject.ok_or(Refusal::UnknownOrder { order });
+                match *action {
+                    Action::Refund { order, ref refund, amount, ref payment, ref reason } => {
+                        let by = Attribution { reason: reason.as_ref(), ..by };
+                        self.request_refund(step, by, known_order(order)?, refund, amount, payment.as_ref())
+                    }
+                    Action::Chargeback { order, ref payment } => {
+                        self.charge_back(step, by, known_order(order)?, payment)
+                    }
+                    Action::AmendDelivery { transfer, qty, expected_at } => {
+                        let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
+                        self.amend_delivery(step, by, ix, qty.get(), expected_at, conditions)
+                    }
+                }
+            }
             Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
-            Op::PutCatalogItem(entry) => self.put_catalog_item(entry),
-            Op::DeleteCatalogItem(item) => self.delete_catalog_item(item),
+            Op::PutCatalogItem(entry, is_correction) => self.put_catalog_item(entry, is_correction),
+            Op::DeleteCatalogItem(item, is_correction) => self.delete_catalog_item(item, is_correction),
             Op::SetGroup(group, stores) => self.set_group(group, stores),
             Op::DeleteGroup(group) => self.delete_group(group),
             Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat),

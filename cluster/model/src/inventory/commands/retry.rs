@@ -6,20 +6,21 @@
 use super::booking::step::Step;
 use super::booking::success::{OutcomeRef, Success};
 use super::money::chargebacks::new_chargebacks;
-use super::op::content::{Content, NewLines, hash_of, stocktake_hash};
+use super::op::content::{Content, NewLines, hash_of, refund_hash, stocktake_hash};
 use super::op::requests::{CancelRequest, PaymentReport};
 use super::op::{HoldOp, Op, OrderOp, RowOp, TransferOp};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, Hold};
 use crate::inventory::tables::orders::{Order, OrderPayment};
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
 use crate::inventory::tables::stocktakes::Stocktake;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::commands::key::reversal_id;
 use crate::{
-    ApiKeyAction, EnrolmentAction, GroupView, HoldKind, LetterAction, LetterStatus, OrderPart, OrderStatus,
-    Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq, StocktakeAction,
-    StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
+    Action, ApiKeyAction, EnrolmentAction, GroupView, HoldKind, LetterAction, LetterStatus, OrderPart,
+    OrderStatus, Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq,
+    StocktakeAction, StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
 };
 
 /// If an operation is a retry, the last ledger record of its first attempt. The refusal is for an id that is reused with other content.
@@ -73,12 +74,19 @@ impl Inventory {
             (Op::Transfer(_, op, _), Some(ix)) => {
                 (earlier_on_transfer(self.transfers.get(ix), *op), OutcomeRef::Transfer(ix))
             }
+            (Op::Action(action, _), Some(ix)) => self.earlier_action(ix, action),
+            // The conflict was over before its notice arrived.
+            (&Op::DeadLetter(id, LetterAction::Keep { .. }), None) => {
+                let is_over =
+                    self.recent.events_of(Topic::Notice(id).id()).any(|(_, event)| event.is_settled);
+                (by_state(is_over, 0), Outcome::DeadLetter(id).into())
+            }
             (Op::Reverse(request), _) => return Ok(self.earlier_reversal(step, request)),
             (Op::Stocktake(id, action), _) => {
                 let Some(Stocktake { header, .. }) = self.stocktakes.get(*id) else { return Ok(None) };
                 (earlier_on_stocktake(header, action), Outcome::Stocktake(Box::new(header.clone())).into())
             }
-            (&Op::PutCatalogItem(entry), _) => {
+            (&Op::PutCatalogItem(entry, false), _) => {
                 let is_reached = self.catalog.get(&entry.item).as_ref() == Some(entry);
                 (by_state(is_reached, 0), Outcome::CatalogItem(Box::new(entry.clone())).into())
             }
@@ -117,11 +125,33 @@ impl Inventory {
             )
             | (Op::Ship(_) | Op::Transfer(..) | Op::Subscribe(..) | Op::DeadLetter(..), None)
             | (Op::Tick | Op::CreateRow(..) | Op::Report(_) | Op::ReportOnArrival(..) | Op::Event(_), _)
-            | (Op::DeleteCatalogItem(_) | Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
+            | (Op::PutCatalogItem(_, true) | Op::DeleteCatalogItem(..), _)
+            | (Op::Action(..), None)
+            | (Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
             | (Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
             | (Op::Configure(_) | Op::TrimLedger(_) | Op::TrimArchive(_), _) => return Ok(None),
         };
         Ok(earlier?.map(|seq| Success::unchanged(what, seq)))
+    }
+
+    fn earlier_action(&self, ix: u32, action: &Action) -> (Earlier, OutcomeRef) {
+        match action {
+            Action::Refund { refund, amount, payment, .. } => {
+                let (part, content) =
+                    (OrderPart::Refund(refund.clone()), refund_hash(*amount, payment.as_ref()));
+                (self.made_part(self.orders.get(ix), part, &content), OutcomeRef::Order(ix))
+            }
+            Action::Chargeback { payment, .. } => (
+                by_state(self.orders.get(ix).progress().charged_back.contains(payment), 0),
+                OutcomeRef::Order(ix),
+            ),
+            Action::AmendDelivery { qty, expected_at, .. } => {
+                let known = self.transfers.get(ix);
+                let is_reached = known.qty - known.excess() == qty.get()
+                    && expected_at.is_none_or(|time| time == known.expected_at());
+                (by_state(is_reached, known.last_seq), OutcomeRef::Transfer(ix))
+            }
+        }
     }
 
     fn made_hold(&self, ix: u32, request: &impl Content) -> Earlier {
@@ -184,7 +214,10 @@ impl Inventory {
             OrderOp::PaymentRefunded(id) => order
                 .payment(id)
                 .map_or(Ok(None), |known| by_state(known.payment.state == PaymentState::Refunded, known.seq)),
-            OrderOp::RefundPaid(id) => Ok(order.refund(id).and_then(|known| known.refunded_seq)),
+            OrderOp::RefundPaid(id, amount) => Ok(order
+                .refund(id)
+                .filter(|known| amount.is_none() || *amount == known.amount)
+                .and_then(|known| known.refunded_seq)),
             OrderOp::Extend { .. } | OrderOp::Pick(_) => Ok(None),
         }
     }
@@ -226,7 +259,10 @@ impl Inventory {
 
     /// A reversal is identified by its reason.
     fn earlier_reversal(&self, step: &Step, request: &Reverse) -> Option<Success> {
-        let Some(ReversalLookup::Found(originals)) = &request.lookup else { return None };
+        let Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) = &request.lookup
+        else {
+            return None;
+        };
         let last = originals.last().filter(|_| originals.iter().all(|it| self.is_reversed(step, it)))?;
         let mut markers = originals.iter().filter_map(|it| self.known_event(step, reversal_id(it.seq)));
         let (_, seq) = markers.rfind(|it| it.fingerprint == hash_of(&request.reason))?.outcome.records();

@@ -153,7 +153,7 @@ impl DedupTable {
 /// The hash that distinguishes a retried store event from a reuse of its id. It covers the command in the encoding that earlier
 /// releases used, and excludes the leader's ledger look-up, which differs between retries.
 pub fn event_fingerprint(command: &Command) -> u64 {
-    if let Command::StoreEvent(event) = command {
+    if let Command::StoreEvent(event) = command.plain() {
         return fingerprint(
             &crate::StoreEvent { lookup: None, count_lookup: None, ..(**event).clone() }.into_command(),
         );

@@ -15,7 +15,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::catalog::CatalogEntry;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::holds::Hold;
-use crate::inventory::tables::orders::Order;
+use crate::inventory::tables::orders::{Order, OrderTags};
 use crate::inventory::tables::rows::{Row, RowNames};
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::Transfer;
@@ -160,6 +160,7 @@ impl LargeTables for TableSummary {
             ended_at: None,
             detail: None,
             extension: None,
+            tagged: OrderTags::default(),
         };
         let before = blank.digest();
         set(&mut blank);

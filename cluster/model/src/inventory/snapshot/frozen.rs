@@ -20,7 +20,8 @@ use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
 use crate::inventory::tables::monitors::{Monitor, MonitorMap};
-use crate::inventory::tables::orders::{Order, OrderExtension};
+use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
+use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
 use crate::inventory::tables::row_extras::{RowExtra, RowExtras};
 use crate::inventory::tables::rows::{self, Row, RowPages};
@@ -32,7 +33,8 @@ use crate::version::ARCHIVE_VERSION;
 use crate::{
     Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupView, HoldId,
     HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq,
-    SignalBasis, Signals, StoreId, SubscriptionId, TransferDetail, TransferId, UtcMillis, codec,
+    SignalBasis, Signals, StoreId, SubscriptionId, TaggedTransfer, TransferDetail, TransferId, UtcMillis,
+    codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -63,6 +65,7 @@ pub struct Frozen {
     pub(crate) monitors: MonitorMap,
     pub(crate) stocktakes: StocktakeMap,
     pub(crate) catalog: CatalogPages,
+    recent: Paged<Option<Recent>>,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
     /// Built on first use, because most readers need neither.
@@ -123,6 +126,10 @@ pub(super) enum Chunk {
     Stocktakes(Vec<(crate::StocktakeId, StocktakeRecord)>),
     PlannedBuffers(Vec<(u32, u64)>),
     DefaultOrderTtl(u64),
+    /// This and the following variants have the fields and records from model version 8 on.
+    TaggedOrders(Vec<(OrderId, OrderTags)>),
+    TaggedTransfers(Vec<(TransferId, TaggedTransfer)>),
+    Recent(Vec<Recent>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -178,6 +185,7 @@ impl Inventory {
             monitors: self.monitors.all().clone(),
             stocktakes: self.stocktakes.all().clone(),
             catalog: self.catalog.frozen(),
+            recent: self.recent.frozen(),
             archive: self.archive.marks(),
             archive_tail: self.archive.after(Seq(0)).cloned().collect(),
             lookups: Arc::default(),
@@ -196,33 +204,47 @@ impl Frozen {
         let subscription_bytes =
             |subscription: &Subscription| size_of::<Subscription>() + subscription.url.as_str().len();
         let letter_bytes = |letter: &DeadLetter| usize::try_from(letter.bytes()).unwrap_or(usize::MAX);
-        std::iter::once(header)
-            .chain(batches(self.stores.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Stores))
-            .chain(batches(self.items.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Items))
-            .chain(batches(self.rows.iter().cloned(), size_of_val, Chunk::Rows))
-            .chain(batches(self.holds().cloned(), hold_bytes, Chunk::Holds))
-            .chain(batches(self.transfers().cloned(), size_of_val, Chunk::Transfers))
-            .chain(batches(self.item_sums(), size_of_val, Chunk::ItemSums))
-            .chain(batches(self.orders().cloned(), order_bytes, Chunk::Orders))
-            .chain(batches(self.subscriptions().cloned(), subscription_bytes, Chunk::Subscriptions))
-            .chain(batches(self.letters().cloned(), letter_bytes, Chunk::DeadLetters))
-            .chain(batches(self.keys.iter().cloned(), size_of_val, Chunk::Keys))
-            .chain(batches(self.events.iter().cloned(), size_of_val, Chunk::Events))
-            .chain(batches(self.api_keys.iter().cloned(), ApiKey::bytes, Chunk::ApiKeys))
-            .chain(batches(self.timeline.rows(), size_of_val, Chunk::RowTimes))
-            .chain(batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges))
-            .chain(self.timeline.horizon().map(Chunk::Horizon))
-            .chain(self.detail_chunks())
-            .chain(
+        in_turn([
+            Box::new(std::iter::once(header)),
+            batches(self.stores.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Stores),
+            batches(self.items.iter().cloned(), |name| name.as_str().len() + 1, Chunk::Items),
+            batches(self.rows.iter().cloned(), size_of_val, Chunk::Rows),
+            batches(self.holds().cloned(), hold_bytes, Chunk::Holds),
+            batches(self.transfers().cloned(), size_of_val, Chunk::Transfers),
+            batches(self.item_sums(), size_of_val, Chunk::ItemSums),
+            batches(self.orders().cloned(), order_bytes, Chunk::Orders),
+            batches(self.subscriptions().cloned(), subscription_bytes, Chunk::Subscriptions),
+            batches(self.letters().cloned(), letter_bytes, Chunk::DeadLetters),
+            batches(self.keys.iter().cloned(), size_of_val, Chunk::Keys),
+            batches(self.events.iter().cloned(), size_of_val, Chunk::Events),
+            batches(self.api_keys.iter().cloned(), ApiKey::bytes, Chunk::ApiKeys),
+            batches(self.timeline.rows(), size_of_val, Chunk::RowTimes),
+            batches(self.timeline.changes(), size_of_val, Chunk::StatedChanges),
+            Box::new(self.timeline.horizon().map(Chunk::Horizon).into_iter()),
+            self.detail_chunks(),
+            Box::new(
                 (self.clock.model_version >= ARCHIVE_VERSION)
-                    .then_some(Chunk::Archive(self.config.retention, self.archive)),
-            )
-            .chain(batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail))
-            .chain(self.version_7_chunks())
-            .map(|chunk| codec::encode(&chunk))
+                    .then_some(Chunk::Archive(self.config.retention, self.archive))
+                    .into_iter(),
+            ),
+            batches(self.archive_tail.iter().cloned(), ArchivedRecord::size_bytes, Chunk::ArchiveTail),
+            self.version_7_chunks(),
+            self.tagged_chunks(),
+        ])
+        .map(|chunk| codec::encode(&chunk))
     }
 
-    fn version_7_chunks(&self) -> impl Iterator<Item = Chunk> + Send + '_ {
+    fn tagged_chunks(&self) -> Chunks<'_> {
+        let orders = self.orders().filter_map(|order| Some((order.id, order.tagged.if_any()?.clone())));
+        let transfers = self.transfers().filter_map(|it| Some((it.id, it.tagged.if_any()?.clone())));
+        in_turn([
+            batches(orders, encoded_bytes, Chunk::TaggedOrders),
+            batches(transfers, encoded_bytes, Chunk::TaggedTransfers),
+            batches(self.recent.iter().flatten().cloned(), encoded_bytes, Chunk::Recent),
+        ])
+    }
+
+    fn version_7_chunks(&self) -> Chunks<'_> {
         let orders = self.orders().filter_map(|order| Some((order.id, order.extension.as_deref()?.clone())));
         let transfers = self.transfers().filter_map(|transfer| Some((transfer.id, transfer.extension()?)));
         let letters = self.letters().filter_map(|letter| Some((letter.id, letter.at_utc?)));
@@ -231,18 +253,23 @@ impl Frozen {
         let buffers = self.extras.iter().map(|(row, extra)| (row, extra.planned_buffer));
         let catalog = self.catalog.iter().map(|entry| entry.view().ok_or_else(|| entry.item()));
         let monitors = self.monitors.iter().map(|(store, monitor)| (store.clone(), monitor.clone()));
-        batches(orders, encoded_bytes, Chunk::OrderExtensions)
-            .chain(batches(transfers, encoded_bytes, Chunk::TransferExtensions))
-            .chain(batches(letters, size_of_val, Chunk::LetterTimes))
-            .chain(batches(keys, encoded_bytes, Chunk::ApiKeyTimes))
-            .chain(batches(promises, size_of_val, Chunk::RowPromises))
-            .chain(batches(catalog, encoded_bytes, Chunk::Catalog))
-            .chain(batches(monitors, encoded_bytes, Chunk::Monitors))
-            .chain(batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes))
-            .chain(batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers))
-            .chain(
-                Some(self.config.retention.unpaid_order_ms).filter(|&ms| ms > 0).map(Chunk::DefaultOrderTtl),
-            )
+        in_turn([
+            batches(orders, encoded_bytes, Chunk::OrderExtensions),
+            batches(transfers, encoded_bytes, Chunk::TransferExtensions),
+            batches(letters, size_of_val, Chunk::LetterTimes),
+            batches(keys, encoded_bytes, Chunk::ApiKeyTimes),
+            batches(promises, size_of_val, Chunk::RowPromises),
+            batches(catalog, encoded_bytes, Chunk::Catalog),
+            batches(monitors, encoded_bytes, Chunk::Monitors),
+            batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes),
+            batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers),
+            Box::new(
+                Some(self.config.retention.unpaid_order_ms)
+                    .filter(|&ms| ms > 0)
+                    .map(Chunk::DefaultOrderTtl)
+                    .into_iter(),
+            ),
+        ])
     }
 
     fn stocktake_records(&self) -> impl Iterator<Item = (crate::StocktakeId, StocktakeRecord)> {
@@ -250,7 +277,7 @@ impl Frozen {
     }
 
     /// The chunks of model version 5. A state that uses none of its features has none.
-    fn detail_chunks(&self) -> impl Iterator<Item = Chunk> + Send + '_ {
+    fn detail_chunks(&self) -> Chunks<'_> {
         let committed = self.holds().filter(|hold| hold.kind == HoldKind::Committed).map(|hold| hold.id);
         let orders = self.orders().filter_map(|order| Some((order.id, order.detail.as_deref()?.clone())));
         let transfers =
@@ -263,13 +290,15 @@ impl Frozen {
             .groups
             .iter()
             .map(|(group, stores)| GroupView { group: group.clone(), stores: stores.to_vec() });
-        batches(self.extras.iter(), size_of_val, Chunk::RowExtras)
-            .chain(batches(committed, size_of_val, Chunk::CommittedHolds))
-            .chain(batches(self.blocks().cloned(), encoded_bytes, Chunk::Blocks))
-            .chain(batches(orders, encoded_bytes, Chunk::OrderDetails))
-            .chain(batches(transfers, encoded_bytes, Chunk::TransferDetails))
-            .chain(batches(signals, size_of_val, Chunk::SubscriptionSignals))
-            .chain(batches(groups, encoded_bytes, Chunk::Groups))
+        in_turn([
+            batches(self.extras.iter(), size_of_val, Chunk::RowExtras),
+            batches(committed, size_of_val, Chunk::CommittedHolds),
+            batches(self.blocks().cloned(), encoded_bytes, Chunk::Blocks),
+            batches(orders, encoded_bytes, Chunk::OrderDetails),
+            batches(transfers, encoded_bytes, Chunk::TransferDetails),
+            batches(signals, size_of_val, Chunk::SubscriptionSignals),
+            batches(groups, encoded_bytes, Chunk::Groups),
+        ])
     }
 
     pub(crate) fn blocks(&self) -> impl Iterator<Item = &BlockReason> + Send {
@@ -489,6 +518,9 @@ impl Frozen {
         for record in &self.archive_tail {
             add(&mut sums.keys, archive_tail::digest(record));
         }
+        for record in self.recent.iter().flatten() {
+            add(&mut sums.keys, record.digest());
+        }
         for block in self.blocks() {
             add(&mut sums.holds, block.digest());
         }
@@ -512,14 +544,21 @@ fn encoded_bytes<T: Serialize>(record: &T) -> usize {
     codec::encode(record).len()
 }
 
+/// Boxed, because the optimiser is very slow on a chain of forty iterators.
+type Chunks<'a> = Box<dyn Iterator<Item = Chunk> + Send + 'a>;
+
+fn in_turn<'a, const N: usize>(parts: [Chunks<'a>; N]) -> Chunks<'a> {
+    Box::new(parts.into_iter().flatten())
+}
+
 /// Groups records into chunks of bounded size.
-fn batches<T>(
-    records: impl Iterator<Item = T>,
-    bytes_of: impl Fn(&T) -> usize,
+fn batches<'a, T: Send + 'a>(
+    records: impl Iterator<Item = T> + Send + 'a,
+    bytes_of: impl Fn(&T) -> usize + Send + 'a,
     chunk: fn(Vec<T>) -> Chunk,
-) -> impl Iterator<Item = Chunk> {
+) -> Chunks<'a> {
     let mut records = records.peekable();
-    std::iter::from_fn(move || {
+    Box::new(std::iter::from_fn(move || {
         let mut batch = vec![records.next()?];
         let mut bytes = bytes_of(&batch[0]);
         while let Some(record) = records.next_if(|record| bytes + bytes_of(record) <= CHUNK_BYTES) {
@@ -527,7 +566,7 @@ fn batches<T>(
             batch.push(record);
         }
         Some(chunk(batch))
-    })
+    }))
 }
 
 #[cfg(test)]

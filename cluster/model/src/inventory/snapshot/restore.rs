@@ -201,6 +201,20 @@ impl<T: LargeTables> Restorer<T> {
                     )
                 })
             }
+            Chunk::TaggedOrders(orders) => orders.into_iter().try_for_each(|(id, tagged)| {
+                let set = |order: &mut Order| order.tagged = tagged;
+                check(self.tables.complete_order(&mut self.inventory, id, set), "an order's tagged fields")
+            }),
+            Chunk::TaggedTransfers(transfers) => transfers.into_iter().try_for_each(|(id, tagged)| {
+                let set = |transfer: &mut Transfer| transfer.tagged = tagged;
+                check(
+                    self.tables.complete_transfer(&mut self.inventory, id, set),
+                    "a transfer's tagged fields",
+                )
+            }),
+            Chunk::Recent(records) => records.into_iter().try_for_each(|record| {
+                check(self.inventory.recent.set(record.id, Some(record)).is_none(), "a recent record")
+            }),
             Chunk::LetterTimes(times) => times.into_iter().try_for_each(|(id, at_utc)| {
                 let letters = &mut self.inventory.letters;
                 let ix = letters.find(id.uuid()).ok_or_else(|| invalid("a dead letter's time"))?;

@@ -2,7 +2,8 @@
 //! it must write there.
 
 use super::Inventory;
-use crate::types::commands::key::{event_key, payment_refund_id, reversal_id};
+use crate::inventory::tables::followed::Followed;
+use crate::types::commands::key::{event_key, payment_refund_id, reinstated_id, reversal_id};
 use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, Request, Seq};
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
@@ -60,8 +61,10 @@ impl Inventory {
         let event =
             request.command.event().map(|(store, event)| ArchiveId::Event(event_key(store, event, 0).id));
         let markers = self.markers_of(&request.command).map(ArchiveId::Event);
-        for id in
-            request.command.named_records().chain([key, shown, event].into_iter().flatten()).chain(markers)
+        for id in self
+            .needed_records(&request.command)
+            .chain([key, shown, event].into_iter().flatten())
+            .chain(markers)
         {
             let is_settled = self.archive.is_newer_than_all(id)
                 || self.is_in_tables(id)
@@ -83,7 +86,12 @@ impl Inventory {
             _ => None,
         };
         let reversals = command.originals().iter().map(|original| reversal_id(original.seq));
-        reversals.chain(command.voided_event()).chain(payment)
+        let event = command.event().map(|(store, event)| event_key(store, event, 0).id);
+        let reinstated = event.filter(|&id| self.recent.event(id).is_some()).map(reinstated_id);
+        reversals
+            .chain(command.voided_event().and_then(|id| self.recent.chain(id).last()))
+            .chain(payment)
+            .chain(reinstated)
     }
 
     /// Whether a record is open or recent, so that its archived versions do not matter.
@@ -95,5 +103,15 @@ impl Inventory {
             ArchiveId::Key(id) => self.keys.find(id).is_some(),
             ArchiveId::Event(id) => self.events.find(id).is_some(),
         }
+    }
+
+    /// The records that a command names, and for a void the document of the event at the end of its chain.
+    #[inline]
+    pub(crate) fn needed_records<'a>(
+        &self,
+        command: &'a Command,
+    ) -> impl Iterator<Item = ArchiveId> + use<'a> {
+        let voided = command.voided_event().and_then(|id| self.recent.event(self.recent.chain(id).last()?));
+        command.named_records().chain(voided.and_then(Followed::document))
     }
 }

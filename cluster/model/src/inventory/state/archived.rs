@@ -6,12 +6,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::inventory::dedup::DedupRecord;
 use crate::inventory::tables::holds::{Hold, HoldLine};
-use crate::inventory::tables::orders::{Order, OrderExtension};
+use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::replies::detail::TransferExtension;
 use crate::{
     ArchiveId, ArchivedRecord, HoldId, HoldKind, MAX_TOTAL, OrderDetail, OrderStatus, Reason, ReferenceKey,
-    Seq, TransferDetail, codec,
+    Seq, TaggedTransfer, TransferDetail, codec,
 };
 
 /// A hold with the fields that its own encoding omits.
@@ -54,6 +54,8 @@ enum Encoded {
     Event(DedupRecord),
     ExtendedOrder(Order, Option<Box<OrderDetail>>, StoredHold, Box<OrderExtension>),
     ExtendedTransfer(Transfer, TransferDetail, TransferExtension),
+    TaggedOrder(Order, Option<Box<OrderDetail>>, StoredHold, Option<Box<OrderExtension>>, OrderTags),
+    TaggedTransfer(Transfer, Option<Box<TransferDetail>>, Option<TransferExtension>, TaggedTransfer),
 }
 
 impl Body {
@@ -76,12 +78,20 @@ impl Body {
             Self::Order(mut order, stored) => {
                 reference = order.reference.as_ref().map(|text| ReferenceKey::new(text, order.made_seq));
                 let detail = order.detail.take();
+                let tagged = std::mem::take(&mut order.tagged);
                 match order.extension.take() {
+                    extension if tagged.if_any().is_some() => {
+                        Encoded::TaggedOrder(order, detail, stored, extension, tagged)
+                    }
                     None => Encoded::Order(order, detail, stored),
                     Some(extension) => Encoded::ExtendedOrder(order, detail, stored, extension),
                 }
             }
             Self::Transfer(mut transfer) => match (transfer.extension(), transfer.detail.take()) {
+                (extension, detail) if transfer.tagged.if_any().is_some() => {
+                    let tagged = std::mem::take(&mut transfer.tagged);
+                    Encoded::TaggedTransfer(transfer, detail, extension, tagged)
+                }
                 (Some(extension), Some(detail)) => Encoded::ExtendedTransfer(transfer, *detail, extension),
                 (_, detail) => Encoded::Transfer(transfer, detail),
             },
@@ -125,6 +135,14 @@ impl Body {
                 detail: Some(Box::new(detail.with_extension(extension))),
                 ..transfer
             }),
+            Encoded::TaggedOrder(order, detail, stored, extension, tagged) => {
+                ended_order(Order { detail, extension, tagged, ..order }, stored)
+            }
+            Encoded::TaggedTransfer(transfer, detail, extension, tagged) => {
+                let detail =
+                    detail.map(|detail| Box::new(detail.with_extension(extension.unwrap_or_default())));
+                ended_transfer(Transfer { detail, tagged, ..transfer })
+            }
             Encoded::Key(record) => Some(Self::Key(record)),
             Encoded::Event(record) => Some(Self::Event(record)),
         };

@@ -3,10 +3,14 @@
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
 use super::{Inventory, Page};
-use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages};
+use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages, Components};
+use crate::inventory::tables::recent::{Class, Memo, Topic};
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
-use crate::{CatalogItem, CatalogRefusal, Code, ItemId, ItemRef, Quantity, Refusal, RowKey, RowView};
+use crate::types::values::barcode::key_of;
+use crate::{
+    CatalogItem, CatalogRefusal, Code, ItemId, ItemRef, Quantity, Refusal, RowKey, RowView, UtcMillis,
+};
 
 /// An immutable copy of the catalog, which can be searched without blocking `apply`. It shares the state's pages.
 #[derive(Clone)]
@@ -114,46 +118,55 @@ impl Inventory {
 
     /// The item that a store means, and the units that one of them stands for. An id wins over a code that is spelled like it, and
     /// an unknown id is tried as a code, because many tills have only one field for both.
-    pub(crate) fn resolve(&self, named: &ItemRef) -> Result<(ItemId, u64), Refusal> {
-        let by_code = |code: &str| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty.get()));
+    pub(crate) fn resolve(&self, named: &ItemRef, at: Option<UtcMillis>) -> Result<(ItemId, u64), Refusal> {
+        let by_code = |code: &str| self.code_as_of(code, at).map(|(item, qty)| (item, qty.get()));
         match named {
-            ItemRef::Id(item) if self.is_item(item) => Ok((item.clone(), 1)),
+            ItemRef::Id(item) if self.is_item(item, at) => Ok((item.clone(), 1)),
             ItemRef::Id(item) => Ok(by_code(item.as_str()).unwrap_or_else(|| (item.clone(), 1))),
             ItemRef::Code(code) => by_code(code.as_str())
                 .or_else(|| {
-                    Some((ItemId::verbatim(code.as_str()).ok().filter(|item| self.is_item(item))?, 1))
+                    Some((ItemId::verbatim(code.as_str()).ok().filter(|item| self.is_item(item, at))?, 1))
                 })
                 .ok_or_else(|| CatalogRefusal::UnknownCode(code.clone()).into()),
         }
     }
 
-    fn is_item(&self, item: &ItemId) -> bool {
-        self.has_rows(item) || self.catalog.components(item).is_some()
+    fn is_item(&self, item: &ItemId, at: Option<UtcMillis>) -> bool {
+        self.has_rows(item) || self.kit_as_of(item, at).is_some()
+    }
+
+    fn code_as_of(&self, code: &str, at: Option<UtcMillis>) -> Option<(ItemId, Quantity)> {
+        let past = at.filter(|_| self.recent.weight(Class::Catalog) > 0).and_then(|at| {
+            let Memo::Code(past) = self.recent.get(Topic::Code(&key_of(code)).id())? else { return None };
+            past.iter().find(|(until, _)| at < *until)
+        });
+        past.map(|(_, meaning)| meaning.clone())
+            .or_else(|| self.catalog.find_code(code).map(|(entry, qty)| (entry.item(), qty)))
+    }
+
+    /// What a kit consisted of before each of its recent changes.
+    pub(crate) fn past_kits(&self, item: &ItemId) -> &[(UtcMillis, Components)] {
+        match (self.recent.weight(Class::Catalog) > 0).then(|| self.recent.get(Topic::Kit(item).id())) {
+            Some(Some(Memo::Kit(past))) => past,
+            _ => &[],
+        }
+    }
+
+    /// The components of `item` at a time, or now, if it was a kit.
+    pub(crate) fn kit_as_of(&self, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
+        let past = at.and_then(|at| self.past_kits(item).iter().find(|(until, _)| at < *until));
+        past.map(|(_, parts)| parts).or_else(|| self.catalog.components(item))
     }
 
     pub(crate) fn has_rows(&self, item: &ItemId) -> bool {
         self.items.find(item.as_str()).is_some_and(|item| !self.rows.of_item(item).is_empty())
     }
 
-    /// The stocked items in `qty` of `item`: a kit's components, and otherwise the item itself.
-    pub(crate) fn components_of(&self, item: &ItemId, qty: u64) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
-        let times = |per: u64| {
-            let total = per.checked_mul(qty).and_then(|total| Quantity::new(total).ok());
-            total.ok_or(Refusal::QuantityOutOfRange { row: None })
-        };
-        match self.catalog.components(item) {
-            Some(components) => {
-                components.iter().map(|(part, per)| Ok((part.clone(), times(per.get())?))).collect()
-            }
-            None => Ok(vec![(item.clone(), times(1)?)]),
-        }
-    }
-
     /// The view that stands in for a row that does not exist, in the reply to a sale or receipt that named a kit or a code. A kit's
     /// balances are the whole kits that its components make up. Any other such view is blank.
     pub(crate) fn stand_in_view(&self, key: RowKey) -> RowView {
         let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
-        let Ok((item, _)) = self.resolve(&ItemRef::Id(view.row.item.clone())) else { return view };
+        let Ok((item, _)) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
         let Some(components) = self.catalog.components(&item) else {
             return self.row(&view.row.store, &item).unwrap_or(view);
         };
@@ -167,5 +180,20 @@ impl Inventory {
         }
         (view.available, view.reserved) = (available, on_hand.abs_diff(available));
         view
+    }
+}
+
+/// The stocked items in `qty` of `item`: the components of its `kit`, or else the item itself.
+pub fn components_of(
+    item: &ItemId,
+    kit: Option<&Components>,
+    qty: u64,
+) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
+    let times = |per: u64| {
+        Quantity::new(per.saturating_mul(qty)).map_err(|_| Refusal::QuantityOutOfRange { row: None })
+    };
+    match kit {
+        Some(parts) => parts.iter().map(|(part, per)| Ok((part.clone(), times(per.get())?))).collect(),
+        None => Ok(vec![(item.clone(), times(1)?)]),
     }
 }

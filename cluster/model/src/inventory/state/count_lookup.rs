@@ -7,6 +7,7 @@
 use std::collections::BTreeMap;
 
 use super::Inventory;
+use crate::inventory::tables::followed::Happening;
 use crate::inventory::tables::timeline::RowTimes;
 use crate::{
     ClusterTime, Command, CountLookup, CountTime, FactKind, ItemId, ItemRef, MovementKind, PastCount, Record,
@@ -20,10 +21,11 @@ pub const MAX_LOOKUP_MOVEMENTS: u64 = 50_000;
 
 /// The input of the ledger look-up that the leader runs for a stock count taken in the past: when the count was taken, and a copy
 /// of its row's state.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, Copy)]
 pub struct CountQuery {
     stated: Option<UtcMillis>,
     as_of_seq: Option<Seq>,
+    seq_is_last_seen: bool,
     read_at: Seq,
     ledger_start: Seq,
     /// An upper bound on the commit time of every record that was trimmed from the ledger.
@@ -50,14 +52,34 @@ impl Inventory {
         if !self.rules().timed_facts || !command.needs_lookup() {
             return None;
         }
-        let (store, item, kind) = if let Command::StoreEvent(event) = command {
+        let (mut occurred_at, mut seq_is_last_seen) =
+            (command.occurred_at(), command.options().tagged.seq_is_last_seen);
+        let (store, item, kind) = if let Some(voided) = command.voided_event() {
+            // Voiding the void of a count books that count again.
+            let report = self.recent.event(self.recent.chain(voided).last()?)?.report.as_ref()?;
+            let Happening::Count { ref item, counted, as_of_seq, seq_is_last_seen: is_seen } = report.what
+            else {
+                return None;
+            };
+            (occurred_at, seq_is_last_seen) = (report.occurred_at, is_seen);
+            (&report.store, item.clone(), FactKind::Count { counted, as_of_seq })
+        } else if let Command::StoreEvent(event) = command.plain() {
             let StoreEventKind::Scan { code, kind } = &event.kind else { return None };
-            (&event.store, self.resolve(&ItemRef::Code(code.clone())).ok()?.0, *kind)
+            (&event.store, self.resolve(&ItemRef::Code(code.clone()), occurred_at).ok()?.0, *kind)
         } else {
             command.fact().map(|fact| (fact.store, fact.item.clone(), fact.kind))?
         };
         let FactKind::Count { as_of_seq, .. } = kind else { return None };
-        Some(self.row_query(store, &item, command.occurred_at().filter(|time| *time <= now), as_of_seq))
+        // The clock of a sender that counts at this moment may be slightly ahead.
+        let stated = if seq_is_last_seen {
+            occurred_at.map(|time| time.min(now))
+        } else {
+            occurred_at.filter(|time| *time <= now)
+        };
+        Some(CountQuery {
+            seq_is_last_seen: seq_is_last_seen && stated.is_some(),
+            ..self.row_query(store, &item, stated, as_of_seq)
+        })
     }
 
     /// Prepares the look-up for a count of a row that was taken at `stated`, as of `as_of_seq`.
@@ -77,6 +99,7 @@ impl Inventory {
         CountQuery {
             stated,
             as_of_seq,
+            seq_is_last_seen: false,
             read_at: self.clock.last_seq,
             ledger_start: self.clock.ledger_start,
             trimmed_at: self.timeline.trimmed_at().unwrap_or(clock.0),
@@ -95,6 +118,9 @@ impl CountQuery {
     pub fn run<E>(&self, mut read: impl FnMut(Seq) -> Result<Record, E>) -> Result<CountLookup, E> {
         let time = match (self.stated, self.as_of_seq) {
             (_, Some(seq)) if seq > self.read_at => return Ok(CountLookup::SeqAhead),
+            (Some(at), Some(seen)) if self.seq_is_last_seen => {
+                CountTime::Seen { at, seen, through: self.read_at }
+            }
             (Some(time), _) => CountTime::Stated(time),
             (None, None) => return Ok(CountLookup::OnArrival),
             (None, Some(seq)) if seq.next() < self.ledger_start => {
@@ -138,6 +164,20 @@ impl CountQuery {
         })
     }
 
+    /// The row's net stock change after a count that the ledger has.
+    pub(super) fn changed_since<E>(
+        &self,
+        count: CountTime,
+        read: &mut impl FnMut(Seq) -> Result<Record, E>,
+    ) -> Result<Option<i64>, E> {
+        let ((stated, as_of_seq, seq_is_last_seen), Some(row)) = (count.as_stated(), self.row) else {
+            return Ok(None);
+        };
+        let history =
+            Self { stated, as_of_seq, seq_is_last_seen, ..*self }.walk(row, count.recorded_utc(), read)?;
+        Ok(if let RowHistory::SeenByCount(seen) = history { row.net_changes.checked_sub(seen) } else { None })
+    }
+
     /// The commit time of record `seq`. For a trimmed record, this is the latest time at which it can have been committed.
     fn commit_time<E>(
         &self,
@@ -169,7 +209,7 @@ impl CountQuery {
         let mut unstated_are_after = true;
         let mut newest_stated = row.times.newest_stated;
         // The reversal of a change without a stated time is on the same side of the count as that change, which is yet to be read.
-        let mut reversals = BTreeMap::new();
+        let mut reversals: BTreeMap<Seq, i128> = BTreeMap::new();
         loop {
             if self.as_of_seq.is_some_and(|seq| next <= seq) {
                 unstated_are_after = false;
@@ -214,13 +254,18 @@ impl CountQuery {
                     fact.occurred_at > Some(time)
                 }
                 (None, Some(reversal)) => {
-                    reversals.insert(reversal.of, movement.goods_moved());
+                    *reversals.entry(reversal.of).or_default() += i128::from(movement.goods_moved());
+                    false
+                }
+                (None, None)
+                    if self.seq_is_last_seen && movement.at_utc <= time && !movement.is_sale_on_books() =>
+                {
                     false
                 }
                 (None, None) => unstated_are_after,
             };
             if is_after {
-                seen -= i128::from(movement.goods_moved()) + i128::from(reversed);
+                seen -= i128::from(movement.goods_moved()) + reversed;
             }
             next = movement.prev_seq;
         }

@@ -1,89 +1,104 @@
-//! The part of a reversal's look-up that works out what a row would be without its last count. Called by `reversal_lookup`.
+//! The part of a reversal's look-up that works out what a row would be without one of its counts. Called by `reversal_lookup`.
 //!
-//! A count does more than correct the balance: it absorbs every change that occurred before it and is reported later. Withdrawing it
-//! gives those changes their effect back, unless the count before it includes them too.
+//! A count does more than correct the balance: it absorbs every change that occurred before it and is reported later. Without it, on
+//! hand is what the latest remaining count saw, plus the changes that this one does not include.
 
 use std::collections::BTreeSet;
 
-use super::MAX_LOOKUP_MOVEMENTS;
-use super::reversal_lookup::{RowHead, Stop};
+use super::reversal_lookup::Stop;
+use crate::inventory::state::{MAX_LOOKUP_MOVEMENTS, RowHead};
 use crate::types::ledger::reversal::CountWithdrawal;
-use crate::{CountTime, Movement, MovementKind, Original, Record, Seq};
+use crate::{CountTime, Movement, MovementKind, Original, Record, Seq, StatedCount};
 
-/// Returns `None` if the row has been counted again since `count`, which must be in the chain of movements that ends at `head`.
+/// Returns `None` if a later count stands, so that `count` has no effect. It must be in the chain of movements that ends at `head`.
 pub(super) fn look_up<E>(
-    count: Seq,
+    count: &Movement,
     head: RowHead,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
 ) -> Result<Option<CountWithdrawal>, Stop<E>> {
-    let (mut next, mut withdrawn) = (head.last_seq, BTreeSet::new());
-    // A correction follows the change that it cancels, so reading backwards finds it first.
-    let (mut booked, mut unmatched, mut absorbed) = (0_i128, 0_i128, Vec::new());
-    while next >= count {
-        let movement = read(next)?.into_movement().ok_or(Stop::OutOfReach)?;
-        if is_standing_count(&movement, &mut withdrawn) && movement.seq != count {
-            return Ok(None);
+    let (mut next, mut withdrawn, mut movements) = (head.last_seq, BTreeSet::from([count.seq]), Vec::new());
+    // The latest remaining count, and the oldest withdrawn one, as positions in `movements`. A count beyond the look-up's reach is taken
+    // to be older than any report that is still to come.
+    let (mut latest, mut oldest_withdrawn): (Option<(usize, CountTime)>, _) = (None, 0);
+    for position in 0..2 * MAX_LOOKUP_MOVEMENTS as usize {
+        let movement = match read(next) {
+            Err(Stop::OutOfReach) if next < count.seq => break,
+            record => record?.into_movement().ok_or(Stop::OutOfReach)?,
+        };
+        let is_too_old =
+            next < count.seq && latest.is_some_and(|(_, time)| movement.at_utc <= time.recorded_utc());
+        if is_too_old || movement.kind == MovementKind::Created {
+            break;
         }
-        if movement.kind == MovementKind::Counted || movement.withdraws_count() {
-            booked += i128::from(movement.qty);
-        }
-        if movement.is_already_counted_correction() {
-            unmatched += i128::from(movement.qty);
-        } else if movement.goods_moved() != 0 && unmatched != 0 {
-            absorbed.push((occurrence(&movement), std::mem::take(&mut unmatched)));
+        withdrawn.extend(movement.reversal().map(|reversal| reversal.of));
+        if movement.kind == MovementKind::Counted && !movement.is_already_counted_correction() {
+            let time = time_of(&movement);
+            if withdrawn.contains(&next) {
+                oldest_withdrawn = position;
+            } else if supersedes(&movement, count, head) {
+                return Ok(None);
+            } else if latest.is_none_or(|(_, latest)| latest.is_before(time, head.clock)) {
+                latest = Some((position, time));
+            }
         }
         next = movement.prev_seq;
+        movements.push(movement);
     }
-    let previous = latest_count(next, head, read)?;
-    absorbed.retain(|(change, _)| previous.is_some_and(|count| count.includes(change, head.clock)));
-    let correction = absorbed.iter().map(|(_, qty)| qty).sum::<i128>() - booked;
-    let correction = i64::try_from(correction).map_err(|_| Stop::OutOfReach)?;
+    let previous = latest.map(|(_, time)| time);
+    let position = latest.map_or(oldest_withdrawn, |(position, _)| position);
+    let base = movements.get(position).ok_or(Stop::OutOfReach)?;
+    let on_hand = if let Some(stated) = latest.and(stated(base)).filter(|stated| stated.is_superseded) {
+        i128::from(stated.counted)
+            + i128::from(head.query.changed_since(stated.time, read)?.ok_or(Stop::OutOfReach)?)
+    } else {
+        let mut on_hand =
+            i128::from(base.on_hand()) - i128::from(if latest.is_some() { 0 } else { base.qty });
+        for change in movements[..position].iter().filter(|movement| movement.goods_moved() != 0) {
+            let occurrence = occurrence(change, read)?;
+            if !previous.is_some_and(|count| count.includes(&occurrence, head.clock)) {
+                on_hand += i128::from(change.goods_moved());
+            }
+        }
+        on_hand
+    };
+    let correction =
+        i64::try_from(on_hand - i128::from(movements[0].on_hand())).map_err(|_| Stop::OutOfReach)?;
     Ok(Some(CountWithdrawal { read_with: head.counts, correction, previous }))
 }
 
-/// The latest count among a row's movements up to `next`. One that is beyond the look-up's reach is taken to be older than any
-/// report that is still to come.
-fn latest_count<E>(
-    mut next: Seq,
-    head: RowHead,
-    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
-) -> Result<Option<CountTime>, Stop<E>> {
-    let (mut latest, mut withdrawn): (Option<CountTime>, _) = (None, BTreeSet::new());
-    for _ in 0..MAX_LOOKUP_MOVEMENTS {
-        let movement = match read(next) {
-            Err(Stop::OutOfReach) => break,
-            record => record?.into_movement().ok_or(Stop::OutOfReach)?,
-        };
-        if movement.kind == MovementKind::Created
-            || latest.is_some_and(|time| movement.at_utc <= time.recorded_utc())
-        {
-            break;
-        }
-        if is_standing_count(&movement, &mut withdrawn) {
-            let time = match movement.fact().and_then(|fact| fact.occurred_at) {
-                Some(at) => CountTime::Placed { at, through: movement.seq, is_named: false },
-                None => CountTime::Committed { seq: movement.seq, at: movement.at, at_utc: movement.at_utc },
-            };
-            latest = latest.filter(|latest| !latest.is_before(time, head.clock)).or(Some(time));
-        }
-        next = movement.prev_seq;
-    }
-    Ok(latest)
+fn stated(count: &Movement) -> Option<StatedCount> {
+    count.tagged()?.count
 }
 
-/// Call it for a row's movements from the newest backwards. It collects the counts that they withdraw.
-fn is_standing_count(movement: &Movement, withdrawn: &mut BTreeSet<Seq>) -> bool {
-    withdrawn.extend(movement.reversal().map(|reversal| reversal.of));
-    movement.kind == MovementKind::Counted
-        && !movement.is_already_counted_correction()
-        && !withdrawn.contains(&movement.seq)
+fn time_of(count: &Movement) -> CountTime {
+    match (stated(count), count.fact().and_then(|fact| fact.occurred_at)) {
+        (Some(stated), _) => stated.time,
+        (None, Some(at)) => CountTime::Placed { at, through: count.seq, is_named: false },
+        (None, None) => CountTime::Committed { seq: count.seq, at: count.at, at_utc: count.at_utc },
+    }
+}
+
+/// Between counts of the same time, the one that arrived later stands. So does a later one that has not recorded what it said.
+fn supersedes(other: &Movement, count: &Movement, head: RowHead) -> bool {
+    if other.seq > count.seq {
+        stated(other).is_none() || !time_of(other).is_before(time_of(count), head.clock)
+    } else {
+        stated(count).is_some() && time_of(count).is_before(time_of(other), head.clock)
+    }
 }
 
 /// Where a change falls in time. A reversal takes the place of its original.
-fn occurrence(change: &Movement) -> Original {
-    let mut original = Original::of(change, None, false);
+fn occurrence<E>(
+    change: &Movement,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Original, Stop<E>> {
+    let mut original = Original::of(change, None, false).tagged_as(change);
     if let Some(reversal) = change.reversal() {
         (original.seq, original.committed_at) = (reversal.of, reversal.occurred_at);
+        original.tagged.is_sale_on_books = match read(reversal.of) {
+            Err(Stop::OutOfReach) => false,
+            record => record?.movement().is_some_and(Movement::is_sale_on_books),
+        };
     }
-    original
+    Ok(original)
 }

@@ -99,7 +99,7 @@ impl History<'_> {
                 .then(|| self.order_view(order));
         }
         let Body::Order(order, stored) = self.archived(ArchiveId::Order(order))? else { return None };
-        matches(&order, &stored.hold).then(|| order.view(self.view_of_hold(stored)))
+        matches(&order, &stored.hold).then(|| order.view(self.view_of_hold(stored), self.rules()))
     }
 
     /// Looks up a transfer.

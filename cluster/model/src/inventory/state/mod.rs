@@ -23,7 +23,7 @@ mod usage;
 
 pub use archived::{Body, StoredHold};
 pub use availability::PairAvailability;
-pub use catalog::{CatalogFilter, FrozenCatalog};
+pub use catalog::{CatalogFilter, FrozenCatalog, components_of};
 pub use count_lookup::{CountQuery, MAX_LOOKUP_MOVEMENTS};
 pub use history::{Fetched, History};
 pub use lists::{HoldCursor, HoldFilter, OrderQuery, OrderSelection, RowFilter, Scan, TransferFilter};
@@ -53,6 +53,7 @@ use crate::collections::interner::{Interner, hash_of};
 use crate::collections::slab::Slab;
 use crate::inventory::tables::catalog::Catalog;
 use crate::inventory::tables::claims::Claims;
+use crate::inventory::tables::recent::RecentTable;
 use crate::version::Rules;
 use crate::{ClusterTime, Config, ItemId, Line, Seq, StoreId};
 
@@ -73,6 +74,7 @@ pub struct Inventory {
     pub(super) orders: Orders,
     pub(super) claims: Claims,
     pub(super) catalog: Catalog,
+    pub(super) recent: RecentTable,
     pub(super) subscriptions: RegistryTable<Subscription>,
     pub(super) letters: RegistryTable<DeadLetter>,
     /// The total size of all dead letters in bytes, as counted against their configured size limit.
@@ -114,6 +116,7 @@ impl Inventory {
             orders: Orders::default(),
             claims: Claims::default(),
             catalog: Catalog::default(),
+            recent: RecentTable::default(),
             subscriptions: RegistryTable::default(),
             letters: RegistryTable::default(),
             letter_bytes: 0,

@@ -20,7 +20,8 @@ use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
     ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
     ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
-    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TransferId, TransferView, codec,
+    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TransferDetail, TransferId, TransferView,
+    codec,
 };
 
 /// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
@@ -361,7 +362,8 @@ impl Inventory {
 
     pub(super) fn order_view_in(&self, order: &Order, allocation: &mut Allocation<'_>) -> OrderView {
         let hold = self.holds.get(self.holds.find(order.hold).expect("an order keeps its hold"));
-        let (mut view, backorders) = (order.view(self.hold_view(hold)), allocation.backorders(order, hold));
+        let (mut view, backorders) =
+            (order.view(self.hold_view(hold), self.rules()), allocation.backorders(order, hold));
         if !backorders.is_empty() {
             view.detail.get_or_insert_default().backorders = backorders;
         }
@@ -386,7 +388,10 @@ impl Inventory {
             received: transfer.received,
             shortfall: transfer.shortfall,
             returned: transfer.returned,
-            detail: transfer.detail.as_deref().cloned().unwrap_or_default(),
+            detail: TransferDetail {
+                tagged: transfer.tagged.clone(),
+                ..transfer.detail.as_deref().cloned().unwrap_or_default()
+            },
         }
     }
 }

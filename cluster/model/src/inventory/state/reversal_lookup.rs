@@ -4,7 +4,8 @@
 //! its own.
 
 use super::{History, Inventory, MAX_LOOKUP_MOVEMENTS, count_withdrawal};
-use crate::types::ledger::reversal::CountState;
+use crate::inventory::state::CountQuery;
+use crate::types::ledger::reversal::{CountState, CountWithdrawal, Document};
 use crate::{
     Cause, Command, Movement, MovementKind, OrderEvent, OrderEventKind, Original, Record, ReversalLookup,
     Seq, UtcMillis,
@@ -17,15 +18,18 @@ pub struct ReversalQuery {
     read_at: Seq,
     ledger_start: Seq,
     withdraws_count: bool,
+    is_tagged: bool,
 }
 
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 enum Wanted {
     /// The record that a reversal names.
     Record(Seq),
     /// The first and the last record of a voided event. Both are 0 if it wrote none.
     Event(Seq, Seq),
     UnknownEvent,
+    /// The movements of an event that the state follows.
+    Known(Vec<Original>),
 }
 
 /// The current state of a movement's row, from [`Inventory::row_head`].
@@ -36,6 +40,7 @@ pub struct RowHead {
     pub(super) last_seq: Seq,
     pub(super) counts: CountState,
     pub(super) clock: (UtcMillis, i64),
+    pub(super) query: CountQuery,
 }
 
 impl Inventory {
@@ -50,6 +55,7 @@ impl Inventory {
             last_seq: Seq(row.last_seq),
             counts: (row.counted, self.timeline.of_row(ix).latest_count),
             clock: self.clock.utc(),
+            query: self.row_query(&movement.store, &movement.item, None, None),
         })
     }
 }
@@ -59,18 +65,40 @@ impl History<'_> {
     #[must_use]
     pub fn reversal_query(&self, command: &Command) -> Option<ReversalQuery> {
         let wanted = match command.plain() {
-            Command::Reverse(reverse) => Wanted::Record(reverse.seq),
-            command => match self.event_records(command.voided_event()?) {
-                Some((first, last)) => Wanted::Event(first, last),
-                None => Wanted::UnknownEvent,
-            },
+            Command::Reverse(reverse) => self.wanted_record(reverse.seq),
+            command => {
+                let id = self.recent.chain(command.voided_event()?).last()?;
+                match self.recent.event(id).map(|event| &event.booked[..]) {
+                    Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Event(seq, seq),
+                    Some(booked) => Wanted::Known(booked.to_vec()),
+                    None => self
+                        .event_records(id)
+                        .map_or(Wanted::UnknownEvent, |(first, last)| Wanted::Event(first, last)),
+                }
+            }
         };
         Some(ReversalQuery {
             wanted,
             read_at: self.last_seq(),
             ledger_start: self.ledger_start(),
             withdraws_count: command.options().withdraw_count,
+            is_tagged: self.rules().pending_matches,
         })
+    }
+
+    /// A caller knows an event by its first booking, which a later one may have replaced.
+    fn wanted_record(&self, seq: Seq) -> Wanted {
+        let rebooked = self.recent.event_with(seq).and_then(|(_, event)| {
+            let (_, item) = event.first_booked.iter().find(|(first, _)| *first == seq)?;
+            let is_named =
+                |it: &&Original| it.seq > seq && item.as_ref().is_none_or(|item| *item == it.row.item);
+            let is_replaced = event.booked.first()?.seq > event.first_booked.last()?.0;
+            is_replaced.then(|| Vec::from_iter(event.booked.iter().filter(is_named).cloned()))
+        });
+        match rebooked.as_deref() {
+            Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Record(seq),
+            _ => rebooked.map_or(Wanted::Record(seq), Wanted::Known),
+        }
     }
 }
 
@@ -94,6 +122,7 @@ impl ReversalQuery {
             if seq < self.ledger_start { Err(Stop::OutOfReach) } else { read(seq).map_err(Stop::Failed) }
         };
         let movements = match self.wanted {
+            Wanted::Known(ref originals) => return Ok(ReversalLookup::Tagged(originals.clone())),
             Wanted::UnknownEvent => return Ok(ReversalLookup::NotYet),
             Wanted::Record(seq) if seq > self.read_at => return Ok(ReversalLookup::NotYet),
             Wanted::Record(Seq(0)) | Wanted::Event(Seq(0), _) => Ok(Vec::new()),
@@ -108,18 +137,28 @@ impl ReversalQuery {
             let original_of = |movement: &Movement| {
                 let head = head(movement);
                 let mut original = trace(movement, head, &mut read)?;
-                let is_withdrawn = self.withdraws_count && movement.kind == MovementKind::Counted;
+                let is_void = self.is_tagged && matches!(self.wanted, Wanted::Event(..));
+                let is_withdrawn =
+                    (is_void || self.withdraws_count) && movement.kind == MovementKind::Counted;
                 if let Some(head) =
                     head.filter(|_| is_withdrawn && original.row_number.is_some() && !original.is_reversed)
                 {
-                    original.withdrawal =
-                        count_withdrawal::look_up(movement.seq, head, &mut read)?.map(Box::new);
+                    // A void also withdraws a count that has no effect, so that it never gets one again.
+                    let idle =
+                        CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
+                    let found = count_withdrawal::look_up(movement, head, &mut read)?;
+                    original.withdrawal = found.or(is_void.then_some(idle)).map(Box::new);
+                }
+                if self.is_tagged {
+                    original = original.tagged_as(movement);
+                    original.tagged.read_at = self.read_at;
                 }
                 Ok(original)
             };
             movements.iter().map(original_of).collect()
         });
         match originals {
+            Ok(originals) if self.is_tagged => Ok(ReversalLookup::Tagged(originals)),
             Ok(originals) => Ok(ReversalLookup::Found(originals)),
             Err(Stop::OutOfReach) => Ok(ReversalLookup::OutOfReach),
             Err(Stop::Failed(error)) => Err(error),
@@ -134,6 +173,13 @@ impl ReversalQuery {
         read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
     ) -> Result<Vec<Movement>, Stop<E>> {
         Ok(match read(seq)? {
+            // It is no count, and whoever withdraws it does not mean to reverse a sale.
+            Record::Movement(correction)
+                if self.withdraws_count && correction.is_already_counted_correction() =>
+            {
+                Vec::new()
+            }
+            Record::Movement(last) if last.tagged().is_some() => linked_to(last, read)?,
             Record::Movement(correction) if correction.is_already_counted_correction() => {
                 // The block of goods that arrived blocked lies between their receipt and its correction.
                 match read(correction.prev_seq)?.into_movement() {
@@ -169,6 +215,31 @@ impl ReversalQuery {
             }
         })
     }
+}
+
+/// The movements that one of model version 8 or later stands for.
+fn linked_to<E>(
+    named: Movement,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Vec<Movement>, Stop<E>> {
+    let (last, links) = (named.seq, named.tagged().cloned().unwrap_or_default());
+    let corrected = links.corrects.filter(|_| named.is_already_counted_correction());
+    let named = match corrected {
+        Some(seq) => read(seq)?.into_movement().ok_or(Stop::OutOfReach)?,
+        None => named,
+    };
+    // The corrections of a late fulfillment or return follow its order event, and take its place in the response.
+    let document = |movement: &Movement| Original::of(movement, None, false).document;
+    let order = corrected.and(document(&named)).filter(|it| matches!(it, Document::Order(_)));
+    if !links.ends_kit && order.is_none() {
+        return Ok(vec![named]);
+    }
+    let mut movements = Vec::new();
+    for seq in links.first_seq.unwrap_or(last).0..=last.0 {
+        let is_part = |it: &Movement| it.goods_moved() != 0 && (links.ends_kit || document(it) == order);
+        movements.extend(read(Seq(seq))?.into_movement().filter(is_part));
+    }
+    Ok(movements)
 }
 
 fn belongs_to(movement: &Movement, event: &OrderEvent) -> bool {

@@ -93,6 +93,7 @@ impl<'a> ScopeCheck<'a> {
     /// # Errors
     /// If the command needs a store that the caller lacks.
     pub fn command(&mut self, command: &'a Command) -> Result<Option<Refusal>, OutOfScope> {
+        let has_chargeback = !command.options().charged_back.is_empty();
         let (command, properties) = (command.plain(), command.properties());
         self.sources(command)?;
         match properties.target {
@@ -119,7 +120,12 @@ impl<'a> ScopeCheck<'a> {
                         .transfer(transfer)
                         .is_some_and(|known| self.stores.contains(&known.from)) => {}
             Target::Transfer(transfer) => return self.arrival(transfer),
-            Target::Order(order) => self.order(order, command)?,
+            Target::Order(order) => {
+                self.order(order, command)?;
+                if has_chargeback {
+                    self.whole_order(order)?;
+                }
+            }
             // The originals are attached after the node's check, so only `apply` sees them.
             Target::Movement(_) => {
                 command.originals().iter().try_for_each(|original| self.store(&original.row.store))?;
@@ -187,7 +193,7 @@ impl<'a> ScopeCheck<'a> {
     }
 
     fn order(&self, order: OrderId, command: &Command) -> Verdict {
-        let Command::Order { action, .. } = command else { return Err(OutOfScope::AllStores) };
+        let Command::Order { action, .. } = command else { return self.whole_order(order) };
         let lines = command.properties().lines;
         match action {
             // A store takes back goods from any order, whichever store they left from.
@@ -222,9 +228,14 @@ impl<'a> ScopeCheck<'a> {
             | OrderAction::RefundLines { .. } => {
                 self.lines(lines.unwrap_or_default())?;
                 command.cart().map_or(Ok(()), |cart| self.hold(cart))?;
-                self.find_order(order).map_or(Ok(()), |order| lacking(order.hold.store_outside(self.stores)))
+                self.whole_order(order)
             }
         }
+    }
+
+    /// Money belongs to the whole order.
+    fn whole_order(&self, order: OrderId) -> Verdict {
+        self.find_order(order).map_or(Ok(()), |order| lacking(order.hold.store_outside(self.stores)))
     }
 
     /// Checks a command that ends the `named` units of an order, or else all of its open units. Expired units count as open,

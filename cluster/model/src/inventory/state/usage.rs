@@ -1,8 +1,9 @@
 //! Read accessors for the usage of the bounded tables. The leader uses them for admission control; they affect no outcome.
 
 use super::Inventory;
+use crate::inventory::tables::recent::{Class, Memo, Topic};
 use crate::inventory::tables::registry::letter_bytes;
-use crate::{Key, LetterBody, StoreId};
+use crate::{Key, LetterBody, RunId, Seq, StoreId};
 
 impl Inventory {
     /// Whether the key table contains `key`, whichever request it was stored with.
@@ -64,5 +65,21 @@ impl Inventory {
     pub fn store_count(&self) -> u64 {
         (0_u32..).take(self.stores.len()).filter(|&store| !self.rows.of_store(store).is_empty()).count()
             as u64
+    }
+
+    /// The first and the last movement of a run.
+    #[must_use]
+    pub fn run_records(&self, run: RunId) -> Option<(Seq, Seq)> {
+        if let Memo::Run(first, last) = *self.recent.get(Topic::Run(run).id())? {
+            Some((first, last))
+        } else {
+            None
+        }
+    }
+
+    /// The number of lines in the store events that wait for the document which they name.
+    #[must_use]
+    pub fn pending_match_lines(&self) -> u64 {
+        self.recent.weight(Class::Pending)
     }
 }

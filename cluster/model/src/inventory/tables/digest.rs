@@ -2,7 +2,10 @@
 //! so a change updates it without reading other records.
 
 use serde::{Deserialize, Serialize};
+use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128_with_seed;
+
+use crate::codec;
 
 /// The parts of the digest that every change updates incrementally.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +50,9 @@ pub enum DigestKind {
     CatalogItem,
     Monitor,
     Stocktake,
+    TaggedOrder,
+    TaggedTransfer,
+    Recent,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.
@@ -116,4 +122,9 @@ mod tests {
             DigestInput::new().optional(Some(0)).hash(DigestKind::Hold)
         );
     }
+}
+
+/// The hash of a record's tagged fields, or 0 if it has none.
+pub fn of_tagged(kind: DigestKind, id: Uuid, tagged: Option<&impl Serialize>) -> u128 {
+    tagged.map_or(0, |tagged| hash(kind, &codec::encode(&(id.as_u128(), tagged))))
 }

@@ -11,13 +11,16 @@ use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
 use super::digest::{self, DigestInput, DigestKind};
+use crate::codec::tagged::tagged;
 use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::collections::sorted::SortedSet;
+use crate::inventory::tables::catalog::Components;
+use crate::version::Rules;
 use crate::{
-    ClusterTime, Fulfillment, FulfillmentMode, HoldId, OrderDetail, OrderId, OrderPart, OrderProgress,
-    OrderStatus, Payment, PaymentId, PaymentState, Reference, Refund, RefundId, RefundKey, Refusal, Return,
-    Seq, UtcMillis, codec,
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, OrderDetail, OrderId, OrderPart,
+    OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
+    RefundKey, Refusal, Return, Seq, UtcMillis, codec,
 };
 
 /// A payment and the sequence number of its most recent event.
@@ -51,6 +54,8 @@ pub struct Order {
     /// Stored apart in the same way.
     #[serde(skip)]
     pub extension: Option<Box<OrderExtension>>,
+    #[serde(skip)]
+    pub tagged: OrderTags,
 }
 
 /// The fields that an order gains in model version 7.
@@ -69,6 +74,22 @@ pub struct OrderExtension {
     /// The rows that the order claimed later, or on which holds without an order are ahead of it. Sorted by row.
     pub row_places: Vec<RowPlace>,
     pub progress: Option<Box<OrderProgress>>,
+}
+
+tagged! {
+    /// The fields of a stored order from model version 8 on.
+    pub struct OrderTags {
+        /// One less than the order's version.
+        1 => pub changes: u64,
+        /// The refunds that were due when their payment was charged back, and have not been paid.
+        2 => pub withdrawn: Vec<Owed>,
+        /// The payments whose rest goes back once their refunds without an amount are paid.
+        3 => pub rests_owed: Vec<PaymentId>,
+        /// The kits as they were ordered.
+        4 => pub kits: Vec<(ItemId, Components)>,
+        /// Whether a hand-over was taken back after its units had been returned.
+        5 => pub has_early_returns: bool,
+    }
 }
 
 /// Where an order stands in the queue for one row's goods.
@@ -117,14 +138,19 @@ impl Order {
     }
 
     /// Builds the public view of the order from that of its hold.
-    pub fn view(&self, hold: crate::HoldView) -> crate::OrderView {
-        let payments = self.payments.iter().map(|known| known.payment.clone()).collect();
+    pub fn view(&self, hold: crate::HoldView, rules: Rules) -> crate::OrderView {
+        let mut payments: Vec<Payment> = self.payments.iter().map(|known| known.payment.clone()).collect();
         let mut detail = self.detail.clone();
         if let Some(extension) = &self.extension {
             let shown = detail.get_or_insert_default();
             shown.refund_keys.clone_from(&extension.refund_keys);
             shown.progress.clone_from(&extension.progress);
             (shown.created_at, shown.paid_at) = (extension.created_at, extension.paid_at);
+        }
+        if rules.order_versions {
+            let shown = detail.get_or_insert_default();
+            shown.tagged.version = Some(self.version());
+            self.show_accounts(&mut payments, shown);
         }
         crate::OrderView {
             order: self.id,
@@ -141,8 +167,17 @@ impl Order {
         self.payments.iter().filter(|known| known.payment.state == state).count()
     }
 
+    pub const fn version(&self) -> u64 {
+        self.tagged.changes + 1
+    }
+
     pub fn is_refund_due(&self) -> bool {
-        self.count(PaymentState::RefundDue) > 0 || self.refunds().iter().any(Refund::is_due)
+        let due = self.refunds().iter().filter(|refund| refund.is_due()).count();
+        self.count(PaymentState::RefundDue) + due > self.tagged.withdrawn.len()
+    }
+
+    pub fn tagged_digest(&self) -> u128 {
+        digest::of_tagged(DigestKind::TaggedOrder, self.id.uuid(), self.tagged.if_any())
     }
 
     pub fn is_deferred(&self) -> bool {
@@ -260,7 +295,8 @@ impl Order {
             });
             144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
         });
-        (384 + 256 * parts + 48 * self.recorded_lines() + extension) as u64
+        let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
+        (384 + kits + 256 * parts + 48 * self.recorded_lines() + extension) as u64
     }
 
     /// The order's contribution to the digest: one hash for the order and one for each payment.
@@ -273,7 +309,8 @@ impl Order {
             .wide(self.hold.uuid().as_u128())
             .optional(self.ended_at.map(|at| at.0))
             .numbers(&[self.content, self.status as u64, self.made_seq, self.status_seq])
-            .hash(DigestKind::Order);
+            .hash(DigestKind::Order)
+            .wrapping_add(self.tagged_digest());
         let detail = self.detail.as_ref().map(|detail| codec::encode(&(self.id, detail)));
         let head = head.wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::OrderDetail, &bytes)));
         let extension = self.extension.as_ref().map(|extension| codec::encode(&(self.id, extension)));
@@ -333,6 +370,11 @@ impl Orders {
         self.remove_from_indexes(ix);
         change(self.orders.get_mut(ix));
         self.add_to_indexes(ix);
+    }
+
+    /// Raises the version of an order, which no index depends on.
+    pub fn count_change(&mut self, ix: u32) {
+        self.orders.get_mut(ix).tagged.changes += 1;
     }
 
     pub fn evict(&mut self, ix: u32) -> Order {

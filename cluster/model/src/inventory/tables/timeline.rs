@@ -304,7 +304,10 @@ impl CountTime {
     /// The count's UTC time as it was recorded, without any correction for a wall clock that was ahead.
     pub(crate) const fn recorded_utc(self) -> UtcMillis {
         match self {
-            Self::Stated(time) | Self::Committed { at_utc: time, .. } | Self::Placed { at: time, .. } => time,
+            Self::Stated(time)
+            | Self::Committed { at_utc: time, .. }
+            | Self::Placed { at: time, .. }
+            | Self::Seen { at: time, .. } => time,
         }
     }
 
@@ -315,7 +318,19 @@ impl CountTime {
     pub(crate) fn utc(self, (now, offset_ms): (UtcMillis, i64)) -> UtcMillis {
         match self {
             Self::Committed { at, at_utc, .. } if at_utc > now => at.to_utc(offset_ms),
-            Self::Committed { .. } | Self::Stated(_) | Self::Placed { .. } => self.recorded_utc(),
+            Self::Committed { .. } | Self::Stated(_) | Self::Placed { .. } | Self::Seen { .. } => {
+                self.recorded_utc()
+            }
+        }
+    }
+
+    /// What the count's sender stated: its time, its ledger record, and whether that is only the last that it had seen.
+    pub(crate) fn as_stated(self) -> (Option<UtcMillis>, Option<Seq>, bool) {
+        match self {
+            Self::Stated(at) => (Some(at), None, false),
+            Self::Committed { seq, .. } => (None, Some(seq), false),
+            Self::Placed { at, through, is_named } => (Some(at), is_named.then_some(through), false),
+            Self::Seen { at, seen, .. } => (Some(at), Some(seen), true),
         }
     }
 
@@ -327,6 +342,10 @@ impl CountTime {
             (Self::Committed { .. }, None) => false,
             (Self::Placed { at, through, is_named }, None) => {
                 original.seq <= through && (is_named || original.committed_at <= at)
+            }
+            (Self::Seen { at, seen, through }, None) => {
+                let has_moved = original.committed_at <= at && !original.tagged.is_sale_on_books;
+                original.seq <= seen || (has_moved && original.seq <= through)
             }
             (Self::Stated(at), None) => original.committed_at <= at,
         }

@@ -15,8 +15,8 @@ use crate::collections::paged::Paged;
 use crate::collections::slab::{Identified, Slab};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
-    BlockedGoods, ClusterTime, Incoming, MAX_TOTAL, Seq, StoreId, TransferDetail, TransferId, TransferStatus,
-    UtcMillis, codec,
+    BlockedGoods, ClusterTime, Incoming, MAX_TOTAL, Seq, StoreId, TaggedTransfer, TransferDetail, TransferId,
+    TransferStatus, UtcMillis, codec,
 };
 
 /// A stored transfer.
@@ -42,6 +42,8 @@ pub struct Transfer {
     /// A snapshot stores this apart from the transfer, whose encoding predates it.
     #[serde(skip)]
     pub detail: Option<Box<TransferDetail>>,
+    #[serde(skip)]
+    pub tagged: TaggedTransfer,
 }
 
 impl Identified for Transfer {
@@ -67,6 +69,7 @@ impl Transfer {
             last_seq: seq.0,
             ended_at: None,
             detail: None,
+            tagged: TaggedTransfer::default(),
         }
     }
 
@@ -140,6 +143,7 @@ impl Transfer {
             .numbers(&numbers)
             .optional(self.ended_at.map(|at| at.0))
             .hash(DigestKind::Transfer)
+            .wrapping_add(digest::of_tagged(DigestKind::TaggedTransfer, self.id.uuid(), self.tagged.if_any()))
             .wrapping_add(detail.map_or(0, |bytes| digest::hash(DigestKind::TransferDetail, &bytes)))
             .wrapping_add(extension.map_or(0, |bytes| digest::hash(DigestKind::TransferExtension, &bytes)))
     }
@@ -372,6 +376,7 @@ mod tests {
             last_seq: id,
             ended_at: None,
             detail: None,
+            tagged: TaggedTransfer::default(),
         };
         let mut transfers = Transfers::default();
         let first = transfers.insert(transfer(1, 10, 11, 5));

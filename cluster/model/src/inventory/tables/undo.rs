@@ -8,6 +8,7 @@ use super::rows::Row;
 use super::timeline::TimelineMark;
 use super::transfers::{ItemSums, Transfer};
 use crate::HoldId;
+use crate::inventory::tables::recent::Recent;
 
 /// One mutation, with the slot and the previous value of the record that it changed.
 pub enum Undo {
@@ -26,6 +27,7 @@ pub enum Undo {
     Timeline(TimelineMark),
     KeyAdded,
     EventAdded,
+    Recent(u128, Option<Recent>),
 }
 
 /// The mutations of the open transaction, if there is one.

@@ -407,6 +407,8 @@ pub enum Command {
         /// What to do with it.
         action: Box<crate::EnrolmentAction>,
     },
+    /// A command of model version 8 or later.
+    Action(Box<crate::Action>),
 }
 
 /// An operation on an order.

@@ -69,7 +69,7 @@ impl Request {
     pub fn memory_bytes(&self) -> usize {
         let lines =
             self.command.properties().lines.unwrap_or_default().len() + self.command.sourced_lines().len();
-        let more = match &self.command {
+        let more = match self.command.plain() {
             Command::DeadLetter { action: LetterAction::Keep { body, .. }, .. } => body.as_bytes().len(),
             Command::ApiKey { action: ApiKeyAction::Create { stores: Some(stores), .. }, .. }
             | Command::SetGroup { stores, .. } => stores.len() * LINE_BYTES,
@@ -82,23 +82,20 @@ impl Request {
             Command::Order { action: OrderAction::Pick { cleared, .. }, .. } => {
                 (lines + cleared.len()) * LINE_BYTES
             }
-            Command::Qualified(qualified) => {
-                let stores = match &qualified.scope {
-                    Some(Scope::Stores(stores)) => stores.len(),
-                    Some(Scope::AsBefore) | None => 0,
-                };
-                (lines + stores + qualified.options.forced.len()) * LINE_BYTES
-                    + qualified.options.metadata.bytes()
-            }
             _ => lines * LINE_BYTES,
         };
         // The bounds above allow for 64 bytes per id.
         let mut extra = 0;
+        if let Command::Qualified(qualified) = &self.command {
+            let stores = if let Some(Scope::Stores(stores)) = &qualified.scope { stores.len() } else { 0 };
+            extra +=
+                (stores + qualified.options.forced.len()) * LINE_BYTES + qualified.options.metadata.bytes();
+        }
         self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
         if let Command::Stocktake { action, .. } = self.command.plain() {
             extra += action.records() * 2 * LINE_BYTES;
         }
-        REQUEST_BYTES + more + extra + self.command.originals().len() * 2 * LINE_BYTES
+        REQUEST_BYTES + more + extra + self.command.originals().len() * 4 * LINE_BYTES
     }
 }
 

@@ -4,7 +4,7 @@
 use crate::types::values::id_rules::{Rule, is_ascii_id};
 use crate::{
     ApiKeyAction, Command, EnrolmentAction, Event, ItemRef, LetterAction, Line, Occurred, OrderAction,
-    Origin, Source, StocktakeAction, StocktakeScope, StoreEventKind, SubscriptionAction,
+    Origin, PaymentId, RefundId, Source, StocktakeAction, StocktakeScope, StoreEventKind, SubscriptionAction,
 };
 
 impl Command {
@@ -129,6 +129,14 @@ impl Command {
                 for store in stores {
                     visit(store.as_str());
                 }
+            }
+            Self::Action(action) => {
+                let (payment, refund) = action.ids();
+                payment
+                    .map(PaymentId::as_str)
+                    .into_iter()
+                    .chain(refund.map(RefundId::as_str))
+                    .for_each(visit);
             }
             Self::Heartbeat(heartbeat) => visit(heartbeat.store.as_str()),
             Self::StopMonitoring { store } => visit(store.as_str()),

@@ -1,7 +1,8 @@
 //! Idempotency keys, hashed to a fixed size. The node attaches one to a request, and `apply` looks it up in the dedup table.
 
 use serde::{Deserialize, Serialize};
-use xxhash_rust::xxh3::{Xxh3, xxh3_64};
+use uuid::Uuid;
+use xxhash_rust::xxh3::{Xxh3, xxh3_64, xxh3_128};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::{Command, codec};
@@ -51,5 +52,17 @@ pub(crate) fn payment_refund_id(payment: &crate::PaymentId) -> u128 {
 /// The fingerprint of a command. Ids that the leader will generate must still be nil, so that they do not affect it.
 #[must_use]
 pub fn fingerprint(command: &Command) -> u64 {
-    xxh3_64(&codec::encode(command))
+    xxh3_64(&codec::encode(command.without_labels().as_ref().unwrap_or(command)))
+}
+
+/// The id of the dead letter that tells of a store event's conflict. The event's sender stores it, and `apply` closes it.
+#[must_use]
+pub fn notice_id(store: &str, event: &str) -> crate::DeadLetterId {
+    let text = [store, "conflict", event].join("\0");
+    crate::DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(text.as_bytes())))
+}
+
+/// The id in the table of store events of an event whose own id a void had used up before that void was voided.
+pub(crate) const fn reinstated_id(event: u128) -> u128 {
+    !event
 }

@@ -1,5 +1,6 @@
 //! The commands in their wire forms, and what other components need to know about them.
 
+pub mod action;
 pub mod command;
 pub mod entry;
 pub mod ids;

@@ -90,7 +90,7 @@ pub enum Effect {
 impl<'a> Properties<'a> {
     /// Creates the properties of a command that may appear in a batch, carries no hold lines and needs no ledger look-up by the
     /// leader.
-    const fn new(
+    pub(super) const fn new(
         role: Role,
         target: Target<'a>,
         effect: Effect,
@@ -325,7 +325,16 @@ impl Command {
             Self::RaiseModelVersion { to } => Properties::administrative(Target::Cluster, *to),
             Self::ApiKey { name, .. } => Properties::administrative(Target::ApiKey(name), 2),
 
-            Self::Qualified(qualified) => Properties { model_version: 7, ..qualified.command.properties() },
+            Self::Action(action) => action.properties(),
+            Self::Qualified(qualified) => {
+                let (plain, model_version) =
+                    (qualified.command.properties(), if qualified.is_tagged { 8 } else { 7 });
+                if plain.model_version > model_version {
+                    plain
+                } else {
+                    Properties { model_version, ..plain }
+                }
+            }
             Self::Reverse(reverse) => Properties {
                 needs_lookup: true,
                 ..Properties::new(Stock, Target::Movement(reverse.seq), Updates, true, 7)

@@ -8,9 +8,11 @@ use std::sync::{Arc, LazyLock};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::codec::CodecError;
+use crate::codec::tagged::tagged;
 use crate::{
-    Command, HoldId, LetterBody, Metadata, PaymentId, Request, Rerouting, RowKey, SignalBasis, StoreId,
-    Target, UtcMillis, codec,
+    Amount, Command, HoldId, LetterBody, Metadata, PaymentId, Request, Rerouting, RowKey, RunId, SignalBasis,
+    StoreId, Target, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -58,6 +60,28 @@ pub struct CommandOptions {
     pub planned_safety_stock: Option<u64>,
     /// Where the lines of a new order may move if their rows become oversold.
     pub rerouting: Option<Rerouting>,
+    /// The options that need model version 8 or later.
+    #[serde(skip)]
+    pub tagged: TaggedOptions,
+}
+
+tagged! {
+    /// The options from model version 8 on. A fact, a new row and a change of the catalog take only these.
+    pub struct TaggedOptions {
+        /// If set, a command on an order is refused unless the order has this version.
+        1 => pub if_version: Option<u64>,
+        /// The run that the command's movements belong to.
+        2 => pub run: Option<RunId>,
+        /// Whether a count only restates the books, and nobody has looked at the shelf.
+        3 => pub book_entry: bool,
+        /// Whether a count's `as_of_seq` is only how far its sender had read the ledger. Goods that moved after that record and
+        /// before the count's time are then included, but not sales that left the goods on the shelf.
+        4 => pub seq_is_last_seen: bool,
+        /// Whether a change of the catalog corrects a mistake, and so applies to the past too.
+        5 => pub correction: bool,
+        /// What was paid for a refund that had no amount.
+        6 => pub refunded: Option<Amount>,
+    }
 }
 
 /// The stores that a caller is restricted to.
@@ -76,14 +100,20 @@ pub struct Qualified {
     pub(crate) scope: Option<Scope>,
     /// The only row on which a confirm or release of a whole hold may act.
     pub(crate) only_row: Option<RowKey>,
+    /// Whether a tagged option is set, for `const` functions.
+    pub(crate) is_tagged: bool,
 }
 
-/// The command is encoded as a byte string, so that a decoder can refuse a nested wrapper before it recurses.
+/// The command is encoded as a byte string, so that a decoder can refuse a nested wrapper before it recurses. Any tagged
+/// options follow it there.
 type Encoded = (LetterBody, CommandOptions, Option<Scope>, Option<RowKey>);
 
 impl Serialize for Qualified {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let command = LetterBody::new(codec::encode_fast(&self.command));
+        let command = LetterBody::new(match self.options.tagged.if_any() {
+            Some(tagged) => codec::encode_fast(&(&self.command, tagged)),
+            None => codec::encode_fast(&self.command),
+        });
         (command, &self.options, &self.scope, &self.only_row).serialize(serializer)
     }
 }
@@ -96,9 +126,16 @@ impl<'de> Deserialize<'de> for Qualified {
         if bytes.as_bytes().get(1).is_none_or(|&tag| tag == QUALIFIED_TAG || tag > 250) {
             return Err(invalid());
         }
-        let command: Command = codec::decode_fast(bytes.as_bytes()).map_err(D::Error::custom)?;
-        if command.can_be_qualified() {
-            Ok(Self { command, options, scope, only_row })
+        let (command, tagged) = match codec::decode_fast(bytes.as_bytes()) {
+            Err(CodecError::Trailing(_)) => codec::decode_fast(bytes.as_bytes()),
+            command => command.map(|command: Command| (command, TaggedOptions::default())),
+        }
+        .map_err(D::Error::custom)?;
+        let is_tagged = tagged.if_any().is_some();
+        let is_only_tagged =
+            is_tagged && options == CommandOptions::default() && scope.is_none() && only_row.is_none();
+        if command.can_be_qualified() || (is_only_tagged && command.takes_tagged_options()) {
+            Ok(Self { command, options: CommandOptions { tagged, ..options }, scope, only_row, is_tagged })
         } else {
             Err(invalid())
         }
@@ -110,12 +147,48 @@ impl Command {
     /// any command if no option is set, so that it keeps its fingerprint and needs no newer model version.
     #[must_use]
     pub fn with_options(mut self, options: CommandOptions) -> Self {
+        let is_tagged = options.tagged.if_any().is_some();
+        if self.plain().takes_tagged_options() {
+            let command = std::mem::replace(self.plain_mut(), Self::Tick);
+            let options = CommandOptions { tagged: options.tagged, ..CommandOptions::default() };
+            return if is_tagged {
+                Self::Qualified(Box::new(Qualified {
+                    command,
+                    options,
+                    scope: None,
+                    only_row: None,
+                    is_tagged,
+                }))
+            } else {
+                command
+            };
+        }
         if options != *self.options()
             && let Some(qualified) = self.qualify()
         {
-            qualified.options = options;
+            (qualified.options, qualified.is_tagged) = (options, is_tagged);
         }
         self
+    }
+
+    /// Changes the command's tagged options, and keeps its others.
+    #[must_use]
+    pub fn with_tagged(self, change: impl FnOnce(&mut TaggedOptions)) -> Self {
+        let mut options = self.options().clone();
+        change(&mut options.tagged);
+        self.with_options(options)
+    }
+
+    /// The command without the options that a retry may change, if it has any. An import that is run again, or an agent whose
+    /// cluster has been upgraded, must not book twice.
+    pub(crate) fn without_labels(&self) -> Option<Self> {
+        let Self::Qualified(qualified) = self else { return None };
+        let unlabel =
+            |it: &mut TaggedOptions| (it.run, it.book_entry, it.seq_is_last_seen) = Default::default();
+        let command = qualified.is_tagged.then(|| qualified.command.clone())?;
+        let mut options = qualified.options.clone();
+        unlabel(&mut options.tagged);
+        Some(command.with_options(options))
     }
 
     /// The command's options.
@@ -149,7 +222,9 @@ impl Command {
     /// Makes `apply` refuse a confirm or release of a whole hold that would affect another row. This guard needs
     /// [`crate::SHOP_FLOOR_VERSION`].
     pub fn restrict_to_row(&mut self, row: RowKey) {
-        if let Some(qualified) = self.qualify() {
+        if self.plain().can_be_qualified()
+            && let Some(qualified) = self.qualify()
+        {
             qualified.only_row = Some(row);
         }
     }
@@ -157,9 +232,29 @@ impl Command {
     fn qualify(&mut self) -> Option<&mut Qualified> {
         if !matches!(self, Self::Qualified(_)) && self.can_be_qualified() {
             let (command, options) = (std::mem::replace(self, Self::Tick), CommandOptions::default());
-            *self = Self::Qualified(Box::new(Qualified { command, options, scope: None, only_row: None }));
+            *self = Self::Qualified(Box::new(Qualified {
+                command,
+                options,
+                scope: None,
+                only_row: None,
+                is_tagged: false,
+            }));
         }
         if let Self::Qualified(qualified) = self { Some(qualified) } else { None }
+    }
+
+    const fn takes_tagged_options(&self) -> bool {
+        matches!(
+            self,
+            Self::CreateSku { .. }
+                | Self::Count { .. }
+                | Self::RecordSale { .. }
+                | Self::Receive { .. }
+                | Self::Fact(_)
+                | Self::StoreEvent(_)
+                | Self::PutCatalogItem(_)
+                | Self::DeleteCatalogItem { .. }
+        )
     }
 
     /// Facts carry their own time, and their store is fixed.
@@ -240,7 +335,8 @@ mod tests {
     #[test]
     fn the_decoder_refuses_a_nested_wrapper_and_a_wrapped_marker() {
         for command in [confirm().with_options(forced()), Command::Atomic { commands: 1 }] {
-            let outer = Qualified { command, options: forced(), scope: None, only_row: None };
+            let outer =
+                Qualified { command, options: forced(), scope: None, only_row: None, is_tagged: false };
             let bytes = codec::encode(&Command::Qualified(Box::new(outer)));
             let error = codec::decode_fast::<Command>(&bytes).unwrap_err().to_string();
             assert!(error.contains("takes no options"), "{error}");

@@ -1,7 +1,7 @@
 //! The range of values that every client can read back. The API clamps what it renders to this range. The leader also clamps what it
 //! proposes, because a member on release 0.3 renders a value as it is stored. `apply` accepts any value, as it always has.
 
-use crate::{Command, MAX_TOTAL, Occurred, UtcMillis};
+use crate::{Action, Command, MAX_TOTAL, Occurred, UtcMillis};
 
 impl UtcMillis {
     /// `0001-01-01T00:00:00.000Z`. RFC 3339 has a year 0, but Python, .NET and most SQL databases do not.
@@ -34,6 +34,9 @@ impl Command {
                 is_extreme(heartbeat.complete_through)
                     || heartbeat.backlog.max(heartbeat.silent_after_ms) > MAX_TOTAL
             }
+            Self::Action(action) => {
+                matches!(**action, Action::AmendDelivery { expected_at: Some(Some(time)), .. } if is_extreme(time))
+            }
             _ => false,
         };
         (has_extreme || self.options().occurred_at.is_some_and(is_extreme)).then(|| self.clone().clamp())
@@ -56,6 +59,11 @@ impl Command {
                 heartbeat.complete_through = heartbeat.complete_through.readable();
                 heartbeat.backlog = heartbeat.backlog.min(MAX_TOTAL);
                 heartbeat.silent_after_ms = heartbeat.silent_after_ms.min(MAX_TOTAL);
+            }
+            Self::Action(action) => {
+                if let Action::AmendDelivery { expected_at: Some(Some(time)), .. } = &mut **action {
+                    *time = time.readable();
+                }
             }
             _ => {}
         }

@@ -97,6 +97,7 @@ impl Command {
             }
             | Self::Subscription { action: SubscriptionAction::Unsubscribe, .. }
             | Self::DeadLetter { action: LetterAction::Requeue | LetterAction::Remove, .. }
+            | Self::Action(_)
             | Self::Tick
             | Self::CreateSku { .. }
             | Self::Confirm { .. }

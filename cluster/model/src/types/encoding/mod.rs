@@ -27,6 +27,10 @@ macro_rules! by_serde {
 }
 
 by_serde!(
+    crate::Action,
+    crate::TaggedOptions,
+    crate::TaggedMovement,
+    reply::TaggedOutcome,
     crate::ApiKeyAction,
     crate::Booked,
     crate::CatalogItem,

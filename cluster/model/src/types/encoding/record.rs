@@ -9,7 +9,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::{BorrowDecode, Encode};
 use crate::types::replies::detail::MovementExtension;
-use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, StoreId};
+use crate::{Movement, MovementDetail, OrderEvent, OrderEventDetail, Record, StoreId, TaggedMovement};
 
 /// A record as it is written. [`Stored`] must have the same variants in the same order.
 #[derive(Encode, Serialize)]
@@ -20,6 +20,7 @@ enum Borrowed<'a> {
     DetailedOrder(&'a OrderEvent, &'a OrderEventDetail),
     ExtendedMovement(&'a Movement, &'a MovementDetail, &'a MovementExtension),
     OrderInStores(&'a OrderEvent, Option<&'a OrderEventDetail>, &'a [StoreId]),
+    TaggedMovement(&'a Movement, &'a MovementDetail, Option<&'a MovementExtension>, &'a TaggedMovement),
 }
 
 #[derive(BorrowDecode, Deserialize)]
@@ -30,6 +31,7 @@ enum Stored {
     DetailedOrder(OrderEvent, Box<OrderEventDetail>),
     ExtendedMovement(Movement, Box<MovementDetail>, Box<MovementExtension>),
     OrderInStores(OrderEvent, Option<Box<OrderEventDetail>>, Stores),
+    TaggedMovement(Movement, Box<MovementDetail>, Option<Box<MovementExtension>>, Box<TaggedMovement>),
 }
 
 /// Decoded through serde, which does not allocate for a corrupt length.
@@ -42,9 +44,10 @@ impl<'a> From<&'a Record> for Borrowed<'a> {
         match record {
             Record::Movement(movement) => match &movement.detail {
                 None => Self::Movement(movement),
-                Some(detail) => match &detail.extension {
-                    None => Self::DetailedMovement(movement, detail),
-                    Some(extension) => Self::ExtendedMovement(movement, detail, extension),
+                Some(detail) => match (detail.extension.as_deref(), &detail.tagged) {
+                    (None, None) => Self::DetailedMovement(movement, detail),
+                    (Some(extension), None) => Self::ExtendedMovement(movement, detail, extension),
+                    (extension, Some(tagged)) => Self::TaggedMovement(movement, detail, extension, tagged),
                 },
             },
             Record::Order(event) if !event.stores.is_empty() => {
@@ -70,6 +73,10 @@ impl From<Stored> for Record {
             Stored::DetailedOrder(event, detail) => Self::Order(OrderEvent { detail: Some(detail), ..event }),
             Stored::OrderInStores(event, detail, Stores(stores)) => {
                 Self::Order(OrderEvent { detail, stores, ..event })
+            }
+            Stored::TaggedMovement(movement, mut detail, extension, tagged) => {
+                (detail.extension, detail.tagged) = (extension, Some(tagged));
+                Self::Movement(Movement { detail: Some(detail), ..movement })
             }
             Stored::ExtendedMovement(movement, mut detail, extension) => {
                 detail.extension = Some(extension);

@@ -3,18 +3,18 @@
 //! It starts with the replies in the encoding that released clients read. A client that asks for details gets them appended, if
 //! there are any. It therefore also reads the responses of older nodes.
 
+use std::mem::swap;
+
 use bincode::de::BorrowDecoder;
 use bincode::de::read::Reader;
 use bincode::error::DecodeError;
-use std::mem::swap;
-
 use serde::{Deserialize, Serialize};
 
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
     Backorder, HoldDetail, HoldStatus, OrderDetail, OrderProgress, OrderStatus, Outcome, RefundKey, Refusal,
-    Reply, RowDetail, SignalBasis, TransferDetail, UtcMillis,
+    Reply, RowDetail, SignalBasis, TaggedOrder, TaggedTransfer, TransferDetail, UtcMillis,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -27,6 +27,32 @@ pub(crate) enum OutcomeDetail {
     ExtendedTransfer(TransferDetail, TransferExtension),
     ExtendedOrder(HoldDetail, Box<OrderDetail>, OrderAdditions),
     ExtendedRow(RowDetail, u64, SignalBasis, u64),
+}
+
+/// The tagged fields of an outcome. They follow the details.
+#[derive(Serialize, Deserialize)]
+pub(crate) enum TaggedOutcome {
+    Order(TaggedOrder),
+    Transfer(TaggedTransfer),
+}
+
+impl TaggedOutcome {
+    fn of(reply: &Reply) -> Option<Self> {
+        match reply.result.as_ref().ok()? {
+            Outcome::Order(order) => order.detail.as_ref()?.tagged.if_any().cloned().map(Self::Order),
+            Outcome::Transfer(transfer) => transfer.detail.tagged.if_any().cloned().map(Self::Transfer),
+            _ => None,
+        }
+    }
+
+    fn attach_to(self, reply: &mut Reply) -> Option<()> {
+        match (self, reply.result.as_mut().ok()?) {
+            (Self::Order(tagged), Outcome::Order(order)) => order.detail.as_mut()?.tagged = tagged,
+            (Self::Transfer(tagged), Outcome::Transfer(transfer)) => transfer.detail.tagged = tagged,
+            _ => return None,
+        }
+        Some(())
+    }
 }
 
 /// The fields that the view of an order gains in model version 7.
@@ -117,19 +143,28 @@ impl OutcomeDetail {
 /// Encodes replies with their details, for a client that reads them with [`decode_replies`].
 #[must_use]
 pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
-    let details = replies
-        .iter()
-        .enumerate()
-        .filter_map(|(position, reply)| Some((position, OutcomeDetail::of(reply)?)));
-    let details: Vec<(usize, OutcomeDetail)> = details.collect();
+    match by_position(replies, TaggedOutcome::of) {
+        tagged if tagged.is_empty() => encode_version_7_replies(replies),
+        tagged => codec::encode_fast(&(replies, by_position(replies, OutcomeDetail::of), tagged)),
+    }
+}
+
+/// Encodes replies without their tagged fields, for a client that knows no later model version than 7.
+#[must_use]
+pub fn encode_version_7_replies(replies: &[Reply]) -> Vec<u8> {
+    let details = by_position(replies, OutcomeDetail::of);
     if details.is_empty() { codec::encode_fast(replies) } else { codec::encode_fast(&(replies, details)) }
+}
+
+fn by_position<T>(replies: &[Reply], part: impl Fn(&Reply) -> Option<T>) -> Vec<(usize, T)> {
+    replies.iter().enumerate().filter_map(|(position, reply)| Some((position, part(reply)?))).collect()
 }
 
 /// Encodes replies with the details of model version 6, for a client that knows no later version.
 #[must_use]
 pub fn encode_version_6_replies(mut replies: Vec<Reply>) -> Vec<u8> {
     replies.iter_mut().for_each(downgrade_to_version_6);
-    encode_replies(&replies)
+    encode_version_7_replies(&replies)
 }
 
 /// Replaces what a released command can get from model version 7 with the closest reply of version 6.
@@ -144,6 +179,7 @@ fn downgrade_to_version_6(reply: &mut Reply) {
         }
         Ok(Outcome::Order(order)) => {
             order.detail.iter_mut().for_each(|detail| _ = OrderAdditions::default().swap(detail));
+            order.detail.iter_mut().for_each(|detail| detail.tagged = TaggedOrder::default());
             order.detail.take_if(|detail| **detail == OrderDetail::default());
             return as_paid(&mut order.status);
         }
@@ -221,6 +257,13 @@ impl<'de, const MAX: usize, C> BorrowDecode<'de, C> for DetailedReplies<MAX> {
             for (position, detail) in details {
                 let attached = replies.get_mut(position).and_then(|reply| detail.attach_to(reply));
                 attached.ok_or(DecodeError::Other("a detail does not match its reply"))?;
+            }
+        }
+        if decoder.borrow_reader().peek_read(1).is_some() {
+            let AtMost::<MAX, (usize, TaggedOutcome)>(tagged) = AtMost::borrow_decode(decoder)?;
+            for (position, tagged) in tagged {
+                let attached = replies.get_mut(position).and_then(|reply| tagged.attach_to(reply));
+                attached.ok_or(DecodeError::Other("tagged fields do not match their reply"))?;
             }
         }
         Ok(Self(replies))

@@ -6,8 +6,8 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{BorrowDecode, Encode, without_detail};
 use crate::types::replies::detail::MovementExtension;
 use crate::{
-    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReceiptKind,
-    Reference, Reversal, SignalBasis, Signals, StoreId, TransferId, UtcMillis,
+    Actor, ClusterTime, EventId, HoldId, ItemId, MAX_TOTAL, MovementDetail, OrderId, Reason, ReasonCode,
+    ReceiptKind, Reference, Reversal, SignalBasis, Signals, StoreId, TransferId, UtcMillis,
 };
 
 /// The reason of the correction that cancels a change which the row's latest count already includes.
@@ -329,6 +329,9 @@ impl Movement {
     /// Whether this is no count, but the correction that cancels a late change which a count already includes.
     #[must_use]
     pub fn is_already_counted_correction(&self) -> bool {
+        if let Some(tagged) = self.tagged() {
+            return tagged.reason_code == Some(ReasonCode::AlreadyCounted);
+        }
         (self.kind, &self.cause) == (MovementKind::Counted, &Cause::Row)
             && self.reason.as_ref().is_some_and(|reason| reason.as_str() == ALREADY_COUNTED)
     }

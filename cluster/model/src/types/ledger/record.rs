@@ -50,6 +50,10 @@ pub enum OrderEventKind {
     Picked,
     /// A store has picked all of its open units, which the event has.
     Ready,
+    /// The buyer's bank has taken a payment back.
+    ChargedBack,
+    /// A refund is no longer due, because its payment was charged back.
+    RefundWithdrawn,
 }
 
 impl OrderEventKind {
@@ -77,6 +81,8 @@ impl OrderEventKind {
             Self::Edited,
             Self::Picked,
             Self::Ready,
+            Self::ChargedBack,
+            Self::RefundWithdrawn,
         ])
     }
 }

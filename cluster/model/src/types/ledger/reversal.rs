@@ -4,9 +4,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::codec::tagged::tagged;
 use crate::{
-    ArchiveId, Cause, Command, CountTime, HoldId, Movement, MovementKind, OrderId, Reason, RowKey, Seq,
-    StoreEventKind, TransferId, UtcMillis,
+    ArchiveId, Cause, Command, CountTime, HoldId, Movement, MovementKind, OrderId, Reason, ReasonCode,
+    ReceiptKind, Reference, RowKey, Seq, StatedCount, StoreEventKind, TransferId, UtcMillis,
 };
 
 /// Reverses a movement, or all movements of a fulfillment or return.
@@ -39,6 +40,8 @@ pub enum ReversalLookup {
     NotYet,
     /// The record is trimmed, or its row has had more than [`crate::MAX_LOOKUP_MOVEMENTS`] movements since.
     OutOfReach,
+    /// Like `Found`, from model version 8 on.
+    Tagged(#[serde(with = "with_tags")] Vec<Original>),
 }
 
 /// The parts of a movement that its reversal needs.
@@ -60,6 +63,8 @@ pub struct Original {
     pub(crate) is_reversed: bool,
     /// Set if the movement is its row's last count, and the caller withdraws it.
     pub(crate) withdrawal: Option<Box<CountWithdrawal>>,
+    #[serde(skip)]
+    pub(crate) tagged: TaggedOriginal,
 }
 
 /// A row's total of count corrections, and its latest count.
@@ -106,7 +111,23 @@ impl Original {
             row_number,
             is_reversed,
             withdrawal: None,
+            tagged: TaggedOriginal::default(),
         }
+    }
+
+    /// Adds what model version 8 needs to book the movement again.
+    pub(crate) fn tagged_as(self, movement: &Movement) -> Self {
+        let tagged = TaggedOriginal {
+            reason: movement.reason.clone(),
+            reference: movement.reference.clone(),
+            is_return: movement.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return)),
+            is_prepaid: movement.kind == MovementKind::Sold
+                && movement.reason_code() == Some(ReasonCode::Matched),
+            is_sale_on_books: movement.is_sale_on_books(),
+            count: movement.tagged().and_then(|tagged| tagged.count),
+            ..self.tagged
+        };
+        Self { tagged, ..self }
     }
 
     /// The record that the reversal changes, which may be archived.
@@ -171,6 +192,42 @@ impl Command {
             Self::StoreEvent(event) => &event.lookup,
             _ => return &[],
         };
-        if let Some(ReversalLookup::Found(originals)) = lookup { originals } else { &[] }
+        if let Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) = lookup {
+            originals
+        } else {
+            &[]
+        }
+    }
+}
+
+tagged! {
+    pub struct TaggedOriginal {
+        1 => pub reason: Option<Reason>,
+        2 => pub reference: Option<Reference>,
+        3 => pub is_return: bool,
+        4 => pub is_sale_on_books: bool,
+        5 => pub count: Option<StatedCount>,
+        /// For a count, the ledger's last record at the time of the look-up.
+        6 => pub read_at: Seq,
+        /// Whether the movement stands in for the sale of an immediate order.
+        7 => pub is_prepaid: bool,
+    }
+}
+
+/// Encodes originals together with their tagged fields.
+pub(crate) mod with_tags {
+    use serde::{Deserialize, Deserializer, Serializer};
+
+    use super::{Original, TaggedOriginal};
+
+    pub fn serialize<S: Serializer>(originals: &[Original], serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(originals.iter().map(|original| (original, original.tagged.if_any())))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<Original>, D::Error> {
+        let pairs = Vec::<(Original, Option<TaggedOriginal>)>::deserialize(deserializer)?.into_iter();
+        Ok(pairs
+            .map(|(original, tagged)| Original { tagged: tagged.unwrap_or_default(), ..original })
+            .collect())
     }
 }

@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::codec::tagged::tagged;
 use crate::{
     Amount, Backorder, EditId, FulfillmentId, HoldId, ItemId, Line, OrderProgress, Owner, PaymentId, Reason,
     Reference, RefundId, ReturnId, Seq, SourcedLine, StoreId, UtcMillis,
@@ -114,6 +115,9 @@ pub struct OrderDetail {
     /// The open units that wait for goods.
     #[serde(skip)]
     pub backorders: Vec<Backorder>,
+    /// The fields from model version 8 on. Only a view has them here.
+    #[serde(skip)]
+    pub tagged: TaggedOrder,
 }
 
 /// Money that an order owes or has refunded.
@@ -156,7 +160,8 @@ pub struct Refund {
     pub payment: PaymentId,
     /// The cancelled units.
     pub lines: Vec<Line>,
-    /// The amount to refund. With `None`, the recipient of the refund prices the lines.
+    /// The amount to refund. With `None`, the recipient of the refund prices the lines. If there are no lines either, it
+    /// refunds whatever is left of the payment.
     pub amount: Option<Amount>,
     /// The sequence number of the order event that recorded the cancellation.
     pub seq: Seq,
@@ -227,4 +232,18 @@ pub struct ChangedTotal {
     pub requested: u64,
     /// The item's open units in the order.
     pub open: u64,
+}
+
+tagged! {
+    /// What the view of an order shows from model version 8 on.
+    pub struct TaggedOrder {
+        /// It rises with every change of the order.
+        1 => pub version: Option<u64>,
+        /// The refunds that a chargeback has withdrawn. They are not among the order's refunds, unless they were paid all the same.
+        2 => pub withdrawn_refunds: Vec<Refund>,
+        /// The same for whole payments, which are shown as accepted and charged back.
+        3 => pub withdrawn_payments: Vec<PaymentId>,
+        /// For each payment with refunds that have no amount, the most that those may add up to.
+        4 => pub refund_caps: Vec<(PaymentId, Amount)>,
+    }
 }

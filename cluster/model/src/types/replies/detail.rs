@@ -6,9 +6,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::codec::tagged::tagged;
 use crate::{
-    FactCause, HoldId, OrderId, Reason, Reference, Reversal, SignalBasis, Signals, StoreId, TransferId,
-    UtcMillis,
+    FactCause, HoldId, OrderId, Reason, Reference, Reversal, SignalBasis, Signals, StoreId, TaggedMovement,
+    TransferId, UtcMillis,
 };
 
 /// The parts of a row's reserved quantity, its incoming stock and its low-stock level.
@@ -82,6 +83,9 @@ pub struct TransferDetail {
     /// The units that arrived beyond those shipped. The transfer's quantity and its received units both include them.
     #[serde(skip)]
     pub excess: u64,
+    /// The fields from model version 8 on. Only a view has them here.
+    #[serde(skip)]
+    pub tagged: TaggedTransfer,
 }
 
 /// The fields that a transfer gains in model version 7: its blocked goods and its excess.
@@ -141,6 +145,8 @@ pub struct MovementDetail {
     pub returned_from: Option<OrderId>,
     #[serde(skip)]
     pub(crate) extension: Option<Box<MovementExtension>>,
+    #[serde(skip)]
+    pub(crate) tagged: Option<Box<TaggedMovement>>,
 }
 
 /// The fields that a movement gains in model version 7.
@@ -155,4 +161,12 @@ pub(crate) struct MovementExtension {
     pub supplied: u64,
     /// The planned part of the row's safety stock after the movement.
     pub planned_buffer: u64,
+}
+
+tagged! {
+    /// The fields of a transfer from model version 8 on.
+    pub struct TaggedTransfer {
+        /// The document that announced the goods, such as a purchase order. A receipt can name it instead of the transfer.
+        1 => pub reference: Option<Reference>,
+    }
 }

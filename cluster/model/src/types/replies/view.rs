@@ -206,6 +206,12 @@ impl OrderView {
         Some(format!("{}-{:032x}", self.order, key.hash))
     }
 
+    /// The order's version, from model version 8 on.
+    #[must_use]
+    pub fn version(&self) -> Option<u64> {
+        self.detail.as_ref()?.tagged.version
+    }
+
     /// When the order's goods leave the store's on-hand quantity.
     #[must_use]
     pub fn fulfillment(&self) -> FulfillmentMode {
@@ -228,6 +234,10 @@ impl OrderView {
             !lines.is_empty()
         };
         detail.fulfillments.retain_mut(|fulfillment| has_own_lines(&mut fulfillment.lines));
+        detail.tagged.withdrawn_refunds.retain_mut(|refund| has_own_lines(&mut refund.lines));
+        if self.hold.lines.is_empty() {
+            (detail.tagged.withdrawn_payments, detail.tagged.refund_caps) = Default::default();
+        }
         detail.refunds.retain_mut(|refund| has_own_lines(&mut refund.lines));
         detail.returns.retain_mut(|back| {
             back.to.as_ref().is_some_and(|to| stores.contains(to)) || has_own_lines(&mut back.lines)

@@ -138,6 +138,15 @@ pub enum CountTime {
         /// Whether the store named that record, so that all such changes up to it are included, whatever their commit time.
         is_named: bool,
     },
+    /// Like `Placed`, for a count with [`crate::TaggedOptions::seq_is_last_seen`].
+    Seen {
+        /// The time that the store stated.
+        at: UtcMillis,
+        /// Every change without a stated time up to this record is included.
+        seen: Seq,
+        /// None after this record is.
+        through: Seq,
+    },
 }
 
 impl Fact {
@@ -204,7 +213,7 @@ impl FactRef<'_> {
 impl Command {
     /// The sale, receipt or stock count that this command reports, or `None` for any other command.
     pub(crate) fn fact(&self) -> Option<FactRef<'_>> {
-        let (store, item, kind, reason, reference, event) = match self {
+        let (store, item, kind, reason, reference, event) = match self.plain() {
             Self::RecordSale { store, item, qty, reason, reference, event } => {
                 (store, item, FactKind::Sale(*qty), reason, reference, event.as_ref())
             }
@@ -244,17 +253,16 @@ impl Command {
     /// The time at which the command's goods moved or were counted, if it states one.
     #[must_use]
     pub fn occurred_at(&self) -> Option<UtcMillis> {
-        match self {
-            Self::Qualified(qualified) => qualified.options.occurred_at,
+        match self.plain() {
             Self::StoreEvent(reported) => Some(reported.event.occurred_at),
-            _ => self.fact()?.occurred_at,
+            _ => self.options().occurred_at.or_else(|| self.fact()?.occurred_at),
         }
     }
 
     /// The store event that this command reports, if any, and the store within which the event's id is unique.
     #[must_use]
     pub fn event(&self) -> Option<(&StoreId, &Event)> {
-        if let Self::StoreEvent(reported) = self {
+        if let Self::StoreEvent(reported) = self.plain() {
             return Some((&reported.store, &reported.event));
         }
         let fact = self.fact()?;
@@ -264,10 +272,10 @@ impl Command {
     /// Attaches the result of the leader's ledger look-up to a stock count, which turns it into a [`Command::Fact`]. Leaves other
     /// commands unchanged.
     pub fn attach_lookup(&mut self, lookup: CountLookup) {
-        if let Self::StoreEvent(event) = self {
+        if let Self::StoreEvent(event) = self.plain_mut() {
             event.count_lookup = Some(lookup);
         } else if let Some(fact) = self.fact().filter(|fact| matches!(fact.kind, FactKind::Count { .. })) {
-            *self = Self::Fact(Box::new(Fact { lookup: Some(lookup), ..fact.reported() }));
+            *self.plain_mut() = Self::Fact(Box::new(Fact { lookup: Some(lookup), ..fact.reported() }));
         }
     }
 }

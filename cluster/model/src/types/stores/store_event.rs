@@ -159,7 +159,7 @@ impl StoreEvent {
 impl Command {
     /// For a void, the id under which the state remembers the voided event.
     pub(crate) fn voided_event(&self) -> Option<u128> {
-        let Self::StoreEvent(void) = self else { return None };
+        let Self::StoreEvent(void) = self.plain() else { return None };
         let StoreEventKind::Void { event } = &void.kind else { return None };
         Some(crate::types::commands::key::event_id(&void.store, event))
     }

@@ -377,6 +377,10 @@ uuid_id!(
     StocktakeId, "stocktakeId", "ST-"
 );
 uuid_id!(
+    /// The id of an import or a posted stocktake: `RUN-` followed by a UUID.
+    RunId, "runId", "RUN-"
+);
+uuid_id!(
     /// The id of a dead letter: `D-` followed by a UUID. The caller chooses it, or the leader generates it.
     DeadLetterId, "deadLetterId", "D-"
 );

@@ -14,8 +14,8 @@ use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFI
 use crate::{
     Actor, Code, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
     ItemId, ItemName, MAX_TOTAL, Metadata, OrderId, Owner, PaymentId, Place, Quantity, Reason, Reference,
-    RefundId, ReturnId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
-    WebhookUrl,
+    RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId,
+    TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -65,6 +65,7 @@ schemas! {
     TransferId = uuid("A transfer between two stores.", TransferId::PREFIX);
     OrderId = uuid("An order.", OrderId::PREFIX);
     SubscriptionId = uuid("A webhook subscription.", SubscriptionId::PREFIX);
+    RunId = uuid("An import or a posted stocktake.", RunId::PREFIX);
     StocktakeId = uuid("A stocktake.", StocktakeId::PREFIX);
     DeadLetterId = uuid("A dead letter.", DeadLetterId::PREFIX);
     Quantity = json_schema!({

@@ -9,7 +9,7 @@ use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::undo::Undo;
 use crate::types::replies::detail::MovementExtension;
 use crate::types::values::signal::StockLevel;
-use crate::{Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, Record, Refusal, Seq};
+use crate::{Cause, MAX_TOTAL, Movement, MovementDetail, MovementKind, Record, Refusal, Seq, TaggedMovement};
 
 impl Inventory {
     /// Changes a row as a movement of this kind and quantity does, and appends the movement to the entry's output.
@@ -102,6 +102,9 @@ impl Inventory {
             reference: by.reference.cloned(),
             detail,
         }));
+        if by.code.is_some() {
+            self.tag_last(step, |tagged| tagged.reason_code = by.code);
+        }
     }
 
     /// Changes a row's additional fields and updates the digest. The row's latest movement must state the result.
@@ -133,6 +136,13 @@ impl Inventory {
             Ok(())
         } else {
             Err(out_of_range(self.row_key(ix)))
+        }
+    }
+
+    /// Sets tagged fields of the movement that was just booked.
+    pub(crate) fn tag_last(&self, step: &mut Step, change: impl FnOnce(&mut TaggedMovement)) {
+        if self.rules().linked_movements {
+            step.change_last_movement(|movement| change(movement.tagged_mut()));
         }
     }
 }

@@ -8,7 +8,7 @@ use super::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::undo::Undo;
 use crate::types::ledger::movement::ALREADY_COUNTED;
-use crate::{Cause, EventId, FactCause, MovementKind, Reason, Record, Seq, UtcMillis};
+use crate::{Cause, EventId, FactCause, MovementKind, Reason, ReasonCode, Record, Seq, UtcMillis};
 
 impl Inventory {
     /// Dates the movements of goods in `step.records[first..]`. A time in the future stands for the commit time.
@@ -26,7 +26,10 @@ impl Inventory {
         for position in first..step.records.len() {
             let Record::Movement(movement) = &mut step.records[position] else { continue };
             let (seq, delta) = (movement.seq, movement.goods_moved());
-            let Some(ix) = self.find_live_row(&movement.store, &movement.item).filter(|_| delta != 0) else {
+            let Some(ix) = self
+                .find_live_row(&movement.store, &movement.item)
+                .filter(|_| delta != 0 && movement.reversal().is_none())
+            else {
                 continue;
             };
             movement.set_fact(self.fact_cause(ix.slot(), event, occurred_at));
@@ -39,7 +42,12 @@ impl Inventory {
             let (actor, reference) = (movement.actor.clone(), movement.reference.clone());
             self.note_change(ix.slot(), seq, time, delta);
             if is_counted {
-                let by = Attribution { actor: actor.as_ref(), reason: None, reference: reference.as_ref() };
+                let by = Attribution {
+                    actor: actor.as_ref(),
+                    reason: None,
+                    code: None,
+                    reference: reference.as_ref(),
+                };
                 self.cancel_counted_movement(step, by, (ix, seq), delta);
             }
         }
@@ -87,8 +95,9 @@ impl Inventory {
             .is_ok()
         {
             let reason = Reason::new(ALREADY_COUNTED).ok();
-            let by = Attribution { reason: reason.as_ref(), ..by };
+            let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::AlreadyCounted), ..by };
             self.book(step, by, ix, (MovementKind::Counted, -delta, Cause::Row));
+            self.tag_last(step, |tagged| tagged.corrects = Some(seq));
             self.restore_preorders(step, ix.slot(), seq);
         }
     }

@@ -3,5 +3,7 @@
 pub mod book;
 pub mod dating;
 pub mod live_row;
+pub mod memos;
+pub mod notices;
 pub mod step;
 pub mod success;

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::notices::Notice;
 use crate::inventory::dedup::{DedupRecord, StoredOutcome};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest::DigestKind;
@@ -15,8 +16,8 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, Original, Reason, Record,
-    Reference, Refusal, Request, RowKey, Seq, StoreId,
+    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, MovementKind, Original,
+    Reason, ReasonCode, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -32,6 +33,8 @@ pub struct Step {
     pub(in crate::inventory) scope: Option<(Option<Actor>, Arc<[StoreId]>)>,
     /// The events that the entry voids, each with its movements once the entry has booked it.
     pub(in crate::inventory) voided: BTreeMap<u128, Option<Vec<Original>>>,
+    /// The notices that the current command raises or closes, which wait until it cannot be rolled back.
+    pub(in crate::inventory) notices: Vec<Notice>,
 }
 
 /// A movement that changed its row's stock level.
@@ -91,7 +94,31 @@ impl Step {
     /// Discards the records after the first `records`, to roll back a transaction.
     pub fn truncate(&mut self, records: usize) {
         self.records.truncate(records);
+        self.notices.clear();
         self.crossings.clear();
+    }
+
+    /// The movements that counted or moved goods, from position `first` up to the record `last`.
+    pub fn moved_goods(&self, first: usize, last: Seq) -> impl Iterator<Item = &Movement> {
+        let movements =
+            self.records[first..].iter().take_while(move |it| it.seq() <= last).filter_map(Record::movement);
+        movements.filter(|it| {
+            it.goods_moved() != 0 || (it.kind == MovementKind::Counted && !it.is_already_counted_correction())
+        })
+    }
+
+    /// Links the movements from position `first` on to that record.
+    #[inline]
+    pub(crate) fn link_movements(&mut self, first: usize) {
+        let Some((first, rest)) = self.records[first..].split_first_mut() else { return };
+        for record in rest {
+            if let Record::Movement(movement) = record
+                && (movement.goods_moved() != 0
+                    || matches!(movement.kind, MovementKind::Counted | MovementKind::Blocked))
+            {
+                movement.tagged_mut().first_seq.get_or_insert(first.seq());
+            }
+        }
     }
 
     /// Changes the detail of the movement that was just booked.
@@ -112,6 +139,7 @@ pub struct Attribution<'a> {
     pub actor: Option<&'a Actor>,
     pub reason: Option<&'a Reason>,
     pub reference: Option<&'a Reference>,
+    pub code: Option<ReasonCode>,
 }
 
 /// A borrowed row key.

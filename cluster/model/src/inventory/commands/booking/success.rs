@@ -12,6 +12,8 @@ pub struct Success {
     pub what: OutcomeRef,
     /// If the command was a retry, the sequence number of the last ledger record that the original command wrote.
     pub repeats: Option<Seq>,
+    /// The command's own last record, if those of the pending matches that it has settled follow.
+    pub last: Option<Seq>,
 }
 
 /// A command's outcome, usually as the slot of the record that it changed. The full view of that record is built only on a member
@@ -33,12 +35,12 @@ impl From<Outcome> for OutcomeRef {
 
 impl Success {
     pub fn applied(what: impl Into<OutcomeRef>) -> Self {
-        Self { what: what.into(), repeats: None }
+        Self { what: what.into(), repeats: None, last: None }
     }
 
     /// The result of a retry, or of an operation that turns out to have nothing to do.
     pub fn unchanged(what: impl Into<OutcomeRef>, seq: Seq) -> Self {
-        Self { what: what.into(), repeats: Some(seq) }
+        Self { what: what.into(), repeats: Some(seq), last: None }
     }
 }
 

@@ -6,24 +6,32 @@ use std::collections::BTreeSet;
 
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{
-    CatalogItem, CatalogRefusal, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, Outcome,
+    CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
+    Outcome, Quantity,
 };
 
+/// The most earlier meanings that one code or kit keeps. It allows several changes on each day of the default event window.
+const MAX_PAST_ENTRIES: usize = 64;
+
 impl Inventory {
-    pub(crate) fn put_catalog_item(&mut self, item: &CatalogItem) -> Decision {
+    pub(crate) fn put_catalog_item(&mut self, item: &CatalogItem, is_correction: bool) -> Decision {
         self.check_catalog_item(item)?;
-        self.set_catalog_entry(&item.item, Some(item));
+        self.set_catalog_entry(&item.item, Some(item), is_correction);
         Ok(Success::applied(Outcome::CatalogItem(Box::new(item.clone()))))
     }
 
-    pub(crate) fn delete_catalog_item(&mut self, item: &ItemId) -> Decision {
+    pub(crate) fn delete_catalog_item(&mut self, item: &ItemId, is_correction: bool) -> Decision {
         self.catalog.get(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
-        self.set_catalog_entry(item, None);
+        self.set_catalog_entry(item, None, is_correction);
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 
-    fn set_catalog_entry(&mut self, id: &ItemId, item: Option<&CatalogItem>) {
+    fn set_catalog_entry(&mut self, id: &ItemId, item: Option<&CatalogItem>, is_correction: bool) {
+        if self.rules().dated_catalog {
+            self.supersede(id, item, is_correction);
+        }
         let before = self.catalog.digest();
         self.catalog.set(id, item);
         self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(self.catalog.digest());
@@ -70,4 +78,35 @@ impl Inventory {
         }
         Ok(())
     }
+
+    /// Keeps what the entry of `id` says until now, where the `new` one differs. A correction instead forgets what its codes and its kit
+    /// have meant before. Sent without a change, it turns the earlier changes of the entry into corrections.
+    fn supersede(&mut self, id: &ItemId, new: Option<&CatalogItem>, is_correction: bool) {
+        let (blank, old, (now, _)) = (CatalogItem::new(id.clone()), self.catalog.get(id), self.clock.utc());
+        let (old, new) = (old.as_ref().unwrap_or(&blank), new.unwrap_or(&blank));
+        if is_correction {
+            let is_corrected =
+                |code: &&(Code, Quantity)| old == new || old.codes.contains(code) != new.codes.contains(code);
+            for (code, _) in old.codes.iter().chain(&new.codes).filter(is_corrected) {
+                self.set_memo(Topic::Code(&code.key()).id(), None);
+            }
+            if old == new || old.components != new.components {
+                self.set_memo(Topic::Kit(id).id(), None);
+            }
+            return;
+        }
+        for (code, qty) in old.codes.iter().filter(|code| !new.codes.contains(code)) {
+            let topic = Topic::Code(&code.key()).id();
+            let past = if let Some(Memo::Code(past)) = self.recent.get(topic) { &past[..] } else { &[] };
+            self.set_memo(topic, Some(Memo::Code(appended(past, (now, (id.clone(), *qty))))));
+        }
+        if !old.components.is_empty() && old.components != new.components {
+            let past = appended(self.past_kits(id), (now, old.components.as_slice().into()));
+            self.set_memo(Topic::Kit(id).id(), Some(Memo::Kit(past)));
+        }
+    }
+}
+
+fn appended<T: Clone>(past: &[T], entry: T) -> Vec<T> {
+    [&past[past.len().saturating_sub(MAX_PAST_ENTRIES - 1)..], &[entry]].concat()
 }

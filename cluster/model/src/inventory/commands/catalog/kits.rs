@@ -6,15 +6,12 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
-use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::commands::op::requests::{Basket, Terms};
-use crate::inventory::state::Inventory;
-use crate::inventory::tables::undo::Undo;
-use crate::types::stores::fact::FactRef;
+use crate::inventory::state::{Inventory, components_of};
+use crate::inventory::tables::catalog::Components;
 use crate::{
-    Code, CountLookup, FactKind, ItemId, ItemRef, Line, Outcome, Quantity, ReceiptKind, Refusal, RowKey,
-    ShortLine, Source, SourcedLine, StoreEvent, StoreId,
+    ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreId,
+    UtcMillis,
 };
 
 #[derive(Default)]
@@ -83,7 +80,9 @@ impl Inventory {
         for line in lines {
             match &line.source {
                 Source::Store(store) if forced.contains(store, &line.item) => {
-                    let parts = self.components_of(&line.item, line.qty.get())?.into_iter();
+                    let parts =
+                        components_of(&line.item, self.catalog.components(&line.item), line.qty.get())?
+                            .into_iter();
                     opened.extend(parts.map(|(item, qty)| SourcedLine {
                         source: line.source.clone(),
                         item,
@@ -96,86 +95,80 @@ impl Inventory {
         Ok(Cow::Owned(opened))
     }
 
-    /// The stocked items in `qty` of what a store has named.
+    /// The stocked items in `qty` of what a store has named at a time. An event of an `order` means the kit as it was ordered.
     pub(crate) fn goods_of(
         &self,
         named: &ItemRef,
         qty: Quantity,
+        at: Option<UtcMillis>,
+        order: Option<OrderId>,
     ) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
-        let (item, per_code) = self.resolve(named)?;
-        self.components_of(&item, qty.get().saturating_mul(per_code))
+        let (item, per_code) = self.resolve(named, at)?;
+        let qty = qty.get().saturating_mul(per_code);
+        match order.filter(|_| self.rules().dated_catalog).and_then(|order| self.orders.find(order)) {
+            Some(ix) => components_of(&item, self.kit_as_ordered(ix, &item, at), qty),
+            None => components_of(&item, self.kit_as_of(&item, at), qty),
+        }
     }
 
-    /// Books a sale or receipt whose item has no row in its store, if it names a kit or a code. Returns `None` otherwise.
-    pub(crate) fn report_goods(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        fact: &FactRef<'_>,
-    ) -> Result<Option<Success>, Refusal> {
-        let (qty, receipt) = match fact.kind {
-            FactKind::Sale(qty) => (qty, None),
-            FactKind::Receipt(qty, kind) => (qty, Some(kind)),
-            FactKind::Count { .. } => return Ok(None),
+    fn kit_as_ordered(&self, ix: u32, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
+        let order = self.orders.get(ix);
+        if let Some((_, parts)) = order.tagged.kits.iter().find(|(kit, _)| kit == item) {
+            return Some(parts);
+        }
+        let (past, placed) = (self.past_kits(item), self.kit_as_of(item, order.created_at().or(at)));
+        if placed.is_none() && past.is_empty() {
+            return None;
+        }
+        // A cart does not keep its kits, and may have been filled before the last change.
+        let lines = || self.holds.get(self.hold_of(ix)).lines.iter();
+        let has = |item: &ItemId, qty| {
+            lines().any(|line| line.granted >= qty && self.items.text(self.rows.get(line.row).item) == item)
         };
-        let goods = self.goods_of(&ItemRef::Id(fact.item.clone()), qty)?;
-        if goods.iter().any(|(item, _)| item == fact.item) {
-            return Ok(None);
-        }
-        let (store, mut missing) = (fact.store, Vec::new());
-        for (item, qty) in &goods {
-            match self.find_row(store, item) {
-                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
-                None if receipt == Some(ReceiptKind::Return) && self.items.find(item.as_str()).is_some() => {}
-                None => missing.push(RowName { store, item }.key()),
-            }
-        }
-        if !missing.is_empty() {
-            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
-        }
-        for (item, qty) in &goods {
-            let ix = self.row_or_create(step, by, RowName { store, item });
-            self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
-            self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
-        }
-        Ok(Some(Success::applied(Outcome::Row(self.stand_in_view(RowName { store, item: fact.item }.key())))))
+        let mut known = placed.into_iter().chain(past.iter().rev().map(|(_, parts)| parts));
+        known
+            .find(|parts| parts.iter().all(|(part, per)| has(part, per.get())))
+            .or(self.kit_as_of(item, at))
+            .filter(|_| !has(item, 1))
     }
 
-    /// Books a sale, receipt or count that names its item by a code.
-    pub(crate) fn report_scan(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        event: &StoreEvent,
-        (code, kind): (&Code, FactKind),
-    ) -> Decision {
-        let (item, per_code) = self.resolve(&ItemRef::Code(code.clone()))?;
-        let times = |qty: Quantity| {
-            Quantity::new(qty.get().saturating_mul(per_code))
-                .map_err(|_| Refusal::QuantityOutOfRange { row: None })
-        };
-        let kind = match kind {
-            FactKind::Sale(qty) => FactKind::Sale(times(qty)?),
-            FactKind::Receipt(qty, kind) => FactKind::Receipt(times(qty)?, kind),
-            FactKind::Count { counted, as_of_seq } => {
-                FactKind::Count { counted: counted.saturating_mul(per_code), as_of_seq }
-            }
-        };
-        // The code may have moved to another item since the leader looked the count up.
-        let row_number = self.find_row(&event.store, &item).map(|ix| self.rows.get(ix).number.get());
-        if matches!(event.count_lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
-            return Err(Refusal::StaleLookup);
+    pub(crate) fn ordered_kits<'a>(
+        &self,
+        items: impl Iterator<Item = (&'a ItemId, u64)>,
+    ) -> Vec<(ItemId, Components)> {
+        if !self.rules().dated_catalog || !self.catalog.has_kits() {
+            return Vec::new();
         }
-        let fact = FactRef {
-            store: &event.store,
-            item: &item,
-            kind,
-            occurred_at: Some(event.event.occurred_at),
-            event: Some(&event.event),
-            reason: by.reason,
-            reference: by.reference,
-            lookup: event.count_lookup.as_ref(),
-        };
-        self.report_fact(step, by, &fact)
+        let kits = items.filter_map(|(item, _)| Some((item.clone(), self.catalog.components(item)?.clone())));
+        BTreeMap::from_iter(kits).into_iter().collect()
+    }
+
+    /// Records the kits among an order's new lines.
+    pub(crate) fn keep_kits<'a>(&mut self, ix: u32, items: impl Iterator<Item = (&'a ItemId, u64)>) {
+        let new = self.ordered_kits(items);
+        if !new.is_empty() {
+            self.change_order(ix, |order| {
+                let kits = BTreeMap::from_iter(order.tagged.kits.drain(..).chain(new));
+                order.tagged.kits.extend(kits);
+            });
+        }
+    }
+
+    /// Replaces each item that has become a kit since its goods were named with its components, because a kit never has a row.
+    pub(crate) fn without_kits(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
+        if !self.rules().dated_catalog || !self.catalog.has_kits() {
+            return Ok(lines);
+        }
+        let mut stocked = Vec::new();
+        for Line { store, item, qty } in lines {
+            let parts = components_of(&item, self.catalog.components(&item), qty.get())?;
+            stocked.extend(parts.into_iter().map(|(item, qty)| Line { store: store.clone(), item, qty }));
+        }
+        Ok(stocked)
+    }
+
+    pub(crate) fn is_part_of(&self, kit: &ItemId, item: &ItemId) -> bool {
+        self.rules().dated_catalog
+            && self.catalog.components(kit).is_some_and(|parts| parts.iter().any(|(part, _)| part == item))
     }
 }

@@ -124,7 +124,7 @@ impl Inventory {
                 Some(record) => record.outcome.refers_to(),
                 None => self.archived_key(step, key.id)?.outcome.refers_to(),
             });
-            for id in request.command.named_records().chain(shown) {
+            for id in self.needed_records(&request.command).chain(shown) {
                 if !self.archive.is_newer_than_all(id)
                     && !self.is_in_tables(id)
                     && let Some(body) = self.archived(step, id)

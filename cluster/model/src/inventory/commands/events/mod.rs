@@ -1,5 +1,10 @@
 //! The rules for store events that name a document, and for taking back mistakes.
 
+pub mod documents;
+pub mod matching;
+pub mod prepaid;
 pub mod reopening;
+pub mod reports;
 pub mod reversal;
 pub mod store_events;
+pub mod voids;

@@ -55,7 +55,7 @@ impl Inventory {
         &self,
         original: &Original,
         row: u32,
-        returnable: &mut Returnable,
+        returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
         let qty = original.delta.unsigned_abs();
         let found = match original.document {
@@ -90,7 +90,7 @@ impl Inventory {
         ix: u32,
         original: &Original,
         row: u32,
-        returnable: &mut Returnable,
+        returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
         let (order, qty) = (self.orders.get(ix), original.delta.unsigned_abs());
         if original.kind == MovementKind::Received {
@@ -101,8 +101,12 @@ impl Inventory {
                 let lines = known.lines.iter().filter(|line| arrives_on(known, line, &original.row));
                 lines.map(|line| u128::from(line.qty.get())).sum::<u128>() == u128::from(qty)
             };
+            // An item that has become a kit came back as its components.
+            let has_kit = |part: usize| {
+                order.returns()[part].lines.iter().any(|line| self.is_part_of(&line.item, &original.row.item))
+            };
             return part
-                .filter(has_units)
+                .filter(|part| has_units(part) || has_kit(*part))
                 .map(|part| Reopening::Return { order: ix, part })
                 .ok_or(Irreversible::Kind);
         }
@@ -117,8 +121,9 @@ impl Inventory {
         };
         let part = order.fulfillments().iter().position(|part| part.seq > original.seq).filter(has_units);
         let part = part.filter(|_| original.kind == MovementKind::Confirmed).ok_or(Irreversible::Kind)?;
-        let returnable = returnable.entry(ix).or_insert_with(|| self.returnable(ix).into_iter().collect());
-        if returnable.get(&row).is_none_or(|&outstanding| outstanding < qty) {
+        let returnable = returnable
+            .map(|known| known.entry(ix).or_insert_with(|| self.returnable(ix).into_iter().collect()));
+        if returnable.is_some_and(|units| units.get(&row).is_none_or(|&outstanding| outstanding < qty)) {
             return Err(Irreversible::Returned);
         }
         Ok(Reopening::Fulfillment { order: ix, part })
@@ -247,8 +252,22 @@ impl Inventory {
         };
         let rows = booked.iter().map(|(one, _)| (&one.original.row.store, &one.original.row.item));
         let positions: BTreeMap<_, usize> = rows.zip(0..).collect();
+        let returned = self
+            .orders
+            .get(ix)
+            .returns()
+            .iter()
+            .flat_map(|known| &known.lines)
+            .filter(|_| self.rules().dated_catalog && !last.reopening.reserves());
+        let kits =
+            BTreeMap::from_iter(returned.filter_map(|line| {
+                Some((line.item.clone(), self.catalog.components(&line.item)?[0].0.clone()))
+            }));
         let extract = |lines: &mut Vec<Line>, to: Option<&StoreId>| {
-            let position = |line: &Line| positions.get(&(to.unwrap_or(&line.store), &line.item)).copied();
+            let position = |line: &Line| {
+                let item = kits.get(&line.item).unwrap_or(&line.item);
+                positions.get(&(to.unwrap_or(&line.store), item)).copied()
+            };
             let mut taken: Vec<Line> = lines.extract_if(.., |line| position(line).is_some()).collect();
             taken.sort_by_cached_key(position);
             taken

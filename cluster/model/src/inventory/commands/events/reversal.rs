@@ -14,17 +14,24 @@ use crate::inventory::commands::op::content::hash_of;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::undo::Undo;
-use crate::types::commands::key::{event_id, reversal_id};
+use crate::types::commands::key::reversal_id;
 use crate::types::ledger::reversal::CountWithdrawal;
 use crate::{
-    Cause, Conflict, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Reason, Refusal, Reversal,
-    ReversalLookup, Reverse, Seq, StoreEvent,
+    Cause, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Refusal, Reversal, ReversalLookup,
+    Reverse,
 };
 
-/// The reason of a void that states none.
-const VOIDED: &str = "voided";
+/// What becomes of the reversal of a fulfillment whose units have been returned.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum OnReturned {
+    Refuse,
+    /// Only the goods are put back.
+    LeaveOrder,
+    Reopen,
+}
 
 /// A movement that can be reversed.
 pub struct Planned<'a> {
@@ -36,41 +43,53 @@ pub struct Planned<'a> {
 impl Inventory {
     pub(crate) fn reverse(&mut self, step: &mut Step, by: Attribution<'_>, request: &Reverse) -> Decision {
         let originals = match &request.lookup {
-            Some(ReversalLookup::Found(originals)) => originals,
+            Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
             Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
             Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
             None => return Err(Refusal::StaleLookup),
         };
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = hash_of(&request.reason);
+        // The event has been booked again since the look-up.
+        if self
+            .recent
+            .event_with(last.seq)
+            .is_some_and(|(_, event)| event.booked.first().is_some_and(|it| it.seq > last.seq))
+        {
+            return Err(Refusal::StaleLookup);
+        }
         if let Some(withdrawal) = &last.withdrawal
             && self.known_event(step, reversal_id(last.seq)).is_none()
         {
-            let row = self.withdraw_count(step, by, last, withdrawal)?;
-            self.remember_event(reversal_id(last.seq), content, StoredOutcome::wrote(self.clock.last_seq));
+            let row = self.withdraw_count(step, by, last, withdrawal, content)?;
+            self.drop_reversed(step, originals);
             return Ok(Success::applied(OutcomeRef::Row(row)));
         }
-        let planned = self.plan_reversals(step, originals, |_| false)?;
+        let planned = self.plan_reversals(step, originals, OnReturned::Refuse)?;
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
         self.book_reversals(step, by, &planned, None, content);
+        self.drop_reversed(step, originals);
         Ok(Success::applied(OutcomeRef::Row(row.slot())))
     }
 
     /// Books what the leader's look-up has worked out, and returns the row.
-    fn withdraw_count(
+    pub(crate) fn withdraw_count(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         count: &Original,
         &CountWithdrawal { read_with, correction, previous }: &CountWithdrawal,
+        content: u64,
     ) -> Result<u32, Refusal> {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
-        if read_with != (counted, self.timeline.of_row(ix.slot()).latest_count) {
+        let idle_count = count.row_number.and_then(|row| self.recent.mark(&Topic::IdleCount(row)));
+        if idle_count > Some(count.tagged.read_at)
+            || read_with != (counted, self.timeline.of_row(ix.slot()).latest_count)
+        {
             return Err(Refusal::StaleLookup);
         }
         self.check_overflow(ix.slot(), correction, counted.saturating_add(correction).unsigned_abs())?;
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
         self.book_with(step, by, ix, (MovementKind::Reversed, correction, Cause::Row), |row, _| {
             row.available += correction;
             row.counted += correction;
@@ -78,8 +97,9 @@ impl Inventory {
         let occurred_at = count.occurred_at.unwrap_or(count.committed_at);
         let reversal = Reversal { of: count.seq, kind: MovementKind::Counted, occurred_at, reopened: None };
         step.change_last_movement(|movement| movement.set_reversal(reversal));
-        let row = (ix.slot(), self.row_names(ix.slot()));
-        self.timeline.set_latest_count(&mut self.sums.keys, row, previous);
+        self.tag_last(step, |tagged| tagged.corrects = Some(count.seq));
+        self.set_latest_count(ix.slot(), previous);
+        self.remember_event(reversal_id(count.seq), content, StoredOutcome::wrote(self.clock.last_seq));
         Ok(ix.slot())
     }
 
@@ -87,67 +107,18 @@ impl Inventory {
         original.is_reversed || self.known_event(step, reversal_id(original.seq)).is_some()
     }
 
-    fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
+    pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
         let row = self.find_live_row(&original.row.store, &original.row.item);
         let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
         row.ok_or(irreversible(Irreversible::RowRemoved))
     }
 
-    /// Reverses the movements of the event `voided`, or uses up its id if it has not arrived.
-    pub(crate) fn void(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        void: &StoreEvent,
-        voided: &EventId,
-    ) -> Result<Option<Conflict>, Refusal> {
-        if *voided == void.event.id {
-            return Err(irreversible(Irreversible::Kind));
-        }
-        let id = event_id(&void.store, voided);
-        let Some(record) = self.known_event(step, id) else {
-            self.remember_event(id, 0, StoredOutcome::voided());
-            return Ok(None);
-        };
-        if record.outcome.records().1 == Seq(0) {
-            return Ok(None);
-        }
-        let originals = match (step.voided.get(&id), &void.lookup) {
-            (Some(Some(originals)), _) | (_, Some(ReversalLookup::Found(originals))) => originals.clone(),
-            (_, Some(ReversalLookup::OutOfReach)) => return Err(irreversible(Irreversible::TooOld)),
-            (_, Some(ReversalLookup::NotYet) | None) => return Err(Refusal::StaleLookup),
-        };
-        // The goods never left, whatever the order has recorded since.
-        let mut conflict = None;
-        let planned = self.plan_reversals(step, &originals, |cause| {
-            let is_tolerated = cause == Irreversible::Returned;
-            conflict = conflict.or(is_tolerated.then_some(Conflict::VoidedAfterReturn));
-            is_tolerated
-        })?;
-        let default = Reason::new(VOIDED).ok();
-        let by = Attribution { reason: by.reason.or(default.as_ref()), ..by };
-        self.book_reversals(step, by, &planned, Some(&void.event.id), 0);
-        Ok(conflict)
-    }
-
-    /// Notes the movements of an event that a later request of the entry voids. The leader cannot have looked them up.
-    pub(crate) fn note_if_voided(&self, step: &mut Step, event: u128, first_record: usize) {
-        let Some(noted) = step.voided.get_mut(&event) else { return };
-        let movements = step.records[first_record..].iter().filter_map(crate::Record::movement);
-        let originals = movements.filter(|movement| movement.event().is_some()).map(|movement| {
-            let row = self.find_row(&movement.store, &movement.item);
-            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false)
-        });
-        *noted = Some(originals.collect());
-    }
-
-    /// Checks the originals that are not reversed yet. If a document cannot be reopened and `tolerates` accepts the cause, only the
-    /// goods are put back.
-    fn plan_reversals<'a>(
+    /// Checks the originals that are not reversed yet.
+    pub(crate) fn plan_reversals<'a>(
         &self,
         step: &Step,
         originals: &'a [Original],
-        mut tolerates: impl FnMut(Irreversible) -> bool,
+        on_returned: OnReturned,
     ) -> Result<Vec<Planned<'a>>, Refusal> {
         let (mut planned, mut rows, mut reopened) = (Vec::new(), BTreeMap::new(), BTreeSet::new());
         let mut returnable = Returnable::new();
@@ -158,14 +129,21 @@ impl Inventory {
             if original.kind == MovementKind::Counted {
                 return Err(irreversible(Irreversible::Count));
             }
+            if original.tagged.is_prepaid {
+                return Err(irreversible(Irreversible::SoldAtPayment));
+            }
             let is_repeated =
                 planned.last().is_some_and(|last: &Planned<'_>| last.original.seq >= original.seq);
             if is_repeated || !is_reversible(original) {
                 return Err(irreversible(Irreversible::Kind));
             }
             let row = self.row_of_original(original)?;
-            let reopening = match self.reopening(original, row.slot(), &mut returnable) {
-                Err(cause) if tolerates(cause) => Reopening::Nothing,
+            let reopening = match self.reopening(
+                original,
+                row.slot(),
+                (on_returned != OnReturned::Reopen).then_some(&mut returnable),
+            ) {
+                Err(Irreversible::Returned) if on_returned == OnReturned::LeaveOrder => Reopening::Nothing,
                 reopening => reopening.map_err(irreversible)?,
             };
             // Each document was checked for one movement of a row, and no command books two.
@@ -180,7 +158,7 @@ impl Inventory {
         Ok(planned)
     }
 
-    fn book_reversals(
+    pub(crate) fn book_reversals(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -191,14 +169,18 @@ impl Inventory {
         let (mut booked, mut counted) = (Vec::new(), Vec::new());
         for one in planned {
             if self.book_reversal(step, by, one, void) {
-                counted.push(one);
+                counted.push((one, self.clock.last_seq));
             }
             self.reopen_document(step, by, one);
             booked.push((one, self.clock.last_seq));
         }
         self.reopen_orders(step, by, booked);
-        for one in counted {
+        for (one, reversal) in counted {
+            let before = step.records.len();
             self.cancel_counted(step, by, one.row, -one.original.delta);
+            if step.records.len() > before {
+                self.tag_last(step, |tagged| tagged.corrects = Some(reversal));
+            }
         }
         for one in planned {
             self.remember_event(
@@ -210,7 +192,7 @@ impl Inventory {
     }
 
     /// Books one reversal on its row. Returns whether the row's latest count includes the original.
-    fn book_reversal(
+    pub(crate) fn book_reversal(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -235,6 +217,7 @@ impl Inventory {
                 movement.set_fact(fact);
             }
         });
+        self.tag_last(step, |tagged| tagged.corrects = Some(original.seq));
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
             self.note_change(ix.slot(), seq, time, delta);
@@ -254,7 +237,7 @@ impl Inventory {
     }
 }
 
-const fn irreversible(cause: Irreversible) -> Refusal {
+pub const fn irreversible(cause: Irreversible) -> Refusal {
     Refusal::NotReversible { cause }
 }
 

@@ -1,35 +1,23 @@
-//! Store events that name an order, a transfer or a block.
-//!
-//! The document takes as many of the event's units as it can. The rest are booked without it, and the outcome names the conflict.
+//! Books a store's report of goods. Its document takes as many of the units as it can, and the rest are booked without it.
 
-use std::collections::BTreeMap;
-
+use super::documents::Cover;
+use super::reports::scanned_fact;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, Success};
-use crate::inventory::commands::op::Timing;
-use crate::inventory::commands::op::lines::{MergedLine, merge};
-use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, Taking};
+use crate::inventory::commands::op::lines::{MergedLine, merge, part_of};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
+use crate::types::commands::key::event_id;
+use crate::types::ledger::reversal::Document;
 use crate::{
-    Booked, Cause, Conflict, EventId, FactCause, FulfillmentId, HoldId, HoldKind, Line, MovementKind,
-    OrderId, OrderStatus, Outcome, Quantity, Reason, ReceiptKind, Refusal, ReturnId, ReturnRequest, Seq,
-    StoreEvent, StoreEventKind, TransferId,
+    Booked, Cause, Conflict, CountLookup, FactCause, ItemId, Line, MovementKind, Outcome, Reason,
+    ReceiptKind, Refusal, Seq, StoreEvent, StoreEventKind, StoreId,
 };
 
 /// The reason of a waste event that states none.
 const WASTE: &str = "waste";
-
-/// How the units that no document covers are booked.
-#[derive(Clone, Copy)]
-enum PlainBooking {
-    Sale,
-    Receipt(ReceiptKind),
-    Waste,
-}
-
-/// The quantity of each of the event's lines that its document covers, and the conflict if that is not all.
-type Covered = (Vec<u64>, Conflict);
 
 impl Inventory {
     pub(crate) fn apply_store_event(
@@ -38,246 +26,147 @@ impl Inventory {
         by: Attribution<'_>,
         event: &StoreEvent,
     ) -> Decision {
-        let (first, before) = (step.records.len(), self.clock.last_seq);
-        let conflict = if let StoreEventKind::Void { event: voided } = &event.kind {
-            self.void(step, by, event, voided)?
-        } else if let StoreEventKind::Scan { code, kind } = &event.kind {
-            self.report_scan(step, by, event, (code, *kind)).map(|_| None)?
-        } else {
-            let booked = self.book_event(step, by, event);
-            self.date_movements(step, first, Some(&event.event.id), event.event.occurred_at);
-            booked?
+        let before = self.clock.last_seq;
+        let conflict = match &event.kind {
+            StoreEventKind::Void { event: voided } => self.void(step, by, event, voided)?,
+            StoreEventKind::Scan { code, kind } => {
+                let (item, kind) = self.resolve_scan(event, code, *kind)?;
+                // The code may have moved to another item since the leader looked the count up.
+                self.check_lookup_row(&event.store, &item, event.count_lookup)?;
+                self.report_fact(step, by, &scanned_fact(event, &item, kind), true).map(|_| None)?
+            }
+            _ => {
+                let report = self.report_of_event(by, event, false)?;
+                let is_kit = report.goods.len() > event.items().count();
+                let conflict = self.book_and_follow(step, report)?;
+                if is_kit && self.clock.last_seq > before {
+                    self.tag_last(step, |tagged| tagged.ends_kit = true);
+                }
+                conflict
+            }
         };
         let first_seq = if self.clock.last_seq > before { before.next() } else { Seq(0) };
         Ok(Success::applied(Outcome::Booked(Booked { first_seq, conflict })))
     }
 
-    fn book_event(
+    pub(crate) fn check_lookup_row(
+        &self,
+        store: &StoreId,
+        item: &ItemId,
+        lookup: Option<CountLookup>,
+    ) -> Result<(), Refusal> {
+        let row_number = self.find_row(store, item).map(|ix| self.rows.get(ix).number.get());
+        if matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
+            Err(Refusal::StaleLookup)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Books a new report, and follows it if its booking may have to change.
+    pub(crate) fn book_and_follow(
         &mut self,
         step: &mut Step,
-        by: Attribution<'_>,
-        event: &StoreEvent,
+        report: Report,
     ) -> Result<Option<Conflict>, Refusal> {
-        let mut lines = Vec::new();
-        for (named, qty) in event.items() {
-            let goods = self.goods_of(named, qty)?.into_iter();
-            lines.extend(goods.map(|(item, qty)| Line { store: event.store.clone(), item, qty }));
+        let lines = report.lines();
+        self.check_hold_limits(merge(&lines)?.len(), None)?;
+        self.check_report(&report)?;
+        let unnamed = Topic::Movement(self.clock.last_seq.next());
+        let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
+        let (mut event, conflict) = self.book_report(step, report, false)?;
+        if self.rules().pending_matches
+            && (event.is_pending || !event.handed_over.is_empty() || self.recent.event(id).is_some())
+        {
+            event.first_booked = event.booked.iter().map(|it| (it.seq, Some(it.row.item.clone()))).collect();
+            if !event.booked.is_empty() {
+                event.first_booked.pop_if(|(seq, _)| *seq == self.clock.last_seq);
+                event.first_booked.push((self.clock.last_seq, None));
+            }
+            self.follow(step, id, event);
         }
+        Ok(conflict)
+    }
+
+    /// Refuses unknown items, and goods that would take a total of their row beyond the limit.
+    pub(crate) fn check_report(&self, report: &Report) -> Result<(), Refusal> {
+        let lines = self.without_kits(report.lines())?;
         let merged = merge(&lines)?;
-        self.check_hold_limits(merged.len(), None)?;
         self.check_items_are_known(&merged)?;
-        let plain = match event.kind {
-            StoreEventKind::Fulfillment { .. } | StoreEventKind::Scan { .. } => PlainBooking::Sale,
-            StoreEventKind::Receipt { .. } => PlainBooking::Receipt(ReceiptKind::Delivery),
-            StoreEventKind::Return { .. } => PlainBooking::Receipt(ReceiptKind::Return),
-            StoreEventKind::Waste { .. } | StoreEventKind::Void { .. } => PlainBooking::Waste,
-        };
-        merged.iter().try_for_each(|line| self.check_plain_booking(line, plain))?;
-
-        let (id, timing) = (&event.event.id, Timing::Fact { occurred_at: event.event.occurred_at });
-        let covered = match event.kind {
-            StoreEventKind::Fulfillment { order, .. } => {
-                Some(self.hand_over(step, by, order, id, &merged, timing)?)
-            }
-            StoreEventKind::Receipt { transfer, .. } => {
-                Some(cover_each(&merged, |line| self.take_delivery(step, by, transfer, line))?)
-            }
-            StoreEventKind::Return { order, .. } => {
-                Some(cover_each(&merged, |line| self.take_return(step, by, order, id, line))?)
-            }
-            StoreEventKind::Waste { block: Some(block), .. } => {
-                Some(cover_each(&merged, |line| self.discard(step, by, block, line, timing))?)
-            }
-            StoreEventKind::Waste { block: None, .. }
-            | StoreEventKind::Void { .. }
-            | StoreEventKind::Scan { .. } => None,
-        };
-        let (covered, conflict) = covered.unzip();
-        let mut has_rest = false;
-        for (position, line) in merged.iter().enumerate() {
-            let rest = line.qty - covered.as_ref().and_then(|covered| covered.get(position)).unwrap_or(&0);
-            if rest > 0 {
-                has_rest = true;
-                self.book_plainly(step, by, line.line, rest, plain);
-            }
-        }
-        Ok(conflict.filter(|conflict| has_rest || *conflict == Conflict::SoldAtPayment))
+        merged.iter().try_for_each(|MergedLine { line, qty }| {
+            let (kind, qty, _) = plain_movement(&report.what, *qty);
+            self.find_row(&line.store, &line.item).map_or(Ok(()), |ix| self.check_bookable(ix, kind, qty))
+        })
     }
 
-    fn hand_over(
+    /// Books a report that has passed [`Self::check_report`]. `has_waited` tells that it arrived before the current command.
+    pub(crate) fn book_report(
         &mut self,
         step: &mut Step,
-        by: Attribution<'_>,
-        order: OrderId,
-        event: &EventId,
-        lines: &[MergedLine<'_>],
-        timing: Timing,
-    ) -> Result<Covered, Refusal> {
-        let Some(ix) = self.find_and_expire_order(step, order) else {
-            return Ok((Vec::new(), Conflict::UnknownOrder));
+        mut report: Report,
+        has_waited: bool,
+    ) -> Result<(Followed, Option<Conflict>), Refusal> {
+        let (lines, first, (now, _)) = (report.lines(), step.records.len(), self.clock.utc());
+        let merged = merge(&lines)?;
+        let cover = match self.cover(step, &report, &merged) {
+            // Its goods have been taken back for this, and must be booked.
+            Err(_) if has_waited => Cover::default(),
+            cover => cover?,
         };
-        let (known, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
-        let is_sold = known.status == OrderStatus::Paid && !known.is_deferred();
-        if !is_sold && !known.awaits_fulfillment() {
-            return Ok((Vec::new(), Conflict::OrderStatus(known.status)));
-        }
-        let units: BTreeMap<u32, u64> = hold
-            .lines
-            .iter()
-            .map(|line| (line.row, if is_sold { line.confirmed } else { line.reserved }))
-            .collect();
-        let covered_of = |merged: &MergedLine<'_>| {
-            let row = self.row_slot(&merged.line.store, &merged.line.item);
-            row.and_then(|row| units.get(&row)).map_or(0, |&qty| qty.min(merged.qty))
-        };
-        let covered: Vec<u64> = lines.iter().map(covered_of).collect();
-        let parts: Vec<Line> =
-            lines.iter().zip(&covered).filter_map(|(merged, &qty)| part(merged.line, qty)).collect();
-        if parts.is_empty() {
-            return Ok((covered, Conflict::ExceedsOrder));
-        }
-        if is_sold {
-            return Ok((covered, Conflict::SoldAtPayment));
-        }
-        let id =
-            unused_id(event, FulfillmentId::new, |id| known.fulfillments().iter().any(|part| part.id == *id));
-        let request = FulfilRequest { id: &id, lines: Some(&parts), taking: Taking { timing, force: false } };
-        self.fulfil(step, by, ix, request, Conditions::default())?;
-        Ok((covered, Conflict::ExceedsOrder))
-    }
-
-    fn take_delivery(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        id: TransferId,
-        arrived: &MergedLine<'_>,
-    ) -> Result<Covered, Refusal> {
-        let Some((ix, transfer)) = self.transfers.find(id).map(|ix| (ix, self.transfers.get(ix))) else {
-            return Ok((Vec::new(), Conflict::UnknownTransfer));
-        };
-        if self.row_slot(&arrived.line.store, &arrived.line.item) != Some(transfer.to) {
-            return Ok((Vec::new(), Conflict::OtherRow));
-        }
-        let covered = arrived.qty.min(transfer.in_transit());
-        if let Ok(qty) = Quantity::new(covered) {
-            self.receive_transfer(step, by, ix, Some(qty), false, Conditions::default())?;
-        }
-        Ok((vec![covered], Conflict::OverReceipt))
-    }
-
-    fn take_return(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        order: OrderId,
-        event: &EventId,
-        returned: &MergedLine<'_>,
-    ) -> Result<Covered, Refusal> {
-        let Some(ix) = self.find_and_expire_order(step, order) else {
-            return Ok((Vec::new(), Conflict::UnknownOrder));
-        };
-        let Line { store, item, .. } = returned.line;
-        let rows = self.returnable(ix).into_iter().map(|(row, qty)| (self.row_key(row), qty));
-        let mut origins: Vec<_> = rows.filter(|(row, _)| row.item == *item).collect();
-        // The event does not say which store the units left from, so the store's own come first.
-        origins.sort_by_key(|(row, _)| row.store != *store);
-        let (mut lines, mut covered) = (Vec::new(), 0);
-        for (row, outstanding) in origins {
-            if let Ok(qty) = Quantity::new(outstanding.min(returned.qty - covered)) {
-                covered += qty.get();
-                lines.push(Line { store: row.store, item: row.item, qty });
-            }
-        }
-        if !lines.is_empty() {
-            let known = self.orders.get(ix).returns();
-            let id = unused_id(event, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
-            self.take_back(
+        let covered = cover.units.iter().chain(std::iter::repeat(&0));
+        let rest = self.without_kits(
+            merged.iter().zip(covered).filter_map(|(it, units)| part_of(it.line, it.qty - units)).collect(),
+        )?;
+        let waste = matches!(report.what, Happening::Waste(_)).then(|| Reason::new(WASTE).ok()).flatten();
+        for Line { store, item, qty } in &rest {
+            let (by, row) = (report.by(), self.row_or_create(step, report.by(), RowName { store, item }));
+            self.book(
                 step,
-                by,
-                ix,
-                &ReturnRequest { to: Some(store.clone()), ..ReturnRequest::new(id, lines) },
-            )?;
+                Attribution { reason: by.reason.or(waste.as_ref()), ..by },
+                row,
+                plain_movement(&report.what, qty.get()),
+            );
         }
-        Ok((vec![covered], Conflict::OverReturn))
-    }
-
-    fn discard(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        block: HoldId,
-        wasted: &MergedLine<'_>,
-        timing: Timing,
-    ) -> Result<Covered, Refusal> {
-        let found = self.holds.find(block).filter(|&ix| self.holds.get(ix).kind == HoldKind::Block);
-        let row = self.row_slot(&wasted.line.store, &wasted.line.item);
-        let covered =
-            found.zip(row).map_or(0, |(ix, row)| self.holds.get(ix).reserved_on(row).min(wasted.qty));
-        if let Some((ix, line)) = found.zip(part(wasted.line, covered)) {
-            self.write_off(step, by, ix, Some(&[MergedLine { line: &line, qty: covered }]), timing)?;
+        if let Some(occurred_at) = report.occurred_at {
+            self.date_movements(step, first, report.event.as_ref(), occurred_at);
         }
-        Ok((vec![covered], Conflict::ExceedsBlock))
-    }
-
-    /// Refuses a line that would take a total of its row beyond the limit, whichever way it is booked.
-    fn check_plain_booking(&self, merged: &MergedLine<'_>, plain: PlainBooking) -> Result<(), Refusal> {
-        let Some(ix) = self.find_row(&merged.line.store, &merged.line.item) else { return Ok(()) };
-        let (row, qty) = (self.rows.get(ix), merged.qty);
-        match plain {
-            PlainBooking::Sale => self.check_bookable(ix, MovementKind::Sold, signed(qty)),
-            PlainBooking::Receipt(_) => self.check_bookable(ix, MovementKind::Received, signed(qty)),
-            PlainBooking::Waste => {
-                self.check_overflow(ix, -signed(qty), (row.adjusted - signed(qty)).unsigned_abs())
+        let mut event = Followed::default();
+        let conflict =
+            cover.conflict.filter(|conflict| !rest.is_empty() || *conflict == Conflict::SoldAtPayment);
+        if self.rules().pending_matches {
+            report.occurred_at = Some(report.occurred_at.map_or(now, |time| time.min(now)));
+            event.booked = self.originals_in(step, first, self.clock.last_seq);
+            if let Some(order) = cover.prepaid {
+                event.handed_over =
+                    self.date_prepaid(step, &report, order, (&merged, &cover.units), has_waited);
             }
+            let may_match = report.what == Happening::Delivery(None) && report.reference.is_some();
+            // What a delivery could not take waits for that delivery, and not for the next with its reference.
+            if may_match
+                && merged.len() == 1
+                && let Some(Document::Transfer(id)) = event.booked[0].document
+            {
+                report.what = Happening::Delivery(Some(id));
+            }
+            event.is_pending = !rest.is_empty() && (may_match || conflict.is_some());
+            event.is_settled = rest.is_empty();
+            event.report = Some(report);
         }
-    }
-
-    fn book_plainly(
-        &mut self,
-        step: &mut Step,
-        by: Attribution<'_>,
-        line: &Line,
-        qty: u64,
-        plain: PlainBooking,
-    ) {
-        let ix = self.row_or_create(step, by, RowName { store: &line.store, item: &line.item });
-        match plain {
-            PlainBooking::Sale => {
-                self.book(step, by, ix, (MovementKind::Sold, signed(qty), Cause::Row));
-            }
-            PlainBooking::Receipt(kind) => {
-                let cause = Cause::Fact(FactCause::new(None, None, Some(kind), None));
-                self.book(step, by, ix, (MovementKind::Received, signed(qty), cause));
-            }
-            PlainBooking::Waste => {
-                let default = Reason::new(WASTE).ok();
-                let by = Attribution { reason: by.reason.or(default.as_ref()), ..by };
-                self.book(step, by, ix, (MovementKind::Adjusted, -signed(qty), Cause::Row));
-            }
-        }
+        Ok((event, conflict))
     }
 }
 
-/// Books each line on the event's document. There are several only for a kit. Once one is booked the event cannot be refused any more,
-/// so a later line that the document refuses is not covered.
-fn cover_each(
-    lines: &[MergedLine<'_>],
-    mut cover: impl FnMut(&MergedLine<'_>) -> Result<Covered, Refusal>,
-) -> Result<Covered, Refusal> {
-    let (mut covered, conflict) = cover(&lines[0])?;
-    covered.resize(1, 0);
-    covered.extend(lines[1..].iter().map(|line| cover(line).map_or(0, |(units, _)| units.iter().sum())));
-    Ok((covered, conflict))
-}
-
-/// `line` with another quantity, or `None` if that is 0.
-fn part(line: &Line, qty: u64) -> Option<Line> {
-    Some(Line { qty: Quantity::new(qty).ok()?, ..line.clone() })
-}
-
-/// An id for an order's fulfillment or return: the event's id, unless the order has used it. Event ids are unique only within a store.
-fn unused_id<T, E>(event: &EventId, new: impl Fn(String) -> Result<T, E>, is_used: impl Fn(&T) -> bool) -> T {
-    let texts = std::iter::once(event.to_string()).chain((1_u64..).map(|number| format!("event-{number}")));
-    texts.filter_map(|text| new(text).ok()).find(|id| !is_used(id)).expect("the numbers do not end")
+/// The movement for units that no document covers.
+fn plain_movement(what: &Happening, qty: u64) -> (MovementKind, i64, Cause) {
+    let receipt = |kind| {
+        (MovementKind::Received, signed(qty), Cause::Fact(FactCause::new(None, None, Some(kind), None)))
+    };
+    match what {
+        Happening::Sale(_) => (MovementKind::Sold, signed(qty), Cause::Row),
+        Happening::Delivery(_) => receipt(ReceiptKind::Delivery),
+        Happening::Return(_) => receipt(ReceiptKind::Return),
+        Happening::Waste(_) | Happening::Count { .. } | Happening::Void(..) => {
+            (MovementKind::Adjusted, -signed(qty), Cause::Row)
+        }
+    }
 }

@@ -10,7 +10,7 @@ use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
-use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, Refusal, Seq, SourcedLine};
+use crate::{HoldKind, MAX_TOTAL, MovementKind, Reason, ReasonCode, Refusal, Seq, SourcedLine};
 
 /// The reason on the movements that release a hold's replaced lines.
 const LINES_REPLACED: &str = "the hold's lines were replaced";
@@ -50,7 +50,7 @@ impl Inventory {
     /// a `Reserved` movement always states the whole line, even to a reader that starts in the middle of the ledger.
     fn rebook(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, claims: &[Claim]) {
         let (cause, reason) = (self.cause_of_hold(ix), Reason::new(LINES_REPLACED).ok());
-        let releasing = Attribution { reason: reason.as_ref(), ..by };
+        let releasing = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by };
         let wanted = || claims.iter().map(Claim::line).map(|line| (line.row, line.reserved));
         let mut to_reserve: BTreeMap<u32, u64> = wanted().collect();
         let open: Vec<(u32, u64)> = self.holds.get(ix).reserved_lines().collect();

@@ -8,9 +8,11 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Taking;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::holds::{EndedBy, HoldLine};
+use crate::inventory::tables::holds::{EndedBy, Hold, HoldLine};
 use crate::inventory::tables::rows::signed;
-use crate::{Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine};
+use crate::{
+    Cause, ClusterTime, HoldId, HoldKind, MAX_TOTAL, MovementKind, OrderId, ReasonCode, Refusal, ShortLine,
+};
 
 /// The quantity to confirm or release on one line of a hold.
 pub struct LinePart {
@@ -83,6 +85,9 @@ impl Inventory {
         let deadline = self.clock.now.plus(ttl_ms);
         if self.holds.get(ix).deadline().is_some_and(|old| old < deadline) {
             self.set_deadline(step, by, ix, deadline);
+            if let Some(order) = self.holds.get(ix).order.and_then(|order| self.orders.find(order)) {
+                self.raise_version(order);
+            }
         }
     }
 
@@ -175,8 +180,9 @@ impl Inventory {
         self.check_sold_total(&parts)?;
         let (cause, kind) = (self.cause_of_hold(ix), self.holds.get(ix).kind);
         if self.rules().blocked_units_protected && !timing.is_fact() && !force {
-            self.check_not_blocked(&parts, kind)?;
+            self.check_not_blocked(&parts, self.holds.get(ix))?;
         }
+        let by = Attribution { code: (kind == HoldKind::Committed).then_some(ReasonCode::HandOver), ..by };
         for part in &parts {
             self.sell(step, by, part, cause.clone(), kind);
         }
@@ -261,7 +267,7 @@ impl Inventory {
             parts.iter().try_for_each(|part| self.check_overflow(part.row, -signed(part.qty), 0))?;
         } else {
             self.check_not_retired(&parts)?;
-            let short = self.short_parts(&parts);
+            let short = self.short_parts(self.holds.get(ix).order, &parts);
             if !short.is_empty() {
                 return Err(Refusal::InsufficientStock { lines: short, omitted: 0 });
             }
@@ -320,15 +326,16 @@ impl Inventory {
 
     /// Refuses to sell units that only blocked stock could supply. A sale within the backorder limit takes no goods yet, whereas a
     /// fulfillment always does.
-    fn check_not_blocked(&self, parts: &[LinePart], held_as: HoldKind) -> Result<(), Refusal> {
+    fn check_not_blocked(&self, parts: &[LinePart], hold: &Hold) -> Result<(), Refusal> {
         let short_line = |part: &LinePart| {
             let (row, blocked) = (self.rows.get(part.row), self.extras.get(part.row).blocked);
-            let backorders = if held_as == HoldKind::Committed {
+            let backorders = if hold.kind == HoldKind::Committed {
                 0
             } else {
                 row.backorder_limit.get() + self.extras.get(part.row).preordered
             };
-            let available = row.on_hand() - signed(blocked) + signed(backorders);
+            let available = row.on_hand() - signed(blocked)
+                + signed(backorders + self.handed_over_early(hold.order, part.row));
             (blocked > 0 && available < signed(part.qty)).then(|| ShortLine {
                 row: self.row_key(part.row),
                 requested: part.qty,
@@ -362,13 +369,16 @@ impl Inventory {
         if rows.is_empty() { Ok(()) } else { Err(Refusal::ItemRetired { rows, omitted: 0 }) }
     }
 
-    fn short_parts(&mut self, parts: &[LinePart]) -> Vec<ShortLine> {
+    fn short_parts(&mut self, order: Option<OrderId>, parts: &[LinePart]) -> Vec<ShortLine> {
         let mut short = Vec::new();
         for part in parts {
-            let sellable = self.sellable_for(part.row, part.qty);
+            let sellable = self
+                .sellable_for(part.row, part.qty)
+                .max(0)
+                .saturating_add_unsigned(self.handed_over_early(order, part.row));
             if sellable < signed(part.qty) {
                 let (row, requested) = (self.row_key(part.row), part.qty);
-                short.push(ShortLine { row, requested, available: sellable.max(0) });
+                short.push(ShortLine { row, requested, available: sellable });
             }
         }
         short

@@ -7,13 +7,22 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
-use crate::{Cause, MovementKind, Record, Seq};
+use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::rows::signed;
+use crate::{Cause, MovementKind, Record, Refusal, Seq, ShortLine};
 
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
     #[inline]
     pub(crate) fn acceptable_incoming(&self, terms: &Terms<'_>, row: u32) -> u64 {
         let Some(until) = terms.accept_until.filter(|_| !self.rows.get(row).retired) else { return 0 };
+        // A payment would take the goods off the books before they are there, and the next count would put them on sale again.
+        let is_immediate = |(order, is_immediate)| {
+            self.orders.find(order).map_or(is_immediate, |ix| !self.orders.get(ix).is_deferred())
+        };
+        if self.rules().preorders_are_deferred && terms.order.is_some_and(is_immediate) {
+            return 0;
+        }
         self.transfers.due_within(row, self.clock.utc().0..=until)
     }
 
@@ -75,5 +84,26 @@ impl Inventory {
             let row = self.kept_row(step, Attribution::default(), row);
             self.book_with(step, Attribution::default(), row, what, |_, old| *old = extra);
         }
+    }
+
+    /// Refuses to make an immediate order of a cart whose units have yet to arrive.
+    pub(crate) fn check_not_preordered(&self, ix: u32) -> Result<(), Refusal> {
+        let cart = self.holds.get(ix);
+        let is_preorder = self.recent.mark(&Topic::Preorder(cart.id)).is_some();
+        let short_line = |(slot, requested)| {
+            let (row, preordered) = (self.rows.get(slot), self.extras.get(slot).preordered);
+            let available = if is_preorder {
+                signed(requested) - signed(preordered)
+            } else {
+                row.on_hand() + signed(row.backorder_limit.get())
+            };
+            (preordered > 0 && available < signed(requested)).then(|| ShortLine {
+                row: self.row_key(slot),
+                requested,
+                available: available.max(0),
+            })
+        };
+        let lines = Vec::from_iter(cart.reserved_lines().filter_map(short_line));
+        if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
     }
 }

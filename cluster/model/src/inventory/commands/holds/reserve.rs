@@ -9,6 +9,7 @@ use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
 use crate::inventory::commands::op::requests::{Basket, HoldRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine, StoreId};
 
@@ -191,6 +192,7 @@ impl Inventory {
         row: u32,
         own: u64,
     ) -> i64 {
+        let own = own.max(self.handed_over_early(terms.order.map(|(order, _)| order), row));
         let Row { store, item, .. } = *self.rows.get(row);
         if !terms.forced.is_empty() && forced.contains(self.stores.text(store), self.items.text(item)) {
             return signed(wanted);
@@ -278,6 +280,13 @@ impl Inventory {
         cause: Cause,
     ) {
         let qty = claim.granted;
+        if claim.preordered > 0
+            && let Cause::Hold { hold, order: None, .. } = cause
+            && self.rules().preorders_are_deferred
+            && claim.preordered > self.extras.get(claim.row).preordered
+        {
+            self.set_mark(&Topic::Preorder(hold));
+        }
         let row = self.kept_row(step, by, claim.row);
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
             extra.preordered = claim.preordered

@@ -397,6 +397,7 @@ impl<'a> Plan<'a> {
         if own == 0 && inventory.rows.get(row).retired {
             return None;
         }
+        let own = own + inventory.handed_over_early(self.terms.order.map(|(order, _)| order), row);
         let free = without(inventory.free_for_sourcing(self.terms, row, own), taken);
         Some(self.stock.as_mut().map_or(free, |stock| *stock.entry(row).or_insert(free)))
     }

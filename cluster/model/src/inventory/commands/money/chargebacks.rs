@@ -1,7 +1,81 @@
 //! Payments that the buyer's bank has taken back. Nothing is refunded from them afterwards.
 
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
-use crate::{PaymentId, PaymentState, Refusal};
+use crate::{OrderEventKind, Owed, PaymentId, PaymentState, Refund, Refusal};
+
+impl Inventory {
+    pub(crate) fn charge_back(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        id: &PaymentId,
+    ) -> Decision {
+        let (order, now) = (self.orders.get(ix), self.clock.now);
+        let unknown = || Refusal::UnknownPayment { order: order.id, payment: id.clone() };
+        let payment = order.payment(id).ok_or_else(unknown)?.payment.clone();
+        if payment.state == PaymentState::Failed {
+            return Err(Refusal::PaymentExists { payment: payment.id, state: payment.state });
+        }
+        self.change_order(ix, |order| {
+            order.progress_mut().charged_back.push(id.clone());
+            order.ended_at = order.ended_at.map(|_| now);
+        });
+        self.emit_order_event(step, by, ix, OrderEventKind::ChargedBack, Some(&payment));
+        self.withdraw_refunds(step, by, ix, id);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Withdraws the refunds that are due from a payment which has been charged back.
+    pub(crate) fn withdraw_refunds(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, id: &PaymentId) {
+        let order = self.orders.get(ix);
+        let Some(payment) = order.payment(id).map(|known| known.payment.clone()) else { return };
+        let (due, paid): (Vec<_>, Vec<_>) =
+            order.refunds().iter().filter(|refund| refund.payment == *id).cloned().partition(Refund::is_due);
+        let is_due = payment.state == PaymentState::RefundDue;
+        self.change_order(ix, |order| {
+            order.tagged.withdrawn.extend(due.iter().map(|refund| Owed::Refund(refund.id.clone())));
+            order.tagged.withdrawn.extend(is_due.then(|| Owed::Payment(id.clone())));
+            order.tagged.rests_owed.retain(|owed| owed != id);
+        });
+        if is_due {
+            self.emit_order_event(step, by, ix, OrderEventKind::RefundWithdrawn, Some(&payment));
+        }
+        for refund in due {
+            self.emit_refund_event(step, by, ix, OrderEventKind::RefundWithdrawn, refund);
+        }
+        if payment.state == PaymentState::Refunded
+            || paid.iter().any(|refund| refund.amount.is_none_or(|it| it.minor_units() > 0))
+        {
+            self.notify_of_double_refund(step, ix);
+        }
+    }
+
+    /// Follows the payment of a refund, which may have been on its way when it was withdrawn.
+    pub(crate) fn note_if_withdrawn(&mut self, step: &mut Step, ix: u32, paid: &Owed) {
+        if self.orders.get(ix).tagged.withdrawn.contains(paid) {
+            self.change_order(ix, |order| order.tagged.withdrawn.retain(|owed| owed != paid));
+            self.notify_of_double_refund(step, ix);
+        }
+    }
+
+    fn notify_of_double_refund(&self, step: &mut Step, ix: u32) {
+        let text = "has a payment that was both refunded and charged back. Dispute the chargeback with the payment provider";
+        self.notify(step, ix, "refunded_and_charged_back", text);
+    }
+
+    /// Withdraws the refunds that model version 7 has left due after a chargeback.
+    pub(crate) fn withdraw_older_refunds(&mut self, step: &mut Step, by: Attribution<'_>) {
+        for (_, ix) in Vec::from_iter(self.orders.refund_due_after(0)) {
+            for payment in self.orders.get(ix).progress().charged_back.clone() {
+                self.withdraw_refunds(step, by, ix, &payment);
+            }
+        }
+    }
+}
 
 /// Those of the `named` payments that the order does not know to be charged back.
 pub fn new_chargebacks(order: &Order, named: &[PaymentId]) -> Result<Vec<PaymentId>, Refusal> {

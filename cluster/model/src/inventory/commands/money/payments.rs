@@ -1,6 +1,6 @@
 //! An order's payments: the one that buys it, deposits, failures and their refunds. Also commits an order without a payment.
 
-use super::refunds::{unclaimed, unused_refund_id};
+use super::refunds::unused_refund_id;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::content::hash_of;
@@ -123,6 +123,7 @@ impl Inventory {
         let refunded = Payment { state: PaymentState::Refunded, ..known.payment.clone() };
         let now = self.clock.now;
         self.record_payment(step, by, ix, refunded, OrderEventKind::Refunded);
+        self.note_if_withdrawn(step, ix, &Owed::Payment(payment.clone()));
         self.change_order(ix, |order| order.ended_at = order.ended_at.map(|_| now));
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
@@ -158,6 +159,11 @@ impl Inventory {
                 paying.in_state(PaymentState::Accepted),
                 OrderEventKind::PartlyPaid,
             );
+            if self.rules().payment_accounts
+                && self.orders.get(ix).accounts().iter().any(|it| it.has_unpriced && it.rest.is_some())
+            {
+                self.notify_of_cap(step, ix);
+            }
         } else {
             self.refund_deposit(step, by, ix, paying.in_state(PaymentState::RefundDue));
         }
@@ -168,12 +174,13 @@ impl Inventory {
         let deposits: Vec<Payment> = self.orders.get(ix).refundable().cloned().collect();
         for deposit in deposits {
             let order = self.orders.get(ix);
+            let rest = order.account(&deposit).rest;
             if order.refunds().iter().all(|refund| refund.payment != deposit.id) {
                 self.refund_deposit(step, by, ix, Payment { state: PaymentState::RefundDue, ..deposit });
-            } else if let Some(rest) = unclaimed(order, &deposit).filter(|rest| rest.minor_units() > 0) {
+            } else if rest.map_or(self.rules().payment_accounts, |rest| rest.minor_units() > 0) {
                 let content = hash_of(&deposit.id);
                 let id = unused_refund_id(order, content);
-                self.record_refunds(step, by, ix, (id, content), Vec::new(), vec![(deposit.id, Some(rest))]);
+                self.record_refunds(step, by, ix, (id, content), Vec::new(), vec![(deposit.id, rest)]);
             }
         }
     }

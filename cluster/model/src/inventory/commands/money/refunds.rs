@@ -1,117 +1,27 @@
-//! The amount and the identity of a refund under model version 7.
+//! Makes refunds due, gives each its key, and records that it was paid. `sharing` decides their amounts.
 //!
 //! The payment provider deduplicates refunds by a key. Two refunds with one key lose money, and one refund with two keys doubles it.
 //! A restore can make the cluster forget a refund that was already paid, so a key derives from the request and never from a counter.
 
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
+use super::sharing::{Share, share_amount};
+use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
-use crate::inventory::commands::op::content::hash_of;
+use crate::inventory::commands::op::content::{hash_of, refund_hash};
 use crate::inventory::commands::op::requests::CancelRequest;
 use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::orders::Order;
 use crate::types::commands::key::payment_refund_id;
 use crate::{
-    Amount, Currency, Line, MAX_TOTAL, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId,
-    PaymentState, Refund, RefundId, RefundKey, Refusal, codec,
+    Amount, Line, OrderEventDetail, OrderEventKind, OrderPart, Owed, Payment, PaymentId, PaymentState,
+    Refund, RefundId, RefundKey, Refusal, codec, notice_id,
 };
 
-/// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
-pub type Share = (PaymentId, Option<Amount>);
-
-/// Decides the refunds for a cancellation or an edit, of which there is at least one. `ends_order` tells whether the order is left with
-/// no open and no fulfilled unit. The final payment is refunded first, and then the deposits, the newest first.
-///
-/// Holdfast has no prices, so it cannot add a refund without an amount to one with an amount. An order has only one of the two kinds,
-/// and the sum of either stays within the payments.
-pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> Result<Vec<Share>, Refusal> {
-    let deposits = order.accepted().rev().filter(|payment| order.progress().deposits.contains(&payment.id));
-    let mut payments: Vec<&Payment> = order.final_payments().chain(deposits).collect();
-    let (is_shared, charged_back) = (payments.len() > 1, &order.progress().charged_back);
-    payments.retain(|payment| !charged_back.contains(&payment.id));
-    let refunds = || order.refunds().iter().filter(|refund| !charged_back.contains(&refund.payment));
-    // The deposits of an unpaid order can be refunded in part once it is committed, if their amounts are known.
-    let is_refundable =
-        |first: &&&Payment| order.is_paid() || (order.awaits_fulfillment() && first.amount.is_some());
-    let Some(first) = payments.first().filter(is_refundable) else {
-        let remaining = stated.and_then(|amount| Amount::new(0, amount.currency()).ok());
-        let unpaid = order.conflict();
-        return Err(remaining.map_or(unpaid, |remaining| Refusal::RefundExceedsPayment { remaining }));
-    };
-    // Units that were cancelled without a refund have a price too, which the rest of the payment includes.
-    let ends_order = ends_order && !order.progress().cancellations.iter().any(|known| known.was_paid);
-    // Unless every amount is known, the recipient prices the lines, and that price includes the deposits.
-    let is_total_known = payments.iter().all(|payment| payment.amount.is_some());
-    let ends_order = ends_order && is_total_known;
-    let only = |amount| Ok(vec![(first.id.clone(), amount)]);
-    let has_unpriced = refunds().any(|refund| refund.amount.is_none());
-    let has_priced = refunds().any(|refund| refund.amount.is_some_and(|amount| amount.minor_units() > 0));
-    let rests = payments.iter().map(|payment| (payment.id.clone(), unclaimed(order, payment)));
-    let rests: Vec<Share> =
-        rests.filter(|(_, rest)| rest.is_none_or(|rest| rest.minor_units() > 0)).collect();
-    let Some(paid) = first.amount else { return only(stated) };
-    let remaining = total_in(&rests, paid.currency());
-    match stated {
-        Some(amount) => {
-            let shares = share_out(amount, &rests).ok_or(Refusal::RefundExceedsPayment { remaining })?;
-            match shares.is_empty() {
-                true if amount.currency() == paid.currency() => only(stated),
-                true => Err(Refusal::RefundExceedsPayment { remaining }),
-                false if has_unpriced => Err(Refusal::RefundsMixed { remaining, needs_amount: false }),
-                false => Ok(shares),
-            }
-        }
-        None if has_priced && rests.is_empty() => only(Some(remaining)),
-        None if has_unpriced => only(None),
-        None if ends_order && rests.is_empty() => only(Some(remaining)),
-        None if ends_order && (has_priced || refunds().next().is_none()) => Ok(rests),
-        // A refund without an amount names one payment, which may be smaller than the price of its lines.
-        None if has_priced || (is_shared && is_total_known) => {
-            Err(Refusal::RefundsMixed { remaining, needs_amount: true })
-        }
-        None => only(None),
-    }
-}
-
-/// Takes `amount` from the `rests` of the payments in turn, or returns `None` if those in its currency do not cover it.
-fn share_out(amount: Amount, rests: &[Share]) -> Option<Vec<Share>> {
-    let (mut missing, mut shares) = (amount.minor_units(), Vec::new());
-    for (payment, rest) in rests {
-        let covered = rest.filter(|rest| rest.currency() == amount.currency()).map_or(0, Amount::minor_units);
-        let units = covered.min(missing);
-        if units > 0 {
-            missing -= units;
-            shares.push((payment.clone(), Amount::new(units, amount.currency()).ok()));
-        }
-    }
-    (missing == 0).then_some(shares)
-}
-
-fn total_in(rests: &[Share], currency: Currency) -> Amount {
-    let amounts = rests.iter().filter_map(|(_, rest)| rest.filter(|rest| rest.currency() == currency));
-    let total = amounts.fold(0, |sum, rest| (sum + rest.minor_units()).min(MAX_TOTAL));
-    Amount::new(total, currency).expect("the total is capped")
-}
-
-/// Refuses a refund that the payment does not cover, under model versions 5 and 6. Nothing can be checked unless both amounts are known.
-pub fn check_amount(order: &Order, paid: &Payment, refund: Option<Amount>) -> Result<(), Refusal> {
-    let (Some(remaining), Some(refund)) = (unclaimed(order, paid), refund) else { return Ok(()) };
-    if refund.currency() == remaining.currency() && refund <= remaining {
-        return Ok(());
-    }
-    Err(Refusal::RefundExceedsPayment { remaining })
-}
-
-/// The part of a payment that the order's refunds with an amount have not claimed, if its amount is known.
-pub fn unclaimed(order: &Order, payment: &Payment) -> Option<Amount> {
-    let paid = payment.amount?;
-    let amounts =
-        order.refunds().iter().filter(|known| known.payment == payment.id).filter_map(|known| known.amount);
-    let claimed = amounts.fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
-    Amount::new(paid.minor_units().saturating_sub(claimed), paid.currency()).ok()
-}
+/// The number of refunds at which an order takes no request for another. A chargeback emits an event for each that is due.
+const MAX_REFUNDS: usize = 1000;
 
 /// An id that no refund or cancellation of `order` has. It is derived from the hash of a request, and is also its refund's key.
 pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
@@ -176,26 +86,96 @@ impl Inventory {
         }
     }
 
-    /// Records that the refund for cancelled units has been paid.
+    /// Records that a refund has been paid, and for one without an amount what was `paid`. That may follow later.
     pub(crate) fn refund_lines(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         id: &RefundId,
+        paid: Option<Amount>,
     ) -> Decision {
-        let found = self.orders.get(ix).refunds().iter().enumerate().find(|(_, known)| known.id == *id);
-        let (position, refund) = found.ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
-        let (refund, now, seq) = (refund.clone(), self.clock.now, self.clock.last_seq.next());
+        let order = self.orders.get(ix);
+        let found = order.refunds().iter().enumerate().find(|(_, known)| known.id == *id);
+        let (position, known) = found.ok_or_else(|| Refusal::UnknownRefund { refund: id.clone() })?;
+        let cap = order.payment(&known.payment).and_then(|known| order.account(&known.payment).rest);
+        match (known.amount, paid, cap) {
+            (Some(amount), Some(paid), _) if amount != paid => {
+                return Err(Refusal::PartExists { part: OrderPart::Refund(id.clone()) });
+            }
+            (None, Some(paid), Some(remaining))
+                if paid.currency() != remaining.currency()
+                    || paid.minor_units() > remaining.minor_units() =>
+            {
+                return Err(Refusal::RefundExceedsPayment { remaining });
+            }
+            _ => {}
+        }
+        let (was_due, now, refunded_seq) =
+            (known.is_due(), self.clock.now, known.refunded_seq.or(Some(self.clock.last_seq.next())));
+        let refund = Refund { amount: known.amount.or(paid), refunded_seq, ..known.clone() };
         self.change_order(ix, |order| {
-            order.detail.get_or_insert_default().refunds[position].refunded_seq = Some(seq);
+            order.detail.get_or_insert_default().refunds[position] = refund.clone();
             order.ended_at = order.ended_at.map(|_| now);
         });
-        self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
+        if was_due {
+            self.emit_refund_event(step, by, ix, OrderEventKind::LinesRefunded, refund);
+        } else {
+            self.raise_version(ix);
+        }
+        self.note_if_withdrawn(step, ix, &Owed::Refund(id.clone()));
+        self.refund_rests(step, by, ix);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    fn emit_refund_event(
+    /// Makes a refund due that belongs to no cancellation and no edit.
+    pub(crate) fn request_refund(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        id: &RefundId,
+        amount: Amount,
+        payment: Option<&PaymentId>,
+    ) -> Decision {
+        let (order, content) = (self.orders.get(ix), refund_hash(amount, payment));
+        if amount.minor_units() == 0 {
+            return Err(Refusal::QuantityOutOfRange { row: None });
+        }
+        if let Some(payment) = payment.filter(|payment| order.payment(payment).is_none()) {
+            return Err(Refusal::UnknownPayment { order: order.id, payment: payment.clone() });
+        }
+        if order.refunds().len() >= MAX_REFUNDS {
+            return Err(Refusal::OrderHistoryFull);
+        }
+        let shares = share_amount(order, amount, payment)?;
+        self.assign_refund_key(ix, Owed::Refund(id.clone()), content);
+        self.record_refunds(step, by, ix, (id.clone(), content), Vec::new(), shares);
+        Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Gives back the rest of each payment that owes it, unless a refund without an amount may still take from it.
+    pub(crate) fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+        for payment in self.orders.get(ix).tagged.rests_owed.clone() {
+            let order = self.orders.get(ix);
+            if order.refunds().iter().any(|it| it.payment == payment && it.is_due() && it.amount.is_none()) {
+                continue;
+            }
+            let account = order.accounts().into_iter().find(|it| *it.payment == payment && !it.is_empty());
+            let shares =
+                Vec::from_iter(account.map(|it| (payment.clone(), it.rest.filter(|_| !it.has_unpriced))));
+            let id = (unused_refund_id(order, hash_of(&payment)), hash_of(&payment));
+            self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
+            self.record_refunds(step, by, ix, id, Vec::new(), shares);
+        }
+    }
+
+    pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: u32) {
+        let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
+        self.notify(step, ix, "refund_capped", text);
+    }
+
+    pub(crate) fn emit_refund_event(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
@@ -213,5 +193,10 @@ impl Inventory {
             OrderEventDetail { part: OrderPart::Refund(id), lines },
             Some(&money),
         );
+    }
+
+    /// All of the order's money goes back, so no cap can keep any from the buyer.
+    pub(crate) fn close_cap_notice(&self, step: &mut Step, ix: u32) {
+        step.notices.push(Notice::Close(notice_id("refund_capped", &self.orders.get(ix).id.to_string())));
     }
 }

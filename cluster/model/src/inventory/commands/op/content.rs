@@ -19,7 +19,8 @@ use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
 use crate::version::Rules;
 use crate::{
-    EditRequest, HoldId, Line, OrderId, Reference, ReturnRequest, SourcedLine, StocktakeScope, StoreId, codec,
+    Amount, EditRequest, HoldId, Line, OrderId, PaymentId, Reference, ReturnRequest, SourcedLine,
+    StocktakeScope, StoreId, codec,
 };
 
 pub trait Content {
@@ -66,7 +67,7 @@ impl Terms<'_> {
     /// Adds the terms to a hash. A request without any keeps the hash that earlier releases stored.
     #[inline]
     fn mix(&self, content: u64) -> u64 {
-        let Self { accept_until, forced, metadata, live_only, rerouting } = *self;
+        let Self { accept_until, forced, metadata, live_only, rerouting, .. } = *self;
         let is_plain = accept_until.is_none() && forced.is_empty() && metadata.is_empty();
         if is_plain && !live_only && rerouting.is_none() {
             content
@@ -194,6 +195,10 @@ impl Content for Shipment<'_> {
         };
         self.from_block.map_or(content, |block| hash_of(&(content, block)))
     }
+}
+
+pub fn refund_hash(amount: Amount, payment: Option<&PaymentId>) -> u64 {
+    hash_of(&("refund", amount, payment))
 }
 
 pub fn stocktake_hash(store: &StoreId, scope: &StocktakeScope, reference: Option<&Reference>) -> u128 {

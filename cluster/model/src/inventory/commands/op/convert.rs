@@ -9,8 +9,8 @@ use crate::inventory::commands::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::version::{Rules, TIMED_FACTS_VERSION};
 use crate::{
-    Command, CommandOptions, Goods, Line, OrderAction, OrderId, Origin, Reason, Reference, Refusal, Request,
-    Signals, SubscriptionAction,
+    Command, CommandOptions, FulfillmentMode, Goods, Line, OrderAction, OrderId, Origin, Reason, Reference,
+    Refusal, Request, Signals, SubscriptionAction,
 };
 
 impl<'a> Operation<'a> {
@@ -21,8 +21,14 @@ impl<'a> Operation<'a> {
         let options = request.command.options();
         let timing = options.occurred_at.map_or(Timing::Decision, |occurred_at| Timing::Fact { occurred_at });
         let by = Attribution { actor: request.actor.as_ref(), ..Attribution::default() };
-        let mut converter = Converter { options, timing, key: request.key.map(|key| key.id), by };
-        Ok(Self { op: converter.op(request.command.plain(), model_version)?, by: converter.by, timing })
+        let mut converter =
+            Converter { options, timing, key: request.key.map(|key| key.id), by, order: None };
+        Ok(Self {
+            op: converter.op(request.command.plain(), model_version)?,
+            by: converter.by,
+            timing,
+            tagged: &options.tagged,
+        })
     }
 }
 
@@ -31,6 +37,7 @@ struct Converter<'a> {
     timing: Timing,
     key: Option<u128>,
     by: Attribution<'a>,
+    order: Option<(OrderId, bool)>,
 }
 
 impl<'a> Converter<'a> {
@@ -180,9 +187,12 @@ impl<'a> Converter<'a> {
                 Op::Transfer(transfer, TransferOp::Cancel, conditions)
             }
 
+            Command::Action(ref action) => Op::Action(action, conditions),
             Command::Stocktake { stocktake, ref action } => Op::Stocktake(stocktake, action),
-            Command::PutCatalogItem(ref entry) => Op::PutCatalogItem(entry),
-            Command::DeleteCatalogItem { ref item } => Op::DeleteCatalogItem(item),
+            Command::PutCatalogItem(ref entry) => Op::PutCatalogItem(entry, self.options.tagged.correction),
+            Command::DeleteCatalogItem { ref item } => {
+                Op::DeleteCatalogItem(item, self.options.tagged.correction)
+            }
             Command::SetGroup { ref group, ref stores } => Op::SetGroup(group, stores),
             Command::DeleteGroup { ref group } => Op::DeleteGroup(group),
             Command::Heartbeat(ref heartbeat) => Op::Heartbeat(heartbeat),
@@ -221,6 +231,11 @@ impl<'a> Converter<'a> {
             *self.options;
         let cancel = CancelRequest { no_refund, charged_back, key: self.key, ..CancelRequest::default() };
         let taking = self.taking();
+        let is_immediate = match action {
+            OrderAction::Checkout(checkout) => checkout.fulfillment == FulfillmentMode::Immediate,
+            action => matches!(action, OrderAction::Place { .. }),
+        };
+        self.order = Some((id, is_immediate));
         let place = |hold, fulfillment, reference| {
             let (basket, is_cart) = (self.basket(command), command.cart().is_some());
             Ok(Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, reference }))
@@ -273,7 +288,9 @@ impl<'a> Converter<'a> {
                 OrderOp::Return(request)
             }
             OrderAction::Refund { ref payment } => OrderOp::PaymentRefunded(payment),
-            OrderAction::RefundLines { ref refund } => OrderOp::RefundPaid(refund),
+            OrderAction::RefundLines { ref refund } => {
+                OrderOp::RefundPaid(refund, self.options.tagged.refunded)
+            }
         };
         Ok(Op::Order(id, op, self.conditions()))
     }
@@ -301,11 +318,22 @@ impl<'a> Converter<'a> {
 
     fn terms(&self) -> Terms<'a> {
         let CommandOptions { accept_until, ref forced, ref metadata, live_only, .. } = *self.options;
-        Terms { accept_until, forced, metadata, live_only, rerouting: self.options.rerouting.as_ref() }
+        Terms {
+            accept_until,
+            forced,
+            metadata,
+            live_only,
+            rerouting: self.options.rerouting.as_ref(),
+            order: self.order,
+        }
     }
 
     const fn conditions(&self) -> Conditions {
-        Conditions { hold: self.options.if_hold, open_qty: self.options.if_open_qty }
+        Conditions {
+            hold: self.options.if_hold,
+            open_qty: self.options.if_open_qty,
+            version: self.options.tagged.if_version,
+        }
     }
 
     const fn taking(&self) -> Taking {

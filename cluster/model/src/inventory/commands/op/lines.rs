@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use smallvec::{SmallVec, smallvec};
 
 use crate::inventory::state::Inventory;
-use crate::{Line, MAX_TOTAL, Refusal, RowKey};
+use crate::{Line, MAX_TOTAL, Quantity, Refusal, RowKey};
 
 /// Up to this many lines, a linear scan finds duplicates faster than a sorted map.
 const LINEAR_SCAN_LINES: usize = 16;
@@ -30,6 +30,11 @@ impl MergedLine<'_> {
 
 fn key_of(line: &Line) -> RowKey {
     RowKey { store: line.store.clone(), item: line.item.clone() }
+}
+
+/// `line` with another quantity, or `None` if that is 0.
+pub fn part_of(line: &Line, qty: u64) -> Option<Line> {
+    Some(Line { qty: Quantity::new(qty).ok()?, ..line.clone() })
 }
 
 /// Merges lines for the same row. Rows stay in order of first appearance.

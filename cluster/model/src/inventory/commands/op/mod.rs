@@ -16,10 +16,10 @@ use super::booking::step::{Attribution, RowName};
 use crate::inventory::tables::holds::EndedBy;
 use crate::types::stores::fact::FactRef;
 use crate::{
-    Actor, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest, EnrolmentAction,
-    GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity, RefundId, ReturnRequest,
-    Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId, SubscriptionId, TransferId,
-    UtcMillis,
+    Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest,
+    EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
+    RefundId, ReturnRequest, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId,
+    SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
 
 /// A request, as the rules see it.
@@ -27,6 +27,7 @@ pub struct Operation<'a> {
     pub op: Op<'a>,
     pub by: Attribution<'a>,
     pub timing: Timing,
+    pub tagged: &'a TaggedOptions,
 }
 
 /// Whether an operation asks for goods to move, or reports that they have.
@@ -63,8 +64,9 @@ pub enum Op<'a> {
     Ship(Shipment<'a>),
     Transfer(TransferId, TransferOp, Conditions),
     Stocktake(StocktakeId, &'a StocktakeAction),
-    PutCatalogItem(&'a CatalogItem),
-    DeleteCatalogItem(&'a ItemId),
+    /// With whether the change is a correction.
+    PutCatalogItem(&'a CatalogItem, bool),
+    DeleteCatalogItem(&'a ItemId, bool),
     SetGroup(&'a GroupId, &'a [StoreId]),
     DeleteGroup(&'a GroupId),
     Heartbeat(&'a Heartbeat),
@@ -78,6 +80,7 @@ pub enum Op<'a> {
     TrimLedger(Seq),
     TrimArchive(Seq),
     RaiseModelVersion(u32),
+    Action(&'a Action, Conditions),
 }
 
 #[derive(Clone, Copy)]
@@ -115,7 +118,7 @@ pub enum OrderOp<'a> {
     Cancel(CancelRequest<'a>),
     Return(&'a ReturnRequest),
     PaymentRefunded(&'a PaymentId),
-    RefundPaid(&'a RefundId),
+    RefundPaid(&'a RefundId, Option<Amount>),
 }
 
 #[derive(Clone, Copy)]

@@ -15,6 +15,7 @@ use crate::{
 pub struct Conditions {
     pub hold: Option<HoldId>,
     pub open_qty: Option<u64>,
+    pub version: Option<u64>,
 }
 
 impl Conditions {
@@ -42,6 +43,9 @@ pub struct Terms<'a> {
     pub metadata: &'a Metadata,
     pub live_only: bool,
     pub rerouting: Option<&'a Rerouting>,
+    /// The order that asks, and for a new one whether it is immediate.
+    #[serde(skip)]
+    pub order: Option<(OrderId, bool)>,
 }
 
 /// Lines with fixed stores, or `None` for all that a hold reserves.

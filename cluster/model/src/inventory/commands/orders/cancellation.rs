@@ -3,7 +3,8 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::chargebacks::new_chargebacks;
-use crate::inventory::commands::money::refunds::{check_amount, plan_refunds};
+use crate::inventory::commands::money::sharing::{Sharing, share_amount, share_lines};
+use crate::inventory::commands::money::sharing_before_accounts::{check_amount, plan_refunds};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::state::Inventory;
@@ -28,14 +29,18 @@ impl Inventory {
         let (new, is_committed) = (new_chargebacks(order, request.charged_back)?, order.awaits_fulfillment());
         let before = (!new.is_empty()).then(|| order.extension.clone());
         if before.is_some() {
-            self.change_order(ix, |order| order.progress_mut().charged_back.extend(new));
+            self.change_order(ix, |order| order.progress_mut().charged_back.extend_from_slice(&new));
         }
         let cancel = if is_committed { Self::cancel_committed } else { Self::cancel_unpaid };
-        cancel(self, step, by, ix, request, conditions).inspect_err(|_| {
+        let success = cancel(self, step, by, ix, request, conditions).inspect_err(|_| {
             if let Some(before) = before {
                 self.change_order(ix, |order| order.extension = before);
             }
-        })
+        })?;
+        if self.rules().payment_accounts {
+            new.iter().for_each(|payment| self.withdraw_refunds(step, by, ix, payment));
+        }
+        Ok(success)
     }
 
     /// Cancels an order that awaits payment. An expired one is cancelled so that a late payment can no longer buy it.
@@ -102,8 +107,17 @@ impl Inventory {
             return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
         }
         let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
-        let shares = if self.rules().refunds_share_payments {
-            let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
+        let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
+        let mut sharing = Sharing::default();
+        let shares = if self.rules().payment_accounts {
+            match request.amount {
+                Some(amount) => share_amount(order, amount, None)?,
+                None => {
+                    sharing = share_lines(order, takes_all, is_unfulfilled)?;
+                    sharing.shares
+                }
+            }
+        } else if self.rules().refunds_share_payments {
             plan_refunds(order, request.amount, takes_all && is_unfulfilled)?
         } else {
             let paid = order.accepted().next().expect("a paid order has an accepted payment");
@@ -126,6 +140,20 @@ impl Inventory {
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         self.record_refunds(step, by, ix, (id, content), lines, shares);
+        if sharing.may_fall_short {
+            self.notify_of_cap(step, ix);
+        }
+        if !sharing.rests_owed.is_empty() {
+            self.change_order(ix, |order| order.tagged.rests_owed = sharing.rests_owed);
+            self.refund_rests(step, by, ix);
+        }
+        if self.rules().payment_accounts
+            && self.orders.get(ix).status == OrderStatus::Cancelled
+            && request.amount.is_none()
+            && !sharing.may_fall_short
+        {
+            self.close_cap_notice(step, ix);
+        }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }

@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
-use crate::inventory::commands::money::refunds::{plan_refunds, unused_refund_id};
+use crate::inventory::commands::money::refunds::unused_refund_id;
+use crate::inventory::commands::money::sharing::share_amount;
+use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
 use crate::inventory::commands::op::requests::{Conditions, Terms};
 use crate::inventory::state::Inventory;
 use crate::{Edit, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart};
@@ -24,6 +26,7 @@ impl Inventory {
             (self.content(&(order.id, request, terms)), OrderPart::Edit(request.id.clone()));
         self.check_changeable(ix, conditions, order.progress().edited_lines())?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
+            Some(amount) if self.rules().payment_accounts => share_amount(order, amount, None)?,
             Some(amount) => plan_refunds(order, Some(amount), false)?,
             None => Vec::new(),
         };
@@ -32,6 +35,7 @@ impl Inventory {
         let bound = self.source(terms, &request.lines, Some(old), false)?;
         self.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
         self.end_rerouting_unless_covering(ix, &request.lines);
+        self.keep_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
         let after: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
         let (added, removed) = (self.excess_over(&after, &before), self.excess_over(&before, &after));
         let seq = self.clock.last_seq.next();

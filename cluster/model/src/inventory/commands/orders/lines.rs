@@ -13,8 +13,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::inventory::tables::orders::Replacement;
 use crate::{
-    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, Record, Refusal, RowKey,
-    Seq, SourcedLine,
+    ChangedTotal, HoldId, ItemId, Line, MAX_RECORDED_LINES, OrderEventKind, Reason, ReasonCode, Record,
+    Refusal, RowKey, Seq, SourcedLine,
 };
 
 /// The reason on the movements that release an order's replaced lines.
@@ -41,6 +41,9 @@ impl Inventory {
         let bound = self.bind(basket, Some(self.hold_of(ix)), false)?;
         let lines = bound.as_deref().or(basket.fixed.lines).unwrap_or_default();
         let success = self.replace_and_record(step, by, ix, request, lines, &basket.terms)?;
+        if success.repeats.is_none() {
+            self.keep_kits(ix, basket.items());
+        }
         let is_change =
             self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
         Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
@@ -61,7 +64,7 @@ impl Inventory {
         };
         let lines = Vec::from_iter(lines.into_iter().filter_map(|(row, qty)| self.line_on(row, qty)));
         let (content, reason) = (hash_of(&(order.id, hold)), Reason::new(REROUTED).ok());
-        let by = Attribution { reason: reason.as_ref(), ..by };
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Rerouted), ..by };
         self.replace_and_record(step, by, ix, (hold, &content), &lines, terms)
     }
 
@@ -72,6 +75,7 @@ impl Inventory {
         let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
         if ends {
             self.change_order(ix, |order| order.progress_mut().rerouting = None);
+            self.raise_version(ix);
         }
         ends
     }
@@ -193,7 +197,7 @@ impl Inventory {
         let reason = Reason::new(LINES_REPLACED).ok();
         self.release_parts(
             step,
-            Attribution { reason: reason.as_ref(), ..by },
+            Attribution { reason: reason.as_ref(), code: Some(ReasonCode::LinesReplaced), ..by },
             old,
             None,
             EndedBy::Replacement,

@@ -6,7 +6,7 @@ use crate::inventory::commands::op::content::OrderedLines;
 use crate::inventory::commands::op::requests::{HoldRequest, OrderRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::HoldLine;
-use crate::inventory::tables::orders::{Order, OrderExtension};
+use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
 use crate::inventory::tables::undo::Undo;
 use crate::{ClusterTime, OrderDetail, OrderEventKind, OrderStatus, Refusal};
 
@@ -63,6 +63,9 @@ impl Inventory {
         }
         let rows = self.holds.get(ix).reserved_lines();
         self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
+        if self.rules().preorders_are_deferred && matches!(terms.order, Some((_, true))) {
+            self.check_not_preordered(ix)?;
+        }
         let place = self.holds.get(ix).last_seq;
         let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
         self.change_hold(ix, |hold| {
@@ -126,6 +129,7 @@ impl Inventory {
             made_seq: seq.0,
             status_seq: seq.0,
             ended_at: None,
+            tagged: OrderTags { kits: self.ordered_kits(request.basket.items()), ..OrderTags::default() },
             extension: self.rules().orders_queue.then(|| {
                 Box::new(OrderExtension {
                     created_at: Some(self.clock.utc().0),

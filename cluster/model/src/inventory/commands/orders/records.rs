@@ -67,6 +67,9 @@ impl Inventory {
         let seq = self.clock.last_seq.next();
         self.clock.last_seq = seq;
         self.index_claims(ix);
+        if kind != OrderEventKind::Placed {
+            self.raise_version(ix);
+        }
         let stores =
             if self.rules().events_list_stores { self.stores_of(&[self.hold_of(ix)]) } else { Vec::new() };
         let (at, order) = (self.clock.now, self.orders.get(ix));
@@ -121,5 +124,15 @@ impl Inventory {
         self.orders.change(ix, change);
         let after = self.orders.get(ix).digest();
         self.sums.orders = self.sums.orders.wrapping_sub(before).wrapping_add(after);
+    }
+
+    pub(crate) fn raise_version(&mut self, ix: u32) {
+        if self.rules().order_versions {
+            let before = self.orders.get(ix).tagged_digest();
+            self.undo.push(|| Undo::Order(ix, self.orders.get(ix).clone()));
+            self.orders.count_change(ix);
+            self.sums.orders =
+                self.sums.orders.wrapping_sub(before).wrapping_add(self.orders.get(ix).tagged_digest());
+        }
     }
 }

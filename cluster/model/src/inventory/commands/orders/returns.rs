@@ -32,6 +32,7 @@ impl Inventory {
             .iter()
             .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
             .collect();
+        let arriving = self.without_kits(arriving)?;
         let arriving = merge(&arriving)?;
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();

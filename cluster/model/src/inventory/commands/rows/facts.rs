@@ -9,14 +9,16 @@ use super::stock::out_of_range;
 use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
+use crate::inventory::commands::op::lines::{merge, part_of};
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::timeline::BeyondWindow;
 use crate::inventory::tables::undo::Undo;
 use crate::types::stores::fact::FactRef;
 use crate::{
-    Cause, CountLookup, CountTime, FactCause, FactKind, MAX_TOTAL, MovementKind, PastCount, Quantity,
-    ReceiptKind, Refusal, RowHistory, Seq, UtcMillis,
+    Cause, CountLookup, CountTime, FactCause, FactKind, Line, MAX_TOTAL, MovementKind, Outcome, PastCount,
+    Quantity, ReceiptKind, Refusal, RowHistory, Seq, StatedCount, UtcMillis,
 };
 
 /// Where a stock count falls in time, relative to its row's other counts and stock changes.
@@ -30,33 +32,64 @@ pub enum Placement {
 }
 
 impl Inventory {
+    /// With `may_match`, a receipt settles the delivery that its reference names.
     pub(crate) fn report_fact(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         fact: &FactRef<'_>,
+        may_match: bool,
     ) -> Decision {
-        let name = RowName { store: fact.store, item: fact.item };
-        if self.catalog.count() > 0
-            && self.find_row(fact.store, fact.item).is_none()
-            && let Some(success) = self.report_goods(step, by, fact)?
-        {
-            return Ok(success);
-        }
-        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
-        let takes_return = matches!(fact.kind, FactKind::Receipt(_, ReceiptKind::Return))
-            && self.rules().returns_create_rows
-            && self.items.find(fact.item.as_str()).is_some();
-        let ix = if takes_return { self.row_or_create(step, by, name) } else { self.known_row(name)? };
-        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
-        match fact.kind {
-            FactKind::Sale(qty) => self.book_change(step, by, ix, fact, qty, None)?,
-            FactKind::Receipt(qty, kind) => self.book_change(step, by, ix, fact, qty, Some(kind))?,
+        let name @ RowName { store, item } = RowName { store: fact.store, item: fact.item };
+        let (qty, receipt) = match fact.kind {
+            FactKind::Sale(qty) => (qty, None),
+            FactKind::Receipt(qty, kind) => (qty, Some(kind)),
             FactKind::Count { counted, as_of_seq } => {
+                let ix = self.known_row(name)?;
                 self.book_count(step, by, ix, fact, counted, as_of_seq)?;
+                return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+            }
+        };
+        let may_match = may_match
+            && self.rules().pending_matches
+            && receipt == Some(ReceiptKind::Delivery)
+            && fact.reference.is_some();
+        let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
+        if let Some(ix) = self.find_live_row(store, item).filter(|_| !is_kit && !may_match) {
+            self.book_change(step, by, ix, fact, qty, receipt)?;
+            return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+        }
+        let report = self.report_of_fact(by, fact, false)?;
+        let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
+        let merged = merge(&lines)?;
+        let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
+        // A customer can return an item in any store. An item that no store has had is more likely a mistyped id.
+        let creates_rows = receipt == Some(ReceiptKind::Return) && self.rules().returns_create_rows;
+        for Line { item, qty, .. } in &lines {
+            match self.find_row(store, item) {
+                Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
+                None if creates_rows && self.items.find(item.as_str()).is_some() => {}
+                None => missing.push(RowName { store, item }.key()),
             }
         }
-        Ok(Success::applied(OutcomeRef::Row(ix.slot())))
+        if !missing.is_empty() {
+            return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
+        }
+        if may_match {
+            self.book_and_follow(step, report)?;
+        } else {
+            for Line { item, qty, .. } in &lines {
+                let ix = self.row_or_create(step, by, RowName { store, item });
+                self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
+            }
+        }
+        if lines.len() > 1 {
+            self.tag_last(step, |tagged| tagged.ends_kit = true);
+        }
+        Ok(Success::applied(
+            self.find_row(store, item)
+                .map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
+        ))
     }
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
@@ -80,8 +113,7 @@ impl Inventory {
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, receipt_kind);
         self.book(step, by, ix, (kind, signed(qty), cause));
         if let Some(time) = occurred_at {
-            let row = (ix.slot(), self.row_names(ix.slot()));
-            self.timeline.push_change(&mut self.sums.keys, row, self.clock.last_seq, time, delta);
+            self.note_change(ix.slot(), self.clock.last_seq, time, delta);
         }
         if is_counted {
             self.cancel_counted(step, by, ix, delta);
@@ -128,12 +160,17 @@ impl Inventory {
             // The leader prepared the command just before the model version was raised.
             None => return Err(Refusal::StaleLookup),
         };
+        let mut stated_time = None;
         let (placement, occurred_at) = match lookup {
             CountLookup::OnArrival => (Placement::Now, None),
             CountLookup::SeqAhead => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
             CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
             CountLookup::Past(past) => {
-                let occurred_at = fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)));
+                let occurred_at = if let CountTime::Seen { at, .. } = past.time {
+                    Some(at)
+                } else {
+                    fact.occurred_at.filter(|_| matches!(past.time, CountTime::Stated(_)))
+                };
                 let time = match past.time {
                     CountTime::Stated(at) if self.rules().counts_keep_position => CountTime::Placed {
                         at,
@@ -142,6 +179,7 @@ impl Inventory {
                     },
                     time => time,
                 };
+                stated_time = Some(time);
                 (self.place_count(ix.slot(), &PastCount { time, ..past })?, occurred_at)
             }
         };
@@ -160,10 +198,11 @@ impl Inventory {
         self.check_overflow(ix.slot(), correction, row.counted.saturating_add(correction).unsigned_abs())?;
         let cause = self.cause_of_fact(ix.slot(), fact, occurred_at, None);
         self.book(step, by, ix, (MovementKind::Counted, correction, cause));
-        if let Some(time) = time {
-            let row = (ix.slot(), self.row_names(ix.slot()));
-            self.timeline.set_latest_count(&mut self.sums.keys, row, time);
-        }
+        let is_superseded = time.is_none();
+        self.tag_last(step, |tagged| {
+            tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded })
+        });
+        self.set_latest_count(ix.slot(), time.or(self.timeline.of_row(ix.slot()).latest_count));
         Ok(())
     }
 
@@ -174,7 +213,9 @@ impl Inventory {
         let history = match past.time {
             _ if past.row_number == Some(row.number.get()) => past.history,
             // The row was created after the look-up, so all its movements are newer than the look-up.
-            CountTime::Stated(_) | CountTime::Placed { .. } => RowHistory::SeenByCount(0),
+            CountTime::Stated(_) | CountTime::Placed { .. } | CountTime::Seen { .. } => {
+                RowHistory::SeenByCount(0)
+            }
             CountTime::Committed { .. } => RowHistory::CreatedLater,
         };
         let latest = self.timeline.of_row(ix).latest_count;
@@ -218,5 +259,15 @@ impl Inventory {
         }
         let newest_before = occurred_at.and_then(|_| self.timeline.of_row(ix).newest_stated);
         Cause::Fact(FactCause::new(event, occurred_at, receipt_kind, newest_before))
+    }
+
+    /// Follows the booking or the withdrawal of a count. If the latest stays the same, a look-up that is in flight learns of it by a mark.
+    pub(crate) fn set_latest_count(&mut self, ix: u32, time: Option<CountTime>) {
+        if self.rules().pending_matches && time == self.timeline.of_row(ix).latest_count {
+            self.set_mark(&Topic::IdleCount(self.rows.get(ix).number.get()));
+        }
+        self.undo.push(|| Undo::Timeline(self.timeline.mark(ix)));
+        let row = (ix, self.row_names(ix));
+        self.timeline.set_latest_count(&mut self.sums.keys, row, time);
     }
 }

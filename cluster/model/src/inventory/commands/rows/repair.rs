@@ -9,9 +9,9 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::Hold;
-use crate::inventory::tables::rows::signed;
+use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::{Transfer, unbalanced_items};
-use crate::{Cause, HoldKind, MovementKind, Reason, RowKey};
+use crate::{Cause, CountTime, HoldKind, MovementKind, Reason, ReasonCode, RowKey, Seq};
 
 const REASON: &str = "restored: a cancelled transfer had returned these units to a removed row";
 
@@ -23,7 +23,7 @@ impl Inventory {
             return;
         }
         let reason = Reason::new(REASON).ok();
-        let by = Attribution { reason: reason.as_ref(), ..by };
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
         let (mut erased, mut holds) = (stranded.clone(), self.holds_on_items(&stranded));
         for (ix, row) in (0..).zip(rows.iter()) {
             let Some(units) = erased.get_mut(&row.item) else { continue };
@@ -114,6 +114,47 @@ impl Inventory {
         if !is_counted && self.check_overflow(ix.slot(), units, (row.adjusted + units).unsigned_abs()).is_ok()
         {
             self.book(step, by, ix, (MovementKind::Adjusted, units, Cause::Row));
+        }
+    }
+
+    /// Moves the units on the rows that version 7 has given to kits to their components, and removes those rows. One with holds or
+    /// transfers stays for an operator, and facts pass it by.
+    pub(crate) fn dissolve_kit_rows(&mut self, step: &mut Step, by: Attribution<'_>) {
+        let reason = Reason::new("a kit has no stock of its own").ok();
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Repair), ..by };
+        for kit in self.catalog.frozen().iter() {
+            let Some((parts, item)) =
+                kit.components.as_ref().and_then(|parts| Some((parts, self.items.find(kit.id())?)))
+            else {
+                continue;
+            };
+            for row in Vec::from_iter(self.rows.of_item(item).iter().filter_map(|&ix| self.live_row(ix))) {
+                let (&Row { available, reserved, .. }, store) =
+                    (self.rows.get(row.slot()), self.row_key(row.slot()).store);
+                if reserved > 0
+                    || self.transfers.in_transit_on(row.slot()) > 0
+                    || self.check_bookable(row.slot(), MovementKind::Adjusted, -available).is_err()
+                {
+                    continue;
+                }
+                if available != 0 {
+                    let since = Seq(self.rows.get(row.slot()).last_seq);
+                    self.book(step, by, row, (MovementKind::Adjusted, -available, Cause::Row));
+                    for (item, per) in parts.iter() {
+                        let (part, units) = (
+                            self.row_or_create(step, by, RowName { store: &store, item }),
+                            available.saturating_mul(signed(per.get())),
+                        );
+                        let is_counted = matches!(self.timeline.of_row(part.slot()).latest_count, Some(CountTime::Committed { seq, .. } | CountTime::Placed { through: seq, .. }) if seq >= since);
+                        if !is_counted
+                            && self.check_bookable(part.slot(), MovementKind::Adjusted, units).is_ok()
+                        {
+                            self.book(step, by, part, (MovementKind::Adjusted, units, Cause::Row));
+                        }
+                    }
+                }
+                self.retire_sku(step, by, row, true).expect("the row is empty");
+            }
         }
     }
 }

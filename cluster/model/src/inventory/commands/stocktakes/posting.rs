@@ -12,8 +12,8 @@ use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::stocktakes::StocktakeRecord;
 use crate::types::stores::fact::FactRef;
 use crate::{
-    CountLookup, CountResult, FactKind, ItemId, MAX_TOTAL, Reason, Reference, Refusal, StocktakeId,
-    StocktakeRefusal, StocktakeStatus, Uncounted,
+    CountLookup, CountResult, FactKind, ItemId, MAX_TOTAL, Reason, ReasonCode, Reference, Refusal, RunId,
+    StocktakeId, StocktakeRefusal, StocktakeStatus, Uncounted,
 };
 
 impl Inventory {
@@ -31,9 +31,11 @@ impl Inventory {
         let (reason, reference) = (Reason::new("stocktake").ok(), Reference::new(id.to_string()).ok());
         let by = Attribution {
             actor: header.posted_by.as_ref(),
+            code: Some(ReasonCode::Stocktake),
             reason: reason.as_ref(),
             reference: reference.as_ref(),
         };
+        let first = step.records.len();
         for (item, lookup) in counts {
             let stocktake = self.known_stocktake(id)?;
             let is_due = stocktake.is_counted(item)
@@ -52,6 +54,12 @@ impl Inventory {
             self.stocktakes.put(id, StocktakeRecord::Result(item.clone(), result));
         }
         self.put_header(header);
+        self.add_to_run(
+            step,
+            first,
+            self.rules().linked_movements.then(|| RunId::from_uuid(id.uuid())),
+            false,
+        );
         Ok(true)
     }
 

@@ -9,7 +9,7 @@ use crate::inventory::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
     ItemId, MAX_ITEM_TALLIES, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, Moment,
     STOCKTAKE_RETENTION_MS, StocktakeId, StocktakeLimit, StocktakeRefusal, Tally, TallyFault, TallyId,
-    TallyRequest,
+    TallyRequest, UtcMillis,
 };
 
 /// The tallies that a command will store, with their items.
@@ -73,7 +73,11 @@ impl Inventory {
         if old.is_some_and(|(_, old)| old.revision > request.revision) {
             return Ok(None);
         }
-        let (item, qty) = self.tallied_units(stocktake, request)?;
+        let (item, qty) = self.tallied_units(
+            stocktake,
+            request,
+            request.occurred_at.or(old.map(|(_, old)| old.occurred.at)),
+        )?;
         if let Some((other, _)) =
             old.filter(|(other, old)| **other != item && old.revision == request.revision)
         {
@@ -103,9 +107,10 @@ impl Inventory {
         &self,
         stocktake: &Stocktake,
         request: &TallyRequest,
+        at: Option<UtcMillis>,
     ) -> Result<(ItemId, u64), TallyFault> {
         let unknown = || TallyFault::Unknown(request.item.clone());
-        let (item, per_scan) = self.resolve(&request.item).map_err(|_| unknown())?;
+        let (item, per_scan) = self.resolve(&request.item, at).map_err(|_| unknown())?;
         if self.catalog.components(&item).is_some() {
             return Err(TallyFault::Kit(item));
         }

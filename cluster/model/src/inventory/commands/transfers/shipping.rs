@@ -36,6 +36,9 @@ impl Inventory {
             });
         }
         if !shipment.at_once {
+            if by.reference.is_some() && self.rules().pending_matches {
+                self.change_transfer(ix, |transfer| transfer.tagged.reference = by.reference.cloned());
+            }
             self.annotate_incoming(step, ix);
         }
         Ok(Success::applied(OutcomeRef::Transfer(ix)))

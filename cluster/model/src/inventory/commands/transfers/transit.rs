@@ -38,6 +38,35 @@ impl Inventory {
         }))
     }
 
+    /// Changes how many units a supplier delivers. What a store has sent is a movement of goods, and is reversed instead.
+    pub(crate) fn amend_delivery(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        qty: u64,
+        expected_at: Option<Option<UtcMillis>>,
+        conditions: Conditions,
+    ) -> Decision {
+        let transfer = self.transfers.get(ix);
+        let total = qty + transfer.excess();
+        if !transfer.is_delivery()
+            || transfer.status != TransferStatus::Shipped
+            || total < transfer.qty - transfer.in_transit()
+        {
+            return Err(conflict(transfer));
+        }
+        conditions.check_open_qty(transfer.in_transit())?;
+        self.check_overflow(transfer.to, 0, total)?;
+        let (change, expected_at) =
+            (signed(total) - signed(transfer.qty), expected_at.unwrap_or(transfer.expected_at()));
+        self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, change);
+        Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
+            transfer.qty = total;
+            transfer.detail.get_or_insert_default().expected_at = expected_at;
+        }))
+    }
+
     pub(crate) fn close_transfer(
         &mut self,
         step: &mut Step,

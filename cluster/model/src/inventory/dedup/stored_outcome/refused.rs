@@ -205,8 +205,10 @@ impl Refused {
                 Some(Self::ExceedsBlock(Id::of(hold.uuid()), Int::signed(lines.first()?.available)))
             }
             Refusal::InsufficientStock { lines, .. } if state.rules().exact_stored_replies => {
-                let is_bound =
-                    |line: &ShortLine| ![0, line.requested].contains(&requested(command.plain(), &line.row));
+                let is_bound = |line: &ShortLine| {
+                    command.cart().is_some()
+                        || ![0, line.requested].contains(&requested(command.plain(), &line.row))
+                };
                 let first = lines.iter().take(KEPT_LINES).any(is_bound).then(|| FirstLine::of(lines, state));
                 first.flatten().map(Self::BoundInsufficientStock)
             }
@@ -568,11 +570,15 @@ fn payment_of(command: &Command) -> Option<PaymentId> {
                 | OrderAction::Refund { payment },
             ..
         } => Some(payment.clone()),
+        Command::Action(action) => action.ids().0.cloned(),
         _ => None,
     }
 }
 
 fn part_of(command: &Command) -> Option<OrderPart> {
+    if let Command::Action(action) = command {
+        return action.ids().1.cloned().map(OrderPart::Refund);
+    }
     let Command::Order { action, .. } = command else { return None };
     match action {
         OrderAction::Fulfil { fulfillment, .. } => Some(OrderPart::Fulfillment(fulfillment.clone())),

@@ -1,0 +1,63 @@
+//! Request bodies that change what an order owes, and move no goods.
+
+use holdfast_model::{Action, Amount, Command, Currency, OrderId, PaymentId, Reason, RefundId};
+
+use crate::wire::macros::open_requests;
+
+open_requests! {
+    /// Makes a refund due, in any state of the order.
+    NewRefund {
+        /// The refund's id, unique within the order, which makes retries idempotent.
+        refund_id: RefundId,
+        /// The amount to refund, in minor units.
+        #[cfg_attr(feature = "openapi", schemars(range(min = 1, max = crate::openapi::MAX_TOTAL)))]
+        amount_minor: u64,
+        /// The currency of the amount.
+        currency: Currency,
+        ;
+        /// The payment to refund. Without it, the order's payments share the amount.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        payment_id: Option<PaymentId>,
+        /// A free-text reason.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        reason: Option<Reason>,
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+
+    /// Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn.
+    NewChargeback {
+        /// The payment provider's id for the payment.
+        payment_id: PaymentId,
+        ;
+        /// If given, the request is refused unless this is still the order's `version`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        if_version: Option<u64>,
+    }
+}
+
+impl NewRefund {
+    /// Converts the body into its command.
+    ///
+    /// # Errors
+    /// If the amount is 0 or too large.
+    pub fn into_command(self, order: OrderId) -> Result<Command, String> {
+        if self.amount_minor == 0 {
+            return Err("amountMinor must be at least 1".to_owned());
+        }
+        let amount = Amount::new(self.amount_minor, self.currency).map_err(|error| error.to_string())?;
+        let Self { refund_id: refund, payment_id: payment, reason, .. } = self;
+        Ok(Command::from(Action::Refund { order, refund, amount, payment, reason })
+            .with_tagged(|tagged| tagged.if_version = self.if_version))
+    }
+}
+
+impl NewChargeback {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, order: OrderId) -> Command {
+        Command::from(Action::Chargeback { order, payment: self.payment_id })
+            .with_tagged(|tagged| tagged.if_version = self.if_version)
+    }
+}

@@ -1,0 +1,93 @@
+//! Tagged fields, which are the last layer beside the frozen encodings. A type that [`tagged!`] declares can gain a field without
+//! changing the bytes, and so the digest or the fingerprint, of a value that does not use it.
+//!
+//! The encoding is a bilrost message. Each field that differs from its default is a byte string in this crate's usual encoding, so
+//! it can have any of the model's types. A reader skips the tags that it does not know.
+
+use bilrost::encoding::opaque::{OpaqueMessage, OpaqueValue};
+use bilrost::{Message, OwnedMessage};
+use serde::de::{DeserializeOwned, Error};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+#[derive(Default)]
+pub struct Fields(OpaqueMessage<'static>);
+
+impl Fields {
+    pub fn put<T: Serialize + Default + PartialEq>(&mut self, tag: u32, value: &T) {
+        if *value != T::default() {
+            self.0.insert(tag, OpaqueValue::bytes(super::encode(value)));
+        }
+    }
+
+    pub fn get<T: DeserializeOwned + Default, E: Error>(&self, tag: u32) -> Result<T, E> {
+        match self.0.iter().find(|(known, _)| **known == tag) {
+            None => Ok(T::default()),
+            Some((_, OpaqueValue::LengthDelimited(bytes))) => super::decode(bytes).map_err(E::custom),
+            Some(_) => Err(E::custom("a tagged field is not a byte string")),
+        }
+    }
+}
+
+impl Serialize for Fields {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&self.0.encode_to_vec())
+    }
+}
+
+impl<'de> Deserialize<'de> for Fields {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        OpaqueMessage::decode(<&[u8]>::deserialize(deserializer)?).map(Self).map_err(D::Error::custom)
+    }
+}
+
+/// Declares a struct of tagged fields. A released tag keeps its type, and is never used for anything else.
+macro_rules! tagged {
+    ($(#[$doc:meta])* pub struct $name:ident { $($(#[$field_doc:meta])* $tag:literal => $vis:vis $field:ident: $type:ty,)* }) => {
+        $(#[$doc])*
+        #[derive(Debug, Clone, Default, PartialEq, Eq)]
+        #[non_exhaustive]
+        pub struct $name {
+            $($(#[$field_doc])* $vis $field: $type,)*
+        }
+
+        impl $name {
+            /// The fields, unless each has its default.
+            #[must_use]
+            pub fn if_any(&self) -> Option<&Self> {
+                (*self != Self::default()).then_some(self)
+            }
+        }
+
+        impl serde::Serialize for $name {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                let mut fields = $crate::codec::tagged::Fields::default();
+                $(fields.put($tag, &self.$field);)*
+                serde::Serialize::serialize(&fields, serializer)
+            }
+        }
+
+        impl<'de> serde::Deserialize<'de> for $name {
+            fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+                let fields: $crate::codec::tagged::Fields = serde::Deserialize::deserialize(deserializer)?;
+                Ok(Self { $($field: fields.get($tag)?,)* })
+            }
+        }
+    };
+}
+pub(crate) use tagged;
+
+#[cfg(test)]
+mod tests {
+    use crate::codec::{decode, encode};
+
+    tagged! { pub struct Older { 1 => units: u64, } }
+    tagged! { pub struct Newer { 2 => note: Option<String>, 1 => units: u64, } }
+
+    #[test]
+    fn an_unused_field_changes_no_byte_and_an_older_reader_skips_a_used_one() {
+        let (older, newer) = (Older { units: 7 }, Newer { units: 7, note: Some("new".to_owned()) });
+        assert_eq!(encode(&older), encode(&Newer { units: 7, note: None }));
+        assert_eq!(decode::<Older>(&encode(&newer)).ok().as_ref(), older.if_any());
+        assert_eq!(decode::<Newer>(&encode(&newer)).ok().as_ref(), newer.if_any());
+    }
+}

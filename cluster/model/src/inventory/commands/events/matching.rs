@@ -1,0 +1,193 @@
+//! Pending matches. A fact that arrives before its document is ready books its goods at once, and waits under the document's id.
+//!
+//! When the document can take its units, one command reverses the booking and repeats it on the document. Both occur at the time of
+//! the fact, so on hand stays as it is, and the row's totals and the document end as if the reports had arrived in order.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::reopening::Reopening;
+use super::reports::standing_goods;
+use super::reversal::{OnReturned, Planned};
+use crate::inventory::commands::booking::notices::Notice;
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Followed, Happening};
+use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
+use crate::{
+    ArchiveId, Cause, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason, ReasonCode,
+    Record, Refusal, RowKey,
+};
+
+/// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
+/// is booked all the same, and its notice stays for a person.
+const MAX_WAITING_EVENTS: usize = 256;
+const MAX_WAITING_LINES: usize = 2000;
+
+/// What marks a movement as reversed by a match, where a caller's reversal has the hash of its reason.
+pub const MATCHED: u64 = 1;
+
+impl Inventory {
+    /// Stores an event, and closes its notice if its conflict is over.
+    pub(crate) fn follow(&mut self, step: &mut Step, id: u128, mut event: Followed) {
+        let has_room = |topic| {
+            let others = self.recent.events_of(topic).filter(|(other, it)| *other != id && it.is_pending);
+            let (events, lines) =
+                others.fold((0, event.lines()), |(events, lines), (_, it)| (events + 1, lines + it.lines()));
+            events == 0 || (events < MAX_WAITING_EVENTS && lines <= MAX_WAITING_LINES)
+        };
+        event.is_pending = event.is_pending && event.report.iter().flat_map(awaited_topics).all(has_room);
+        step.notices.extend(event.notice().filter(|_| event.is_settled).map(Notice::Close));
+        self.set_memo(id, Some(Memo::Event(Box::new(event))));
+    }
+
+    /// Settles what waits for the documents that the records from position `first` on have changed.
+    pub(crate) fn settle_pending(&mut self, step: &mut Step, first: usize) {
+        let documents = BTreeSet::from_iter(step.records[first..].iter().filter_map(|record| match record {
+            Record::Order(event) => Some(ArchiveId::Order(event.order)),
+            Record::Movement(Movement { cause: Cause::Transfer { transfer }, .. }) => {
+                Some(ArchiveId::Transfer(*transfer))
+            }
+            Record::Movement(Movement {
+                kind: MovementKind::Blocked | MovementKind::Reversed,
+                cause: Cause::Hold { hold, .. },
+                ..
+            }) => Some(ArchiveId::Hold(*hold)),
+            Record::Movement(_) => None,
+        }));
+        documents.into_iter().for_each(|document| self.settle_document(step, document));
+    }
+
+    pub(crate) fn settle_document(&mut self, step: &mut Step, document: ArchiveId) {
+        let mut topics = vec![Topic::Document(document).id()];
+        if let ArchiveId::Transfer(id) = document
+            && let Some(transfer) = self.transfers.find(id).map(|ix| self.transfers.get(ix))
+            && let Some(reference) = &transfer.tagged.reference
+        {
+            let RowKey { store, item } = self.row_key(transfer.to);
+            topics.push(Topic::Reference(&store, &item, reference).id());
+        }
+        // Goods leave before they come back, whatever the clocks of two stores say.
+        let turn = |(id, event): (u128, &Followed)| {
+            let report = event.report.as_ref().filter(|_| event.is_pending)?;
+            Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, id))
+        };
+        for (_, _, id) in BTreeSet::from_iter(
+            topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn),
+        ) {
+            let first = step.records.len();
+            self.settle_event(step, id);
+            step.link_movements(first);
+        }
+    }
+
+    fn settle_event(&mut self, step: &mut Step, id: u128) {
+        let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
+        if let Happening::Void(_, Some(order)) = report.what {
+            if !self.has_early_returns(order) {
+                self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event.clone() });
+            }
+            return;
+        }
+        let rows =
+            Vec::from_iter(event.uncovered().filter_map(|it| self.find_row(&it.row.store, &it.row.item)));
+        if !self.can_cover(report, &rows) || self.check_report(report).is_err() {
+            return;
+        }
+        let (mut event, report, reason) =
+            (event.clone(), report.clone(), Reason::new("matched with its document").ok());
+        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
+        if self.unbook(step, by, id, &mut event, None).is_ok() {
+            self.book_again(step, id, event);
+        }
+    }
+
+    /// Reverses an event's booking, for a `void` or else for a match. A refusal changes nothing.
+    pub(crate) fn unbook(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        id: u128,
+        event: &mut Followed,
+        void: Option<&EventId>,
+    ) -> Result<(), Refusal> {
+        let planned = self.plan_reversals(step, &event.booked, OnReturned::Reopen)?;
+        self.book_reversals(step, by, &planned, void, if void.is_some() { 0 } else { MATCHED });
+        // The order shows no trace of an event that never happened, and the next booking takes the same id.
+        if let Some(&Planned {
+            reopening:
+                reopening @ (Reopening::Fulfillment { order, part } | Reopening::Return { order, part }),
+            ..
+        }) = planned.first()
+        {
+            let has_early_returns = self.has_early_returns(self.orders.get(order).id);
+            self.change_order(order, |order| {
+                order.tagged.has_early_returns = has_early_returns;
+                let detail = order.detail.get_or_insert_default();
+                if reopening.reserves() {
+                    detail.fulfillments.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
+                } else {
+                    detail.returns.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
+                }
+            });
+        }
+        event.booked.iter_mut().for_each(|original| original.is_reversed = true);
+        self.undate_prepaid(step, event);
+        (event.is_pending, event.is_settled) = (false, void.is_some());
+        self.follow(step, id, event.clone());
+        Ok(())
+    }
+
+    /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
+    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: Followed) {
+        let Some(report) = event.report else { return };
+        let (booked, _) = self.book_report(step, report, true).expect("the report has been checked");
+        self.follow(step, id, Followed { first_booked: event.first_booked, ..booked });
+    }
+
+    /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
+    pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
+        let Some((id, event)) = reversed.first().and_then(|first| self.recent.event_with(first.seq)) else {
+            return;
+        };
+        let (mut event, seqs) = (event.clone(), BTreeSet::from_iter(reversed.iter().map(|it| it.seq)));
+        event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
+        let is_covered = event.uncovered().next().is_none();
+        (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
+        if let Some(report) = &mut event.report {
+            let prepaid = event.handed_over.iter().filter_map(|&(row, qty, _)| self.line_on(row, qty));
+            report.goods = standing_goods(&event.booked);
+            report.goods.extend(prepaid.map(|line| (line.item, line.qty)));
+            if matches!(report.what, Happening::Count { .. }) {
+                report.what = Happening::Sale(None);
+            }
+        }
+        self.follow(step, id, event);
+    }
+
+    /// Whether more has come back than the order's fulfillments say has left.
+    pub(crate) fn has_early_returns(&self, order: OrderId) -> bool {
+        let Some(ix) = self.orders.find(order) else { return false };
+        let mut left = BTreeMap::from_iter(
+            self.holds.get(self.hold_of(ix)).lines.iter().map(|line| (Some(line.row), line.confirmed)),
+        );
+        self.orders.get(ix).returns().iter().flat_map(|known| &known.lines).any(|line| {
+            let units = left.entry(self.row_slot(&line.store, &line.item)).or_default();
+            units.checked_sub(line.qty.get()).map(|rest| *units = rest).is_none()
+        })
+    }
+
+    /// The units of a row that have been handed over for an order which cannot take them yet. They are the order's own, so their
+    /// absence must not make it or its payment fail.
+    #[inline]
+    pub(crate) fn handed_over_early(&self, order: Option<OrderId>, row: u32) -> u64 {
+        let Some(order) = order.filter(|_| self.recent.weight(Class::Pending) > 0) else { return 0 };
+        let number = Some(self.rows.get(row).number.get());
+        let early = self
+            .recent
+            .events_of(Topic::Document(ArchiveId::Order(order)).id())
+            .flat_map(|(_, event)| event.uncovered());
+        early
+            .filter(|it| it.kind == MovementKind::Sold && it.row_number == number)
+            .fold(0, |sum, it| (sum + it.delta.unsigned_abs()).min(MAX_TOTAL))
+    }
+}

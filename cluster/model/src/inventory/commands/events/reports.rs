@@ -1,0 +1,180 @@
+//! Turns what a store has sent, or what the ledger has of it, into a [`Report`] that can be booked again later.
+
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Happening, Report};
+use crate::types::commands::key::event_id;
+use crate::types::ledger::reversal::Document;
+use crate::types::stores::fact::FactRef;
+use crate::{
+    Actor, Code, Event, EventId, FactKind, ItemId, ItemRef, Line, Movement, MovementKind, Original, Quantity,
+    ReasonCode, ReceiptKind, Refusal, Seq, StatedCount, StoreEvent, StoreEventKind, StoreId,
+};
+
+impl Report {
+    pub fn new(store: &StoreId, event: Option<&Event>, by: Attribution<'_>, what: Happening) -> Self {
+        Self {
+            store: store.clone(),
+            event: event.map(|event| event.id.clone()),
+            occurred_at: event.map(|event| event.occurred_at),
+            what,
+            goods: Vec::new(),
+            actor: by.actor.cloned(),
+            reason: by.reason.cloned(),
+            reference: by.reference.cloned(),
+        }
+    }
+
+    /// The report that has booked `originals`, or `None` if they do not say enough.
+    pub fn of_originals(event: &EventId, actor: Option<&Actor>, originals: &[Original]) -> Option<Self> {
+        let first = originals.first()?;
+        let mut occurred_at = first.occurred_at.or(Some(first.committed_at));
+        let what = match (first.kind, first.document) {
+            (MovementKind::Confirmed, Some(Document::Order(order))) => Happening::Sale(Some(order)),
+            (MovementKind::Received, Some(Document::Order(order))) => Happening::Return(Some(order)),
+            (MovementKind::Received | MovementKind::TransferIn, Some(Document::Transfer(id))) => {
+                Happening::Delivery(Some(id))
+            }
+            (MovementKind::WrittenOff, Some(Document::Hold(block))) => Happening::Waste(Some(block)),
+            (MovementKind::Sold, _) => Happening::Sale(None),
+            (MovementKind::Received, _) if first.tagged.is_return => Happening::Return(None),
+            (MovementKind::Received, _) => Happening::Delivery(None),
+            (MovementKind::Adjusted, _) => Happening::Waste(None),
+            (MovementKind::Counted, _) => {
+                let StatedCount { counted, time, .. } = first.tagged.count?;
+                let (stated, as_of_seq, seq_is_last_seen) = time.as_stated();
+                occurred_at = stated;
+                Happening::Count { item: first.row.item.clone(), counted, as_of_seq, seq_is_last_seen }
+            }
+            _ => return None,
+        };
+        let (reason, reference) = (first.tagged.reason.clone(), first.tagged.reference.clone());
+        Some(Self {
+            store: first.row.store.clone(),
+            event: Some(event.clone()),
+            occurred_at,
+            what,
+            goods: standing_goods(originals),
+            actor: actor.cloned(),
+            reason,
+            reference,
+        })
+    }
+
+    pub fn by(&self) -> Attribution<'_> {
+        let code = matches!(self.what, Happening::Waste(_)).then_some(ReasonCode::Waste);
+        Attribution {
+            actor: self.actor.as_ref(),
+            reason: self.reason.as_ref(),
+            reference: self.reference.as_ref(),
+            code,
+        }
+    }
+
+    pub fn lines(&self) -> Vec<Line> {
+        self.goods
+            .iter()
+            .map(|(item, qty)| Line { store: self.store.clone(), item: item.clone(), qty: *qty })
+            .collect()
+    }
+}
+
+/// The goods of those `originals` that have not been reversed.
+pub fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
+    let standing = originals.iter().filter(|it| !it.is_reversed);
+    standing
+        .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
+        .collect()
+}
+
+impl Inventory {
+    pub(crate) fn report_of_fact(
+        &self,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        seq_is_last_seen: bool,
+    ) -> Result<Report, Refusal> {
+        let item = fact.item.clone();
+        let (what, qty) = match fact.kind {
+            FactKind::Sale(qty) => (Happening::Sale(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Delivery) => (Happening::Delivery(None), Some(qty)),
+            FactKind::Receipt(qty, ReceiptKind::Return) => (Happening::Return(None), Some(qty)),
+            FactKind::Count { counted, as_of_seq } => {
+                (Happening::Count { item: item.clone(), counted, as_of_seq, seq_is_last_seen }, None)
+            }
+        };
+        let goods =
+            qty.map_or(Ok(Vec::new()), |qty| self.goods_of(&ItemRef::Id(item), qty, fact.occurred_at, None))?;
+        Ok(Report { goods, occurred_at: fact.occurred_at, ..Report::new(fact.store, fact.event, by, what) })
+    }
+
+    pub(crate) fn report_of_event(
+        &self,
+        by: Attribution<'_>,
+        event: &StoreEvent,
+        seq_is_last_seen: bool,
+    ) -> Result<Report, Refusal> {
+        let (what, order) = match event.kind {
+            StoreEventKind::Fulfillment { order, .. } => (Happening::Sale(Some(order)), Some(order)),
+            StoreEventKind::Return { order, .. } => (Happening::Return(Some(order)), Some(order)),
+            StoreEventKind::Receipt { transfer, .. } => (Happening::Delivery(Some(transfer)), None),
+            StoreEventKind::Waste { block, .. } => (Happening::Waste(block), None),
+            StoreEventKind::Void { event: ref voided } => {
+                (Happening::Void(event_id(&event.store, voided), None), None)
+            }
+            StoreEventKind::Scan { ref code, kind } => {
+                let (item, kind) = self.resolve_scan(event, code, kind)?;
+                return self.report_of_fact(by, &scanned_fact(event, &item, kind), seq_is_last_seen);
+            }
+        };
+        let mut report = Report::new(&event.store, Some(&event.event), by, what);
+        for (named, qty) in event.items() {
+            report.goods.extend(self.goods_of(named, qty, report.occurred_at, order)?);
+        }
+        Ok(report)
+    }
+
+    /// The item that was scanned, and what happened in units of it.
+    pub(crate) fn resolve_scan(
+        &self,
+        event: &StoreEvent,
+        code: &Code,
+        kind: FactKind,
+    ) -> Result<(ItemId, FactKind), Refusal> {
+        let (item, per_code) = self.resolve(&ItemRef::Code(code.clone()), Some(event.event.occurred_at))?;
+        let times = |qty: Quantity| {
+            Quantity::new(qty.get().saturating_mul(per_code))
+                .map_err(|_| Refusal::QuantityOutOfRange { row: None })
+        };
+        let kind = match kind {
+            FactKind::Sale(qty) => FactKind::Sale(times(qty)?),
+            FactKind::Receipt(qty, kind) => FactKind::Receipt(times(qty)?, kind),
+            FactKind::Count { counted, as_of_seq } => {
+                FactKind::Count { counted: counted.saturating_mul(per_code), as_of_seq }
+            }
+        };
+        Ok((item, kind))
+    }
+
+    /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.
+    pub(crate) fn originals_in(&self, step: &Step, first: usize, last: Seq) -> Vec<Original> {
+        let original = |movement: &Movement| {
+            let row = self.find_row(&movement.store, &movement.item);
+            Original::of(movement, row.map(|ix| self.rows.get(ix).number.get()), false).tagged_as(movement)
+        };
+        step.moved_goods(first, last).map(original).collect()
+    }
+}
+
+pub fn scanned_fact<'a>(event: &'a StoreEvent, item: &'a ItemId, kind: FactKind) -> FactRef<'a> {
+    FactRef {
+        store: &event.store,
+        item,
+        kind,
+        occurred_at: Some(event.event.occurred_at),
+        event: Some(&event.event),
+        reason: event.reason.as_ref(),
+        reference: event.reference.as_ref(),
+        lookup: event.count_lookup.as_ref(),
+    }
+}

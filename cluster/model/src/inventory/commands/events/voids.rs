@@ -1,0 +1,268 @@
+//! Voids. An event is booked exactly while no void stands against it, and a void stands unless it is voided itself. That holds in
+//! whatever order they arrive.
+
+use super::matching::MATCHED;
+use super::reports::scanned_fact;
+use super::reversal::{OnReturned, irreversible};
+use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::op::{Op, Operation};
+use crate::inventory::dedup::StoredOutcome;
+use crate::inventory::state::Inventory;
+use crate::inventory::tables::followed::{Followed, Happening, MAX_VOID_CHAIN, Report};
+use crate::inventory::tables::recent::Memo;
+use crate::types::commands::key::{event_id, reversal_id};
+use crate::types::stores::fact::FactRef;
+use crate::{
+    ArchiveId, Conflict, Event, EventId, FactCause, FactKind, Irreversible, MovementKind, Original, Reason,
+    ReasonCode, Refusal, Request, ReversalLookup, Seq, StoreEvent, StoreEventKind,
+};
+
+/// The reason of a void that states none.
+const VOIDED: &str = "voided";
+
+impl Inventory {
+    pub(crate) fn void(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        voided: &EventId,
+    ) -> Result<Option<Conflict>, Refusal> {
+        let (own, id) = (event_id(&void.store, &void.event.id), event_id(&void.store, voided));
+        let chain = Vec::from_iter(self.recent.chain(id));
+        if chain.contains(&own) || chain.len() > MAX_VOID_CHAIN {
+            return Err(irreversible(Irreversible::Kind));
+        }
+        let (mut report, default) = (self.report_of_event(by, void, false)?, Reason::new(VOIDED).ok());
+        let by = Attribution { reason: by.reason.or(default.as_ref()), code: Some(ReasonCode::Voided), ..by };
+        if !self.rules().pending_matches {
+            return self.void_for_good(step, by, void, id);
+        }
+        // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
+        let (mut changed, mut document) = (Vec::new(), None);
+        for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
+            let mut event = match self.recent.event(id) {
+                Some(event) => event.clone(),
+                None if gains => self.start_following(
+                    step,
+                    by,
+                    void,
+                    id,
+                    changed
+                        .last()
+                        .map_or(Some(voided), |(_, last): &(u128, Followed)| last.voided_id.as_ref()),
+                )?,
+                None => return Err(irreversible(Irreversible::TooOld)),
+            };
+            event.voids = if gains { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
+            let turns = event.voids == u32::from(gains);
+            if turns && event.voided_event().is_none() && !event.is_awaited() {
+                document = event.document();
+                if gains {
+                    self.take_back_event(step, by, void, id, event)?;
+                } else {
+                    self.reinstate(step, void, id, event)?;
+                }
+                break;
+            }
+            changed.push((id, Followed { is_pending: false, is_settled: event.report.is_some(), ..event }));
+            if !turns {
+                break;
+            }
+        }
+        changed.into_iter().for_each(|(id, event)| self.follow(step, id, event));
+        // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
+        document.into_iter().for_each(|document| self.settle_document(step, document));
+        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None }
+            .filter(|&order| self.has_early_returns(order));
+        report.what = Happening::Void(id, order);
+        self.follow(
+            step,
+            own,
+            Followed {
+                report: Some(report),
+                voided_id: Some(voided.clone()),
+                is_pending: order.is_some(),
+                ..Followed::default()
+            },
+        );
+        Ok(order.map(|_| Conflict::VoidedAfterReturn))
+    }
+
+    /// The movements of an event, or `None` if it has not arrived. Its id is then used up.
+    fn voided_originals(
+        &mut self,
+        step: &Step,
+        void: &StoreEvent,
+        id: u128,
+    ) -> Result<Option<Vec<Original>>, Refusal> {
+        let Some(record) = self.known_event(step, id) else {
+            self.remember_event(id, 0, StoredOutcome::voided());
+            return Ok(None);
+        };
+        match (step.voided.get(&id), &void.lookup) {
+            _ if record.outcome.records().1 == Seq(0) => Ok(Some(Vec::new())),
+            (Some(Some(originals)), _)
+            | (_, Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals))) => {
+                Ok(Some(originals.clone()))
+            }
+            (_, Some(ReversalLookup::OutOfReach)) => Err(irreversible(Irreversible::TooOld)),
+            (_, Some(ReversalLookup::NotYet) | None) => Err(Refusal::StaleLookup),
+        }
+    }
+
+    /// A void under model version 7, which cannot be voided itself.
+    fn void_for_good(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        id: u128,
+    ) -> Result<Option<Conflict>, Refusal> {
+        let originals = self.voided_originals(step, void, id)?.unwrap_or_default();
+        let planned = self.plan_reversals(step, &originals, OnReturned::LeaveOrder)?;
+        let is_returned = self.plan_reversals(step, &originals, OnReturned::Refuse).is_err();
+        self.book_reversals(step, by, &planned, Some(&void.event.id), 0);
+        Ok(is_returned.then_some(Conflict::VoidedAfterReturn))
+    }
+
+    /// What the ledger knows of an event that gets its first void.
+    fn start_following(
+        &mut self,
+        step: &Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        id: u128,
+        voided: Option<&EventId>,
+    ) -> Result<Followed, Refusal> {
+        // If the chain has grown since the leader's look-ups, they have missed its end.
+        let is_direct = matches!(&void.kind, StoreEventKind::Void { event } if Some(event) == voided);
+        if !is_direct
+            && matches!(&void.lookup, Some(ReversalLookup::Tagged(found)) if found.is_empty())
+            && self.known_event(step, id).is_none_or(|known| known.outcome.records().1 != Seq(0))
+        {
+            return Err(Refusal::StaleLookup);
+        }
+        let Some(mut booked) = self.voided_originals(step, void, id)? else { return Ok(Followed::default()) };
+        for original in &mut booked {
+            let marker = self.known_event(step, reversal_id(original.seq));
+            if marker.as_ref().is_some_and(|marker| marker.fingerprint == MATCHED) {
+                return Err(irreversible(Irreversible::TooOld));
+            }
+            original.is_reversed |= marker.is_some();
+        }
+        let is_standing = booked.iter().any(|original| !original.is_reversed);
+        let report = if is_standing {
+            voided.and_then(|event| Report::of_originals(event, by.actor, &booked))
+        } else {
+            Some(Report::new(&void.store, None, by, Happening::Sale(None)))
+        };
+        let first_booked = booked.iter().map(|it| (it.seq, Some(it.row.item.clone()))).collect();
+        Ok(Followed { report, booked, first_booked, ..Followed::default() })
+    }
+
+    fn take_back_event(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        void: &StoreEvent,
+        id: u128,
+        mut event: Followed,
+    ) -> Result<(), Refusal> {
+        if let [count @ Original { kind: MovementKind::Counted, is_reversed: false, .. }] =
+            &mut event.booked[..]
+        {
+            self.row_of_original(count)?;
+            let found = match &void.lookup {
+                Some(ReversalLookup::Tagged(found)) => found.iter().find(|it| it.seq == count.seq),
+                Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
+                _ => None,
+            };
+            let (found, withdrawal) =
+                found.and_then(|it| Some((it, it.withdrawal.as_ref()?))).ok_or(Refusal::StaleLookup)?;
+            self.withdraw_count(step, by, found, withdrawal, 0)?;
+            step.change_last_movement(|movement| {
+                movement.set_fact(FactCause::new(Some(void.event.id.clone()), None, None, None))
+            });
+            count.is_reversed = true;
+        }
+        self.unbook(step, by, id, &mut event, Some(&void.event.id))
+    }
+
+    /// Books an event whose last void has been voided.
+    fn reinstate(
+        &mut self,
+        step: &mut Step,
+        void: &StoreEvent,
+        id: u128,
+        mut event: Followed,
+    ) -> Result<(), Refusal> {
+        let report = event.report.as_ref().ok_or(irreversible(Irreversible::TooOld))?;
+        if let Happening::Count { ref item, counted, as_of_seq, .. } = report.what {
+            let (store, by, first) = (&report.store, report.by(), step.records.len());
+            self.check_lookup_row(store, item, void.count_lookup)?;
+            let named = report
+                .event
+                .clone()
+                .map(|id| Event { id, occurred_at: report.occurred_at.unwrap_or(void.event.occurred_at) });
+            let fact = FactRef {
+                occurred_at: report.occurred_at,
+                event: named.as_ref(),
+                ..scanned_fact(void, item, FactKind::Count { counted, as_of_seq })
+            };
+            self.report_fact(step, by, &fact, false)?;
+            event.booked = self.originals_in(step, first, self.clock.last_seq);
+        } else if !report.goods.is_empty() {
+            self.check_report(report)?;
+            self.book_again(step, id, event);
+            return Ok(());
+        }
+        self.follow(step, id, event);
+        Ok(())
+    }
+
+    /// Keeps an event that arrives after its void, in case that is voided. One that names unknown goods may be sent again.
+    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) {
+        let Ok(Operation { op, by, tagged, .. }) = Operation::of(request, self.clock.model_version) else {
+            return;
+        };
+        let (report, voided_id) = match op {
+            Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
+            Op::Event(event) => (
+                self.report_of_event(by, event, tagged.seq_is_last_seen),
+                if let StoreEventKind::Void { event } = &event.kind { Some(event.clone()) } else { None },
+            ),
+            _ => return,
+        };
+        if let (Ok(mut report), Some(event)) = (report, self.recent.event(id))
+            && self.check_hold_limits(report.goods.len(), None).is_ok()
+        {
+            report.occurred_at = report.occurred_at.min(Some(self.clock.utc().0));
+            self.set_memo(
+                id,
+                Some(Memo::Event(Box::new(Followed { report: Some(report), voided_id, ..event.clone() }))),
+            );
+        }
+    }
+
+    /// Notes the movements of a new event if a void needs them: a later one in the entry, which the leader could not look up, or
+    /// one that was voided before the event arrived.
+    pub(crate) fn note_booked_event(
+        &mut self,
+        step: &mut Step,
+        id: u128,
+        (first, last): (usize, Seq),
+        request: &Request,
+    ) {
+        if step.voided.contains_key(&id) {
+            step.voided.insert(id, Some(self.originals_in(step, first, last)));
+        }
+        if let Some((_, event)) =
+            request.command.event().filter(|_| self.recent.event(id).is_some_and(Followed::is_awaited))
+        {
+            let booked = self.originals_in(step, first, last);
+            let report = Report::of_originals(&event.id, request.actor.as_ref(), &booked);
+            self.follow(step, id, Followed { report, booked, ..Followed::default() });
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! An order's money, as one account for each payment. Accounts are derived from the payments and the refunds, and never stored.
+
+use crate::inventory::tables::orders::Order;
+use crate::{Amount, OrderDetail, Owed, Payment, PaymentId, PaymentState, Refund};
+
+/// What a payment can still give back.
+pub struct Account<'a> {
+    pub payment: &'a PaymentId,
+    /// What it brought, less its refunds with an amount. `None` if nobody has said what it brought.
+    pub rest: Option<Amount>,
+    /// Whether it has a refund without an amount, which may take any part of the rest.
+    pub has_unpriced: bool,
+}
+
+impl Account<'_> {
+    pub fn is_empty(&self) -> bool {
+        self.rest.is_some_and(|rest| rest.minor_units() == 0)
+    }
+}
+
+impl Order {
+    pub fn account<'a>(&self, payment: &'a Payment) -> Account<'a> {
+        let amounts =
+            || self.refunds().iter().filter(|known| known.payment == payment.id).map(|known| known.amount);
+        let claimed =
+            amounts().flatten().fold(0, |sum: u64, amount| sum.saturating_add(amount.minor_units()));
+        let rest =
+            |paid: Amount| Amount::new(paid.minor_units().saturating_sub(claimed), paid.currency()).ok();
+        Account {
+            payment: &payment.id,
+            rest: payment.amount.and_then(rest),
+            has_unpriced: amounts().any(|amount| amount.is_none()),
+        }
+    }
+
+    /// The accounts that refunds draw on, in turn: the final payment, and then the deposits, the newest first.
+    pub fn accounts(&self) -> Vec<Account<'_>> {
+        let mut accounts = Vec::from_iter(self.refundable().map(|payment| self.account(payment)));
+        accounts.reverse();
+        accounts.sort_by_key(|account| self.progress().deposits.contains(account.payment));
+        accounts
+    }
+
+    pub fn is_withdrawn(&self, refund: &Refund) -> bool {
+        refund.is_due()
+            && !self.tagged.withdrawn.is_empty()
+            && self.progress().charged_back.contains(&refund.payment)
+            && self.tagged.withdrawn.contains(&Owed::Refund(refund.id.clone()))
+    }
+
+    /// Completes a view. A withdrawn refund leaves the lists that released programs read, or they would pay it.
+    pub(super) fn show_accounts(&self, payments: &mut [Payment], shown: &mut OrderDetail) {
+        shown.tagged.withdrawn_refunds =
+            shown.refunds.extract_if(.., |refund| self.is_withdrawn(refund)).collect();
+        for payment in payments {
+            if self.tagged.withdrawn.contains(&Owed::Payment(payment.id.clone())) {
+                payment.state = PaymentState::Accepted;
+                shown.tagged.withdrawn_payments.push(payment.id.clone());
+            }
+            if let Account { rest: Some(cap), has_unpriced: true, .. } = self.account(payment) {
+                shown.tagged.refund_caps.push((payment.id.clone(), cap));
+            }
+        }
+    }
+}

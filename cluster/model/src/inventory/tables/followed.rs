@@ -1,0 +1,102 @@
+//! A store event whose booking may have to change: it waits for its document, it is voided, or it is a void. The state keeps only
+//! the id of any other event.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Actor, ArchiveId, DeadLetterId, EventId, HoldId, ItemId, OrderId, Original, Quantity, Reason, Reference,
+    Seq, StoreId, TransferId, UtcMillis, notice_id,
+};
+
+/// The most voids that can follow one another, each voiding the last. It bounds the work of one, and ends a circle of them.
+pub const MAX_VOID_CHAIN: usize = 16;
+
+/// What a store has reported, with its codes and kits resolved.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    pub store: StoreId,
+    pub event: Option<EventId>,
+    pub occurred_at: Option<UtcMillis>,
+    pub what: Happening,
+    pub goods: Vec<(ItemId, Quantity)>,
+    pub actor: Option<Actor>,
+    pub reason: Option<Reason>,
+    pub reference: Option<Reference>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Happening {
+    /// With an order, a hand-over.
+    Sale(Option<OrderId>),
+    Delivery(Option<TransferId>),
+    Return(Option<OrderId>),
+    Waste(Option<HoldId>),
+    Count {
+        item: ItemId,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+        seq_is_last_seen: bool,
+    },
+    /// The voided event, and the order to which the void has left returns without their hand-over.
+    Void(u128, Option<OrderId>),
+}
+
+impl Happening {
+    pub fn document(&self) -> Option<ArchiveId> {
+        match *self {
+            Self::Sale(order) | Self::Return(order) | Self::Void(_, order) => order.map(ArchiveId::Order),
+            Self::Delivery(transfer) => transfer.map(ArchiveId::Transfer),
+            Self::Waste(block) => block.map(ArchiveId::Hold),
+            Self::Count { .. } => None,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Followed {
+    /// `None` until an event arrives that has been voided already.
+    pub report: Option<Report>,
+    /// The number of its voids that are not voided themselves. It is booked while there is none.
+    pub voids: u32,
+    /// The movements of its latest booking.
+    #[serde(with = "crate::types::ledger::reversal::with_tags")]
+    pub booked: Vec<Original>,
+    /// The records of its first booking, by which callers know it. One without an item stands for all.
+    pub first_booked: Vec<(Seq, Option<ItemId>)>,
+    /// The units that it has handed over for an immediate order, by row, and the sale that dates them if it is the earlier.
+    pub handed_over: Vec<(u32, u64, Option<Original>)>,
+    /// For a void, the id that it names.
+    pub voided_id: Option<EventId>,
+    pub is_pending: bool,
+    /// Whether its conflict is over, so that a notice which is still on its way is not stored.
+    pub is_settled: bool,
+}
+
+impl Followed {
+    /// Whether only its voids have arrived.
+    pub fn is_awaited(&self) -> bool {
+        self.report.is_none() && self.booked.is_empty()
+    }
+
+    pub fn lines(&self) -> usize {
+        self.report.as_ref().map_or(0, |report| report.goods.len()).max(1)
+    }
+
+    pub fn document(&self) -> Option<ArchiveId> {
+        self.report.as_ref()?.what.document()
+    }
+
+    pub fn voided_event(&self) -> Option<u128> {
+        if let Happening::Void(id, _) = self.report.as_ref()?.what { Some(id) } else { None }
+    }
+
+    pub fn notice(&self) -> Option<DeadLetterId> {
+        let report = self.report.as_ref()?;
+        Some(notice_id(report.store.as_str(), report.event.as_ref()?.as_str()))
+    }
+
+    /// The movements that are booked without a document.
+    pub fn uncovered(&self) -> impl Iterator<Item = &Original> {
+        self.booked.iter().filter(|original| original.document.is_none() && !original.is_reversed)
+    }
+}

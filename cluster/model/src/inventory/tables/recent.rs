@@ -1,0 +1,230 @@
+//! What the state remembers so that a late report gets the result that it would have had on time. Each record ends with the event
+//! window, or earlier if it is the oldest of a class that is over its limit.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+use uuid::Uuid;
+use xxhash_rust::xxh3::xxh3_128;
+
+use crate::collections::paged::Paged;
+use crate::collections::slab::{Identified, Slab};
+use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::digest;
+use crate::inventory::tables::digest::DigestKind;
+use crate::inventory::tables::followed::{Followed, MAX_VOID_CHAIN, Report};
+use crate::{
+    ArchiveId, ClusterTime, DeadLetterId, HoldId, ItemId, Quantity, Reference, RunId, Seq, StoreId,
+    UtcMillis, codec,
+};
+
+/// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
+#[derive(Clone, Copy)]
+pub enum Class {
+    /// Events that wait for the document which they name.
+    Pending,
+    /// Receipts whose reference names no delivery. Most never will.
+    Unannounced,
+    /// Voids, voided events, and events that have settled.
+    Followed,
+    Catalog,
+    Marks,
+    /// These outlast the event window.
+    Runs,
+}
+
+impl Class {
+    pub const ALL: [Self; 6] =
+        [Self::Pending, Self::Unannounced, Self::Followed, Self::Catalog, Self::Marks, Self::Runs];
+
+    /// The most lines or entries. An event's line takes about 1.5 KB, and an entry of another class about 200 bytes.
+    pub const fn limit(self) -> u64 {
+        match self {
+            Self::Pending | Self::Unannounced | Self::Followed => 50_000,
+            Self::Catalog => 500_000,
+            Self::Marks | Self::Runs => 100_000,
+        }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Recent {
+    pub id: u128,
+    pub at: ClusterTime,
+    pub memo: Arc<Memo>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Memo {
+    Event(Box<Followed>),
+    /// What a code stood for until each time, oldest first.
+    Code(Vec<(UtcMillis, (ItemId, Quantity))>),
+    /// What a kit consisted of until each time, oldest first.
+    Kit(Vec<(UtcMillis, Components)>),
+    /// The last ledger record at which a [`Topic`] was marked.
+    Mark(Seq),
+    /// The first and the last movement of a run.
+    Run(Seq, Seq),
+}
+
+/// What a record is about, or is found by.
+#[derive(Serialize)]
+pub enum Topic<'a> {
+    Code(&'a str),
+    Kit(&'a ItemId),
+    Run(RunId),
+    /// A count of the row with this creation number was booked or withdrawn without changing it.
+    IdleCount(u64),
+    /// The hold took incoming units.
+    Preorder(HoldId),
+    Document(ArchiveId),
+    Reference(&'a StoreId, &'a ItemId, &'a Reference),
+    Movement(Seq),
+    Notice(DeadLetterId),
+}
+
+impl Topic<'_> {
+    pub fn id(&self) -> u128 {
+        xxh3_128(&codec::encode(self))
+    }
+}
+
+impl Identified for Recent {
+    fn uuid(&self) -> Uuid {
+        Uuid::from_u128(self.id)
+    }
+}
+
+impl Recent {
+    pub fn digest(&self) -> u128 {
+        digest::hash(DigestKind::Recent, &codec::encode(self))
+    }
+
+    /// The record's class, what it counts against that class's limit, and the topics by which it is found.
+    fn index_entries(&self) -> (usize, u64, Vec<u128>) {
+        let (class, weight) = match &*self.memo {
+            Memo::Event(event) => (class_of(event), event.lines()),
+            Memo::Code(past) => (Class::Catalog, past.len()),
+            Memo::Kit(past) => (Class::Catalog, past.iter().map(|(_, parts)| parts.len()).sum()),
+            Memo::Mark(_) => (Class::Marks, 1),
+            Memo::Run(..) => (Class::Runs, 1),
+        };
+        (
+            class as usize,
+            weight as u64,
+            if let Memo::Event(event) = &*self.memo { topics_of(event) } else { Vec::new() },
+        )
+    }
+}
+
+fn class_of(event: &Followed) -> Class {
+    match &event.report {
+        Some(report) if event.is_pending && report.what.document().is_none() => Class::Unannounced,
+        _ if event.is_pending => Class::Pending,
+        _ => Class::Followed,
+    }
+}
+
+fn topics_of(event: &Followed) -> Vec<u128> {
+    let seqs = event
+        .booked
+        .iter()
+        .map(|original| original.seq)
+        .chain(event.first_booked.iter().map(|(seq, _)| *seq));
+    let mut topics = Vec::from_iter(seqs.map(|seq| Topic::Movement(seq).id()));
+    topics.extend(event.notice().map(|letter| Topic::Notice(letter).id()));
+    if event.is_pending || !event.handed_over.is_empty() {
+        topics.extend(event.report.iter().flat_map(awaited_topics));
+    }
+    topics
+}
+
+/// The topics under which a report waits for its document.
+pub fn awaited_topics(report: &Report) -> Vec<u128> {
+    match (report.what.document(), &report.reference) {
+        (Some(document), _) => vec![Topic::Document(document).id()],
+        (None, Some(reference)) => report
+            .goods
+            .iter()
+            .map(|(item, _)| Topic::Reference(&report.store, item, reference).id())
+            .collect(),
+        (None, None) => Vec::new(),
+    }
+}
+
+#[derive(Default)]
+pub struct RecentTable {
+    records: Slab<Recent>,
+    by_age: [BTreeSet<(ClusterTime, u128)>; Class::ALL.len()],
+    weights: [u64; Class::ALL.len()],
+    by_topic: BTreeSet<(u128, u128)>,
+}
+
+impl RecentTable {
+    pub fn get(&self, id: u128) -> Option<&Memo> {
+        Some(&self.records.get(self.records.find(Uuid::from_u128(id))?).memo)
+    }
+
+    pub fn event(&self, id: u128) -> Option<&Followed> {
+        if let Memo::Event(event) = self.get(id)? { Some(event) } else { None }
+    }
+
+    pub fn mark(&self, topic: &Topic<'_>) -> Option<Seq> {
+        if let Memo::Mark(seq) = self.get(topic.id())? { Some(*seq) } else { None }
+    }
+
+    /// The events that a topic finds, with their ids.
+    pub fn events_of(&self, topic: u128) -> impl Iterator<Item = (u128, &Followed)> {
+        self.by_topic
+            .range((topic, 0)..=(topic, u128::MAX))
+            .filter_map(|&(_, id)| Some((id, self.event(id)?)))
+    }
+
+    /// The event that the ledger record `seq` was booked for.
+    pub fn event_with(&self, seq: Seq) -> Option<(u128, &Followed)> {
+        self.events_of(Topic::Movement(seq).id()).next()
+    }
+
+    /// The event `id`, the event that it voids, and so on.
+    pub fn chain(&self, id: u128) -> impl Iterator<Item = u128> {
+        std::iter::successors(Some(id), |&id| self.event(id)?.voided_event()).take(MAX_VOID_CHAIN + 1)
+    }
+
+    #[inline]
+    pub fn weight(&self, class: Class) -> u64 {
+        self.weights[class as usize]
+    }
+
+    #[inline]
+    pub fn has_pending(&self) -> bool {
+        self.weight(Class::Pending) + self.weight(Class::Unannounced) > 0
+    }
+
+    pub fn oldest(&self, class: Class) -> Option<(ClusterTime, u128)> {
+        self.by_age[class as usize].first().copied()
+    }
+
+    /// Replaces or removes a record, and returns the previous one.
+    pub fn set(&mut self, id: u128, record: Option<Recent>) -> Option<Recent> {
+        let old = self.records.find(Uuid::from_u128(id)).map(|ix| self.records.remove(ix));
+        if let Some(old) = &old {
+            let (class, weight, topics) = old.index_entries();
+            self.by_age[class].remove(&(old.at, id));
+            self.weights[class] -= weight;
+            topics.into_iter().for_each(|topic| _ = self.by_topic.remove(&(topic, id)));
+        }
+        if let Some(record) = record {
+            let (class, weight, topics) = record.index_entries();
+            self.by_age[class].insert((record.at, id));
+            self.weights[class] += weight;
+            self.by_topic.extend(topics.into_iter().map(|topic| (topic, id)));
+            self.records.insert(record);
+        }
+        old
+    }
+
+    pub fn frozen(&self) -> Paged<Option<Recent>> {
+        self.records.slots()
+    }
+}

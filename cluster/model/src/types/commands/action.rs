@@ -1,0 +1,80 @@
+//! The commands from model version 8 on. Each has one wire form, so it is its own operation, and this file says all that other
+//! components need to know about it. A later field is one of the [`crate::TaggedOptions`].
+
+use serde::{Deserialize, Serialize};
+
+use crate::{
+    Amount, Command, Effect, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role, Target,
+    TransferId, UtcMillis,
+};
+
+/// A command of model version 8 or later. It converts into a [`Command`].
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum Action {
+    /// Makes a refund due, whatever the state of its order. No goods move.
+    Refund {
+        /// The order.
+        order: OrderId,
+        /// The caller's id for the refund, which makes retries idempotent.
+        refund: RefundId,
+        /// What the buyer gets back, which is more than 0.
+        amount: Amount,
+        /// The payment to refund. With `None`, the order's payments share the amount.
+        payment: Option<PaymentId>,
+        /// A free-text reason.
+        reason: Option<Reason>,
+    },
+    /// Records that the buyer's bank has taken a payment back, and withdraws the refunds that are due from it.
+    Chargeback {
+        /// The order.
+        order: OrderId,
+        /// The payment.
+        payment: PaymentId,
+    },
+    /// Changes the quantity of an open delivery from a supplier.
+    AmendDelivery {
+        /// The expected delivery.
+        transfer: TransferId,
+        /// The new total, which includes the units that have arrived.
+        qty: Quantity,
+        /// The new expected time, if that changes too.
+        expected_at: Option<Option<UtcMillis>>,
+    },
+}
+
+impl From<Action> for Command {
+    fn from(action: Action) -> Self {
+        Self::Action(Box::new(action))
+    }
+}
+
+impl Action {
+    pub(crate) const fn properties(&self) -> Properties<'_> {
+        // Columns: role, target, effect, idempotent, model version.
+        match *self {
+            Self::Refund { order, .. } | Self::Chargeback { order, .. } => {
+                Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 8)
+            }
+            Self::AmendDelivery { transfer, .. } => {
+                Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, false, 8)
+            }
+        }
+    }
+
+    /// The payment and the refund that the action names.
+    pub(crate) const fn ids(&self) -> (Option<&PaymentId>, Option<&RefundId>) {
+        match self {
+            Self::Refund { payment, refund, .. } => (payment.as_ref(), Some(refund)),
+            Self::Chargeback { payment, .. } => (Some(payment), None),
+            Self::AmendDelivery { .. } => (None, None),
+        }
+    }
+
+    /// The work of applying it, in reservations, besides that of changing its target once.
+    pub(crate) const fn work(&self) -> u64 {
+        match self {
+            Self::Refund { .. } | Self::Chargeback { .. } | Self::AmendDelivery { .. } => 2,
+        }
+    }
+}

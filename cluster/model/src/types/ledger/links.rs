@@ -1,0 +1,104 @@
+//! What a movement says about its place among the others, so that no reader has to infer that from its neighbours.
+
+use serde::{Deserialize, Serialize};
+
+use crate::codec::tagged::tagged;
+use crate::{CountTime, Movement, MovementKind, RunId, Seq};
+
+tagged! {
+    /// The fields of a movement from model version 8 on.
+    pub struct TaggedMovement {
+        /// The first record of the same command. It is unset on that record, and on movements that only reserve or release.
+        1 => pub first_seq: Option<Seq>,
+        /// The movement that this one reverses or cancels.
+        2 => pub corrects: Option<Seq>,
+        /// Why Holdfast booked the movement.
+        3 => pub reason_code: Option<ReasonCode>,
+        /// The import or the stocktake that booked it.
+        4 => pub run: Option<RunId>,
+        /// Whether a count only restates the books.
+        5 => pub book_entry: bool,
+        /// What a count said.
+        6 => pub count: Option<StatedCount>,
+        /// Whether this is the last movement of a fact about a kit. It stands for all of them in a reversal.
+        7 => pub ends_kit: bool,
+    }
+}
+
+/// Why Holdfast booked a movement. Programs read this, and people the reason.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub enum ReasonCode {
+    /// It cancels a late change that the row's latest count includes.
+    AlreadyCounted,
+    /// Committed units left the store.
+    HandOver,
+    /// It takes back a provisional booking, which the same command books again on its document.
+    Matched,
+    /// A store voided its event.
+    Voided,
+    /// A store threw the units away.
+    Waste,
+    /// A stocktake was posted.
+    Stocktake,
+    /// The lines of a cart or an order were replaced.
+    LinesReplaced,
+    /// An order moved to another store.
+    Rerouted,
+    /// It repairs a fault of an older model version.
+    Repair,
+}
+
+impl ReasonCode {
+    /// The name in JSON.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::AlreadyCounted => "ALREADY_COUNTED",
+            Self::HandOver => "HAND_OVER",
+            Self::Matched => "MATCHED",
+            Self::Voided => "VOIDED",
+            Self::Waste => "WASTE",
+            Self::Stocktake => "STOCKTAKE",
+            Self::LinesReplaced => "LINES_REPLACED",
+            Self::Rerouted => "REROUTED",
+            Self::Repair => "REPAIR",
+        }
+    }
+}
+
+/// A count as it was stated. It takes effect again if every later count of its row is withdrawn.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct StatedCount {
+    /// The units that were counted.
+    pub counted: u64,
+    /// When they were counted.
+    pub time: CountTime,
+    /// Whether the row had a later count already, so that this one changed nothing.
+    pub is_superseded: bool,
+}
+
+impl Movement {
+    /// The fields from model version 8 on, if any is set.
+    #[must_use]
+    pub fn tagged(&self) -> Option<&TaggedMovement> {
+        self.detail.as_ref()?.tagged.as_deref()
+    }
+
+    /// The fields from model version 8 on, for setting one.
+    pub fn tagged_mut(&mut self) -> &mut TaggedMovement {
+        self.detail.get_or_insert_default().tagged.get_or_insert_default()
+    }
+
+    /// Why Holdfast booked the movement, from model version 8 on.
+    #[must_use]
+    pub fn reason_code(&self) -> Option<ReasonCode> {
+        self.tagged()?.reason_code
+    }
+
+    /// Whether the movement sold units that may have stayed on the shelf: a confirm, or the payment of an immediate order.
+    pub(crate) fn is_sale_on_books(&self) -> bool {
+        self.kind == MovementKind::Confirmed && self.reason_code() != Some(ReasonCode::HandOver)
+    }
+}
