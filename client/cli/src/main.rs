@@ -13,10 +13,12 @@ mod duration;
 mod files;
 mod ledger_scan;
 mod load;
+mod model_version;
 mod open_stocktakes;
 mod output;
 mod planning;
 mod retail;
+mod runs;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -38,6 +40,7 @@ use crate::retail::{
     availability, batch, blocks, catalog, dead_letters, groups, holds, movements, orders, row_args, sku,
     stocktakes, stores, subscriptions, transfers, watch,
 };
+use crate::runs::undo;
 
 /// The example with which the top-level `--help` opens.
 const EXAMPLE: &str = "Example: start a local cluster and make a first sale
@@ -199,11 +202,20 @@ enum Command {
     ///
     /// Detects the file's format and columns. By default, existing rows are left unchanged and those that differ from the file
     /// are reported. With --mode set, every quantity is applied as a count, and the rows that the file lacks are reported. In
-    /// both modes, an interrupted import can be resumed by running it again.
+    /// both modes, an interrupted import can be resumed by running it again. From model version 8, it prints a run ID, with
+    /// which holdfast undo takes it back.
     ///
     /// Exits with 1 if the file has no usable row, or if any line was rejected; the reject file lists those lines with the
     /// reasons.
     Import(import::Import),
+    /// Take back an import or a posted stocktake, keeping later sales
+    ///
+    /// Withdraws the run's counts, and takes back the stock that it added. Rows that have been counted since are skipped and listed.
+    /// Rows that the run created are removed, unless they have been used since. Policies, retired flags and the catalog stay as they
+    /// are. An interrupted undo can be resumed by running it again. Exits with 1 if the cluster refuses a row.
+    ///
+    /// Example: holdfast undo RUN --dry-run
+    Undo(undo::Undo),
     /// Export rows, movements or open holds as CSV, JSON Lines or Parquet
     ///
     /// Rows and holds come from a consistent snapshot at one sequence number.
@@ -313,6 +325,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
     let makes_many_changes = matches!(
         cli.command,
         Command::Import(_)
+            | Command::Undo(_)
             | Command::Store(stores::StoreCommand::Remove { .. })
             | Command::Plan(_)
             | Command::Replay(_)
@@ -354,6 +367,7 @@ async fn run(cli: Cli, out: &Output) -> CliResult {
         Command::Reverse(command) => command.run(&client, out).await,
         Command::Watch(command) => closed_pipe::while_stdout_is_read(command.run(&client, out)).await,
         Command::Import(command) => command.run(&client, out).await,
+        Command::Undo(command) => command.run(&client, out).await,
         Command::Export(command) => command.run(&client, out).await,
         Command::Replay(command) => command.run(&client, out).await,
         Command::Audit(command) => command.run(&client, out).await,
@@ -509,7 +523,14 @@ mod tests {
             ("sku list --oversold", "sku list --oversold --prefix A"),
             ("sku list --oversold --store S1", "sku list --oversold --low-stock"),
             ("transfer list --overdue", "transfer list --overdue --status received"),
-            ("import a.csv --mode set --zero-absent --yes", "import a.csv --mode set --yes"),
+            ("import a.csv --mode set --max-change 5% --yes", "import a.csv --mode set --max-change few"),
+            ("undo RUN-01a20dc2-446b-724d-bce1-e99c8f060962", "undo ORDER"),
+            ("order request-refund ORDER --amount-minor 5 --currency EUR", "order request-refund ORDER"),
+            ("order chargeback ORDER p1 --if-version 2", "order chargeback ORDER"),
+            (
+                "order refund ORDER --refund-id r1 --amount-minor 5 --currency EUR",
+                "order refund ORDER --refund-id r1 --amount-minor 5",
+            ),
             ("stocktake open S1 --item A --item B", "stocktake open S1 --item A --prefix B"),
             ("stocktake tally STOCKTAKE A 0", "stocktake tally STOCKTAKE A"),
             ("stocktake tally STOCKTAKE A 1 --correct t", "stocktake tally STOCKTAKE --correct t"),

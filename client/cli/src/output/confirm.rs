@@ -66,6 +66,11 @@ impl Zeroing {
     }
 }
 
+/// Whether a person is there to answer a question.
+pub fn can_ask(out: &Output) -> bool {
+    !out.is_json() && stdin().is_terminal() && stderr().is_terminal()
+}
+
 impl Confirmation {
     /// For a command that has its own `--yes` and handles a dry run itself.
     pub fn new(yes: bool) -> Self {
@@ -94,7 +99,7 @@ impl Confirmation {
             out.line(if text.is_empty() { "Nothing would be lost." } else { &text })?;
             return Ok(false);
         }
-        let can_ask = !out.is_json() && stdin().is_terminal() && stderr().is_terminal();
+        let can_ask = can_ask(out);
         if loss.needs_consent && !self.yes && !can_ask {
             return Err(Failure::Check(format!("{text}\nNothing was changed. Add --yes to proceed.")));
         }

@@ -157,6 +157,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
             or_blank(transfer.kind.as_ref()),
             or_blank(transfer.supplier.as_ref()),
             or_blank(transfer.expected_at.as_ref()),
+            or_blank(transfer.reference.as_ref()),
         ]
     };
     let always = [
@@ -171,7 +172,7 @@ pub fn transfers(transfers: &[Transfer]) -> Table {
         "shortfall",
         "returned",
     ];
-    let optional = ["excess", "kind", "supplier", "expected at"];
+    let optional = ["excess", "kind", "supplier", "expected at", "reference"];
     numbers(sparse_table(&always, &optional, transfers.iter().map(line).collect()), 5)
 }
 
@@ -219,6 +220,11 @@ pub fn records(records: &[Record]) -> Table {
                 or_blank(movement.reference.as_ref()),
                 or_blank(movement.reverses_seq),
                 or_blank(movement.preordered),
+                or_blank(movement.corrects.filter(|_| movement.reverses_seq.is_none())),
+                or_blank(movement.reason_code.as_ref()),
+                or_blank(movement.counted),
+                or_blank(movement.book_entry.then_some("yes")),
+                or_blank(movement.run_id.as_ref()),
             ]
         }
         Record::Order(event) => {
@@ -234,7 +240,20 @@ pub fn records(records: &[Record]) -> Table {
             cells
         }
     };
-    let optional = ["committed", "blocked", "signals", "part", "reference", "reverses", "preordered"];
+    let optional = [
+        "committed",
+        "blocked",
+        "signals",
+        "part",
+        "reference",
+        "reverses",
+        "preordered",
+        "corrects",
+        "reason code",
+        "counted",
+        "book entry",
+        "run",
+    ];
     sparse_table(&always, &optional, records.iter().map(line).collect())
 }
 

@@ -4,7 +4,7 @@ use std::slice;
 
 use clap::{Args, Subcommand};
 use comfy_table::Table;
-use holdfast_sdk::api::{CatalogCode, CatalogEntry, CatalogItem, Component, ItemCode};
+use holdfast_sdk::api::{CatalogCode, CatalogDeletion, CatalogEntry, CatalogItem, Component, ItemCode};
 use holdfast_sdk::model::{Code, ItemId, ItemName, Quantity};
 use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
@@ -42,6 +42,9 @@ pub enum CatalogCommand {
     Delete {
         /// Item ID
         item: ItemId,
+        /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
+        #[arg(long)]
+        correction: bool,
     },
 }
 
@@ -62,6 +65,9 @@ pub struct PutArgs {
     /// Item that is part of this kit, with its units in one kit. May be repeated
     #[arg(long, value_name = "ITEM=QTY", value_parser = component)]
     component: Vec<Component>,
+    /// The change corrects a mistake, so it also applies to events that occurred earlier and arrive late
+    #[arg(long)]
+    correction: bool,
 }
 
 /// Arguments of `holdfast catalog find`.
@@ -114,17 +120,19 @@ fn component(text: &str) -> Result<Component, String> {
 impl CatalogCommand {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let entry = match self {
-            Self::Put(PutArgs { item, name, code, pack, component }) => {
+            Self::Put(PutArgs { item, name, code, pack, component, correction }) => {
                 let mut entry = CatalogEntry::new();
                 entry.codes = code.into_iter().map(ItemCode::new).chain(pack).collect();
-                (entry.name, entry.components) = (name, component);
+                (entry.name, entry.components, entry.correction) = (name, component, correction);
                 client.put_catalog_item(item, entry).await?
             }
             Self::Get { item } => client.catalog_item(&item).await?,
             Self::Find(args) => return args.run(client, out).await,
             Self::List(args) => return args.run(client, out, None).await,
-            Self::Delete { item } => {
-                client.delete_catalog_item(&item).await?;
+            Self::Delete { item, correction } => {
+                let mut body = CatalogDeletion::new();
+                body.correction = correction;
+                client.delete_catalog_item_with(&item, &body).await?;
                 return out
                     .print(&json!({"itemId": item}), |_| one_row(&["deleted"], vec![item.to_string()]));
             }

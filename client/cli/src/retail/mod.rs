@@ -11,6 +11,7 @@ pub mod line_args;
 pub mod movements;
 pub mod occurred;
 pub mod order_list;
+pub mod order_money;
 pub mod order_output;
 pub mod orders;
 pub mod paging;

@@ -1,7 +1,7 @@
 //! Prints one order, or a list of orders, for `holdfast order`.
 
 use comfy_table::Table;
-use holdfast_sdk::api::{HoldLine, Order, OrderEdit, OrderUnits};
+use holdfast_sdk::api::{HoldLine, Order, OrderEdit, OrderUnits, Refund};
 
 use crate::output::Output;
 use crate::output::failure::CliResult;
@@ -25,6 +25,9 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     });
     let payments: String = payments.collect();
     out.line(&format!("{} {}{left}{payments}", order.order_id, order.status))?;
+    if let Some(version) = order.version {
+        out.line(&format!("version {version}"))?;
+    }
     if order.fulfillment == "DEFERRED" {
         out.line(&format!("deferred fulfillment, hold {}", order.hold_id))?;
     }
@@ -52,12 +55,15 @@ pub fn print(out: &Output, order: &Order) -> CliResult {
     for part in &order.fulfillments {
         out.line(&format!("fulfillment {}: {}", part.fulfillment_id, units_or_reversed(&part.lines)))?;
     }
-    for part in &order.refunds {
-        let amount = amount(part.amount_minor, part.currency.as_deref());
+    for part in order.refunds.iter().chain(&order.withdrawn_refunds) {
+        let amount = refund_amount(part);
         let key = refund_key(part.idempotency_key.as_deref());
         let lines = if part.lines.is_empty() { String::new() } else { format!(": {}", units(&part.lines)) };
         let (id, payment) = (&part.refund_id, &part.payment_id);
         out.line(&format!("refund {id}{amount} {}{lines}{key}, of payment {payment}", part.status))?;
+    }
+    for payment in &order.withdrawn_payments {
+        out.line(&format!("refund of payment {payment} WITHDRAWN"))?;
     }
     for part in &order.returns {
         let to = part.to_store_id.as_ref().map(|store| format!(" to {store}")).unwrap_or_default();
@@ -78,6 +84,12 @@ fn edit(edit: &OrderEdit) -> String {
 
 fn amount(minor_units: Option<u64>, currency: Option<&str>) -> String {
     minor_units.zip(currency).map(|(units, currency)| format!(" {units} {currency}")).unwrap_or_default()
+}
+
+/// A refund's amount, or else its cap.
+fn refund_amount(refund: &Refund) -> String {
+    let cap = if refund.max_amount_minor.is_some() { " at most" } else { "" };
+    format!("{cap}{}", amount(refund.amount_minor.or(refund.max_amount_minor), refund.currency.as_deref()))
 }
 
 fn refund_key(key: Option<&str>) -> String {
@@ -131,13 +143,11 @@ pub fn list(orders: &[Order]) -> Table {
 }
 
 fn amounts_due(order: &Order) -> String {
-    let payments = order.payments.iter().map(|it| (&it.status, it.amount_minor, &it.currency));
-    let refunds = order.refunds.iter().map(|it| (&it.status, it.amount_minor, &it.currency));
-    let due = payments.chain(refunds).filter(|(status, ..)| *status == "REFUND_DUE");
-    let text = due.map(|(_, amount, currency)| match amount.zip(currency.as_ref()) {
-        Some((amount, currency)) => format!("{amount} {currency}"),
-        None => "unpriced".to_owned(),
-    });
+    let payments =
+        order.payments.iter().map(|it| (&it.status, amount(it.amount_minor, it.currency.as_deref())));
+    let refunds = order.refunds.iter().map(|it| (&it.status, refund_amount(it)));
+    let due = payments.chain(refunds).filter(|(status, _)| *status == "REFUND_DUE");
+    let text = due.map(|(_, amount)| amount.strip_prefix(' ').unwrap_or("unpriced").to_owned());
     Vec::from_iter(text).join(" + ")
 }
 

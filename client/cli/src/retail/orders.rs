@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand};
 use holdfast_sdk::api::{
-    CancelOrder, CommitOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn, Order,
-    OrderPicks, PickLine, ReportPayment, ReportRefund, SourcedLineBody,
+    CancelOrder, CommitOrder, ExtendOrder, LineBody, NewFulfillment, NewOrder, NewOrderLines, NewReturn,
+    Order, OrderPicks, PickLine, ReportPayment, SourcedLineBody,
 };
 use holdfast_sdk::model::{
     Currency, EditId, FulfillmentId, GroupId, HoldId, Metadata, OrderId, Owner, PaymentId, Reason, Reference,
@@ -20,6 +20,7 @@ use crate::output::failure::CliResult;
 use crate::retail::line_args::{line, pick_line, sourced_line, unless_empty};
 use crate::retail::occurred::Occurred;
 use crate::retail::order_list::{ListArgs, at_risk};
+use crate::retail::order_money::{ChargebackArgs, RefundArgs, RequestRefundArgs};
 use crate::retail::order_output::print;
 use crate::retail::row_args::RowArgs;
 use crate::retail::sourcing::Sourcing;
@@ -59,6 +60,8 @@ pub enum OrderCommand {
         /// New time until the order expires, such as 10m. A bare number is in seconds. An order is never shortened
         #[arg(value_name = "DURATION", value_parser = duration::ttl_seconds)]
         ttl: u64,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Record the outcome of a payment for an order
     Pay {
@@ -86,6 +89,8 @@ pub enum OrderCommand {
         /// for a refund
         #[arg(long)]
         hold: Option<HoldId>,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Commit a deferred order without a payment, as for cash on delivery
     ///
@@ -96,6 +101,8 @@ pub enum OrderCommand {
         /// Apply the change only if the order still has this hold, which means that it has not been moved
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Record which open units of a paid or committed order are set aside
     ///
@@ -111,6 +118,8 @@ pub enum OrderCommand {
         /// Apply the change only if the order still has this hold, which means that it has not been moved
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
+        #[command(flatten)]
+        guard: IfVersion,
     },
     /// Record that units of a paid or committed order were shipped or picked up
     ///
@@ -132,6 +141,8 @@ pub enum OrderCommand {
         #[arg(long, value_name = "HOLD")]
         if_hold: Option<HoldId>,
         #[command(flatten)]
+        guard: IfVersion,
+        #[command(flatten)]
         occurred: Occurred,
     },
     /// Cancel an unpaid order, or open units of a paid or committed order
@@ -140,17 +151,18 @@ pub enum OrderCommand {
     ///
     /// Example: holdfast order cancel ORDER S1/MUG=1 --amount-minor 950 --currency EUR --reason 'short pick'
     Cancel(CancelArgs),
-    /// Record that a payment, or the refund for cancelled units, has been refunded
-    Refund {
-        /// Order ID
-        order: OrderId,
-        /// Payment ID assigned by the payment provider, for a payment that is due for a refund as a whole
-        #[arg(required_unless_present = "refund_id", conflicts_with = "refund_id")]
-        payment: Option<PaymentId>,
-        /// ID of the refund for cancelled units
-        #[arg(long)]
-        refund_id: Option<RefundId>,
-    },
+    /// Make a refund due, in any state of the order, as for a return or a complaint
+    ///
+    /// No goods move. Once the money has been paid back, the order service or order refund records that.
+    ///
+    /// Example: holdfast order request-refund ORDER --amount-minor 950 --currency EUR --reason returned
+    RequestRefund(RequestRefundArgs),
+    /// Record that a refund, or a payment that was due for one, has been paid back
+    Refund(RefundArgs),
+    /// Record that the buyer's bank has taken a payment back
+    ///
+    /// The refunds that are still due from that payment are withdrawn. No goods move.
+    Chargeback(ChargebackArgs),
     /// Take back units that have left with an order
     ///
     /// Example: holdfast order return ORDER S1/MUG=1 --to S2 --blocked --reason damaged
@@ -163,6 +175,14 @@ pub enum OrderCommand {
         #[arg(long, default_value_t = 100)]
         limit: usize,
     },
+}
+
+/// The condition that every change of an order takes.
+#[derive(Debug, Args)]
+pub struct IfVersion {
+    /// Apply the change only if the order still has this version, which order get shows
+    #[arg(long, value_name = "VERSION")]
+    pub if_version: Option<u64>,
 }
 
 /// Arguments of `holdfast order place`.
@@ -216,6 +236,8 @@ pub struct LinesArgs {
     /// Apply the change only if the order still has this hold, which means that it has not been moved
     #[arg(long, value_name = "HOLD")]
     if_hold: Option<HoldId>,
+    #[command(flatten)]
+    guard: IfVersion,
 }
 
 /// Arguments of `holdfast order edit`.
@@ -243,6 +265,8 @@ pub struct EditArgs {
     /// Apply the change only if the order still has this hold, which means that it has not been moved
     #[arg(long, value_name = "HOLD")]
     if_hold: Option<HoldId>,
+    #[command(flatten)]
+    guard: IfVersion,
 }
 
 /// Arguments of `holdfast order cancel`.
@@ -274,6 +298,8 @@ pub struct CancelArgs {
     /// Apply the change only if the order still has this hold, which means that it has not been moved
     #[arg(long, value_name = "HOLD")]
     if_hold: Option<HoldId>,
+    #[command(flatten)]
+    guard: IfVersion,
 }
 
 /// Arguments of `holdfast order return`.
@@ -297,6 +323,8 @@ pub struct ReturnArgs {
     #[arg(long)]
     id: Option<ReturnId>,
     #[command(flatten)]
+    guard: IfVersion,
+    #[command(flatten)]
     occurred: Occurred,
 }
 
@@ -309,37 +337,43 @@ impl OrderCommand {
             Self::Get { order } => client.get_order(order).await?,
             Self::Lines(args) => args.send(client).await?,
             Self::Edit(args) => args.send(client).await?,
-            Self::Extend { order, ttl } => client.extend_order(order, ttl).await?,
-            Self::Pay { order, payment, failed, partial, amount_minor, currency, reacquire, hold } => {
+            Self::Extend { order, ttl, guard } => {
+                let mut body = ExtendOrder::new(ttl);
+                body.if_version = guard.if_version;
+                client.extend_order_with(order, &body).await?
+            }
+            Self::Pay { order, payment, failed, partial, amount_minor, currency, reacquire, hold, guard } => {
                 let mut body =
                     ReportPayment::new(payment, if failed { "FAILED" } else { "SUCCEEDED" }.to_owned());
                 (body.amount_minor, body.currency, body.partial) = (amount_minor, currency, partial);
                 (body.reacquire, body.hold_id) = (reacquire.then_some(true), hold);
+                body.if_version = guard.if_version;
                 client.report_payment(order, &body).await?
             }
-            Self::Commit { order, if_hold } => {
+            Self::Commit { order, if_hold, guard } => {
                 let mut body = CommitOrder::new();
                 body.if_hold_id = if_hold;
+                body.if_version = guard.if_version;
                 client.commit_order(order, &body).await?
             }
-            Self::Pick { order, lines, if_hold } => {
+            Self::Pick { order, lines, if_hold, guard } => {
                 let mut body = OrderPicks::new();
                 (body.lines, body.if_hold_id) = (unless_empty(lines), if_hold);
+                body.if_version = guard.if_version;
                 client.pick_order(order, &body).await?
             }
-            Self::Fulfil { order, lines, id, force, if_hold, occurred } => {
+            Self::Fulfil { order, lines, id, force, if_hold, guard, occurred } => {
                 let mut body = NewFulfillment::new(id.unwrap_or_else(|| generated_id("F")));
                 (body.lines, body.occurred_at) = (unless_empty(lines), occurred.at);
                 (body.force, body.if_hold_id) = (force, if_hold);
+                body.if_version = guard.if_version;
                 let fulfilled = client.fulfil_order(order, &body).await;
                 fulfilled.map_err(|error| error.about(&format!("retry with --id {}", body.fulfillment_id)))?
             }
             Self::Cancel(args) => args.send(client).await?,
-            Self::Refund { order, payment, refund_id } => {
-                let mut body = ReportRefund::new();
-                (body.payment_id, body.refund_id) = (payment, refund_id);
-                client.report_refund(order, &body).await?
-            }
+            Self::RequestRefund(args) => args.send(client).await?,
+            Self::Refund(args) => args.send(client).await?,
+            Self::Chargeback(args) => args.send(client).await?,
             Self::Return(args) => args.send(client).await?,
         };
         print(out, &order)
@@ -390,6 +424,7 @@ impl LinesArgs {
         let hold = self.hold.unwrap_or_else(|| HoldId::from_uuid(Uuid::now_v7()));
         let mut body = new_lines(self.lines, self.sourcing)?;
         (body.hold_id, body.if_hold_id) = (Some(hold), self.if_hold);
+        body.if_version = self.guard.if_version;
         let replaced = client.move_order_lines(self.order, body).await;
         replaced.map_err(|error| error.about(&format!("retry with --hold {hold}")))
     }
@@ -401,6 +436,7 @@ impl EditArgs {
         let mut body = new_lines(self.lines, self.sourcing)?;
         (body.edit_id, body.if_hold_id, body.reason) = (Some(id.clone()), self.if_hold, self.reason);
         (body.amount_minor, body.currency) = (self.amount_minor, self.currency);
+        body.if_version = self.guard.if_version;
         let edited = client.move_order_lines(self.order, body).await;
         edited.map_err(|error| error.about(&format!("retry with --id {id}")))
     }
@@ -414,6 +450,7 @@ impl CancelArgs {
             (self.amount_minor, self.currency, self.if_hold);
         body.refund = self.no_refund.then_some(false);
         body.charged_back = Some(self.charged_back).filter(|payments| !payments.is_empty());
+        body.if_version = self.guard.if_version;
         client.cancel_order_lines(self.order, body).await
     }
 }
@@ -423,11 +460,12 @@ impl ReturnArgs {
         let mut body = NewReturn::new(self.id.unwrap_or_else(|| generated_id("RET")), self.lines);
         (body.to_store_id, body.blocked, body.reason) = (self.to, self.blocked, self.reason);
         body.occurred_at = self.occurred.at;
+        body.if_version = self.guard.if_version;
         let returned = client.return_order(self.order, &body).await;
         returned.map_err(|error| error.about(&format!("retry with --id {}", body.return_id)))
     }
 }
 
-fn generated_id<T: std::str::FromStr<Err: std::fmt::Debug>>(prefix: &str) -> T {
+pub fn generated_id<T: std::str::FromStr<Err: std::fmt::Debug>>(prefix: &str) -> T {
     format!("{prefix}-{}", Uuid::now_v7()).parse().expect("a UUID is short and printable")
 }

@@ -59,18 +59,21 @@ pub enum TransferCommand {
         /// Transfer ID
         transfer: TransferId,
     },
-    /// Change when an open transfer or delivery is expected
+    /// Change when an open transfer or delivery is expected, or a delivery's quantity
     ///
     /// Example: holdfast transfer change TRANSFER --expected-at 2026-12-01T09:00:00+01:00
     Change {
         /// Transfer ID
         transfer: TransferId,
         /// Expected time of arrival in RFC 3339 format
-        #[arg(long, value_name = "TIME", value_parser = rfc3339_time, required_unless_present = "no_expected_at")]
+        #[arg(long, value_name = "TIME", value_parser = rfc3339_time, required_unless_present_any = ["no_expected_at", "qty"])]
         expected_at: Option<String>,
         /// Remove the expected time, so that the units cannot be pre-ordered
         #[arg(long, conflicts_with = "expected_at")]
         no_expected_at: bool,
+        /// New total of a supplier's delivery, including the units that have arrived
+        #[arg(long, value_parser = quantity)]
+        qty: Option<Quantity>,
     },
     /// Record the receipt of all or part of a transfer
     Receive {
@@ -260,8 +263,11 @@ impl TransferCommand {
                 details.send(client, body).await?
             }
             Self::Get { transfer } => client.get_transfer(transfer).await?,
-            Self::Change { transfer, expected_at, no_expected_at: _ } => {
-                client.change_transfer(transfer, &TransferChange::expected_at(expected_at)).await?
+            Self::Change { transfer, expected_at, no_expected_at, qty } => {
+                let mut body = TransferChange::new();
+                body.expected_at = (no_expected_at || expected_at.is_some()).then_some(expected_at);
+                body.qty = qty;
+                client.change_transfer(transfer, &body).await?
             }
             Self::Receive { transfer, qty, allow_excess, occurred } => {
                 let mut body = TransferReceipt::new();

@@ -120,7 +120,7 @@ fn line(cursor: &Cursor, record: &Record) -> String {
     format!("{}\n", printable(&line))
 }
 
-/// Returns what a movement reverses, its other balances and its signals, or the part of an order that an event records.
+/// Returns what a movement reverses, its other balances, signals, reason code and run, or the part of an order that an event records.
 fn annotations(record: &Record) -> Vec<String> {
     match record {
         Record::Movement(movement) => {
@@ -131,7 +131,8 @@ fn annotations(record: &Record) -> Vec<String> {
             ];
             let balances = balances.into_iter().filter_map(|(name, qty)| Some(format!("{name} {}", qty?)));
             let reversed = movement.reverses_seq.map(|seq| format!("reverses {seq}"));
-            reversed.into_iter().chain(balances).chain(movement.signals.iter().cloned()).collect()
+            let labels = movement.signals.iter().chain(&movement.reason_code).chain(&movement.run_id);
+            reversed.into_iter().chain(balances).chain(labels.cloned()).collect()
         }
         Record::Order(event) => {
             let lines = (!event.lines.is_empty()).then(|| units(&event.lines));

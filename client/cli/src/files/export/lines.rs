@@ -125,6 +125,7 @@ mod tests {
             "available": 5, "reserved": 0, "onHand": 5, "version": 2, "prevSeq": 1,
             "occurredAt": "2026-11-24T09:00:00.000Z", "receiptKind": "RETURN", "committed": 2, "blocked": 1, "lowStockAt": 5,
             "signals": ["LOW_STOCK"], "incoming": {"transferId": "T-1", "toStoreId": "S2", "qty": 3},
+            "firstSeq": 1, "corrects": 1, "reasonCode": "STOCKTAKE", "runId": "RUN-1", "bookEntry": true, "counted": 5, "superseded": true,
         });
         serde_json::from_value(value).unwrap()
     }

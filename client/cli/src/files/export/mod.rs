@@ -117,6 +117,13 @@ const RECORD: &[Column] = &[
     ("reversesSeq", Number),
     ("reversedKind", Text),
     ("alreadyCounted", Flag),
+    ("firstSeq", Number),
+    ("corrects", Number),
+    ("reasonCode", Text),
+    ("runId", Text),
+    ("bookEntry", Flag),
+    ("counted", Number),
+    ("superseded", Flag),
 ];
 
 /// The columns of one line of an open hold.

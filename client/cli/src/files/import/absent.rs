@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::current::{CurrentRow, CurrentRows};
 use super::history;
 use super::report::Tally;
+use super::run::RunLabel;
 use super::set_mode;
 use super::table::{FileRow, StockTable};
 use crate::output::Output;
@@ -16,6 +17,7 @@ use crate::output::confirm::{Loss, Zeroing};
 use crate::output::failure::CliResult;
 use crate::output::row_name::row_name;
 use crate::output::tables::{numbers, or_blank, sparse_table};
+use crate::runs::stock_change::StockChange;
 
 /// A row that the file lacks, in the shape of `-o json`.
 #[derive(Serialize)]
@@ -127,15 +129,34 @@ impl AbsentRows {
         Ok(zeroing.loss("that the file lacks"))
     }
 
+    /// Adds the planned counts to `change`.
+    pub fn added_to(&self, mut change: StockChange) -> StockChange {
+        for row in self.rows.iter().filter(|row| row.is_counted) {
+            change.add(row.on_hand, row.on_hand.saturating_add(row.correction.unwrap_or(0)));
+        }
+        change
+    }
+
+    /// The row of the last planned count.
+    pub fn last_counted(&self) -> Option<FileRow> {
+        self.rows.iter().rfind(|row| row.is_counted).map(AbsentRow::as_zero)
+    }
+
     /// Sends the counts that [`Self::plan_zeroing`] has decided on.
-    pub async fn zero(&mut self, client: &Client, out: &Output, as_of: UtcMillis) -> CliResult {
+    pub async fn zero(
+        &mut self,
+        client: &Client,
+        out: &Output,
+        as_of: UtcMillis,
+        label: RunLabel,
+    ) -> CliResult {
         let mut planned: Vec<_> = self.rows.iter_mut().filter(|row| row.is_counted).collect();
         if planned.is_empty() {
             return Ok(());
         }
         let (zeros, current) = as_file(planned.iter().map(|row| &**row));
         let mut tally = Tally::new(false, 0, out.progress(zeros.len() as u64, "zero"));
-        let applied = set_mode::apply(client, &zeros, &current, as_of, &mut tally).await;
+        let applied = set_mode::apply(client, &zeros, &current, as_of, label, &mut tally).await;
         for refused in tally.finish() {
             let row = &mut planned[refused.position];
             (row.correction, row.refusal) = (None, Some(refused.reason.to_string()));

@@ -9,6 +9,7 @@ use sha2::{Digest, Sha256};
 use uuid::Uuid;
 
 use super::table::{FileRow, RowState};
+use crate::runs;
 
 /// The number of rows per batch request.
 pub const BATCH: usize = 1000;
@@ -27,6 +28,13 @@ pub fn create(store: &StoreId, item: &ItemId, available: u64) -> BatchCommand {
 pub fn count(row: &FileRow, as_of: UtcMillis) -> BatchCommand {
     let kind = FactKind::Count { counted: row.on_hand.max(0).unsigned_abs(), as_of_seq: None };
     without_key(Fact::new(row.store.clone(), row.item.clone(), kind, Occurred::At(as_of)).into_command())
+}
+
+/// Builds the commands that give a vacant row the file's quantity as its opening stock.
+pub fn reopen(row: &FileRow) -> impl Iterator<Item = BatchCommand> {
+    let count = runs::opening_count(&row.store, &row.item, row.on_hand.max(0).unsigned_abs());
+    let sale = negative_balance(row, row.on_hand.min(0), Occurred::Unstated);
+    std::iter::once(without_key(count.into_command())).chain(sale)
 }
 
 /// Builds the sale that takes a row below 0 by `delta`, which no opening stock, count or adjustment can do. A positive `delta`

@@ -26,6 +26,8 @@ pub struct CurrentRow {
     pub last_seq: u64,
     /// Whether the row has any movement besides its creation.
     pub has_moved: bool,
+    /// Whether counts have taken back exactly its opening stock, as an undo does.
+    pub may_be_vacant: bool,
 }
 
 /// The cluster's current state of a file's rows and stores.
@@ -101,6 +103,7 @@ impl CurrentRows {
                 counted: row.counted,
                 last_seq: row.last_seq,
                 has_moved: row.version > 1,
+                may_be_vacant: row.counted.checked_add_unsigned(row.opening) == Some(0),
             };
             if let Some(position) = table.position(&row.store_id, &row.item_id) {
                 self.rows.resize(table.rows.len(), None);

@@ -13,12 +13,7 @@ use serde_json::Value;
 use super::commands::NEGATIVE_BALANCE;
 use super::current::CurrentRows;
 use super::table::FileRow;
-
-/// The number of rows whose history is read concurrently.
-const CONCURRENT_READS: usize = 16;
-
-/// The number of movements per request. Most rows move only a few times between an export and its import.
-const PAGE_SIZE: usize = 32;
+use crate::runs::{CONCURRENT_READS, HISTORY_PAGE_SIZE};
 
 /// How far a commit time can be behind the time at which its movement occurred: twice the error of the cluster's clock.
 const CLOCK_SLACK_MS: i64 = 2000;
@@ -133,7 +128,7 @@ async fn read_row(
     ledger_start: Option<u64>,
 ) -> Result<Since, Error> {
     let mut since = Since { is_idle: ledger_start.is_none(), out_of_reach: ledger_start, ..Since::default() };
-    let mut history = client.history_in_pages(&row.store, &row.item, PAGE_SIZE);
+    let mut history = client.history_in_pages(&row.store, &row.item, HISTORY_PAGE_SIZE);
     // A `COUNTED` movement after `as_of`. Only the movement before it shows whether it is a count or cancels a late fact.
     let mut counted: Option<Movement> = None;
     let (mut reads, mut reversed) = (0, Vec::new());
@@ -156,7 +151,7 @@ async fn read_row(
             continue;
         }
         since.net_change = since.net_change.saturating_add(movement.goods_moved());
-        if movement.reason.as_deref() == Some(NEGATIVE_BALANCE) {
+        if movement.reason.as_deref() == Some(NEGATIVE_BALANCE) && !reversed.contains(&movement.seq) {
             since.negative_balance = since.negative_balance.saturating_add(movement.goods_moved());
         }
         reversed.extend(movement.reverses_seq);

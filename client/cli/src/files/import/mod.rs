@@ -8,34 +8,40 @@ mod commands;
 mod create_mode;
 mod current;
 mod history;
+mod max_change;
 mod new_stores;
 mod rejections;
 mod report;
+mod run;
 mod set_mode;
 mod table;
+mod vacant;
 
+use std::collections::HashSet;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use holdfast_sdk::Client;
 use holdfast_sdk::api::time::rfc3339;
-use holdfast_sdk::model::UtcMillis;
+use holdfast_sdk::model::{UtcMillis, VERSION_8};
 
 use self::absent::AbsentRows;
 use self::as_of::AsOf;
 use self::catalog::{CatalogReport, CatalogTable};
 pub use self::commands::{BATCH, create};
 use self::current::CurrentRows;
+use self::max_change::MaxChange;
 use self::new_stores::NewStores;
 use self::rejections::Rejections;
 use self::report::{Report, Tally};
+use self::run::{Counts, RunLabel};
 use self::table::StockTable;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
-use crate::open_stocktakes;
 use crate::output::Output;
-use crate::output::confirm::Confirmation;
+use crate::output::confirm::{Confirmation, Loss, can_ask};
 use crate::output::failure::{CliResult, Failure};
+use crate::{model_version, open_stocktakes};
 use holdfast_files::columns::{ImportArgs, StockArgs, StockReader};
 
 /// The import mode, which decides whether existing rows are updated.
@@ -67,9 +73,20 @@ pub struct Import {
     /// needs --yes unless it runs at a terminal
     #[arg(long)]
     zero_absent: bool,
-    /// With --zero-absent, proceed without asking, and accept the loss that the command describes
-    #[arg(long, visible_alias = "accept-data-loss", requires = "zero_absent")]
+    /// With --mode set, proceed without asking about a large change or about --zero-absent. It does not override --max-change
+    #[arg(long, visible_alias = "accept-data-loss")]
     yes: bool,
+    /// With --mode set, change nothing and exit with 1 if the units added plus the units removed would exceed this limit: a number,
+    /// or a percentage of the units on hand in the counted rows, such as 10%. Without it, a large change asks first at a terminal
+    #[arg(long, value_name = "UNITS|PERCENT")]
+    max_change: Option<MaxChange>,
+    /// With --mode set, the file is a count of the shelves. Otherwise its counts are book entries, which reports and planning do not
+    /// take for observations
+    #[arg(long)]
+    physical_count: bool,
+    /// The file's barcodes and kits correct mistakes, so they also apply to events that occurred earlier and arrive late
+    #[arg(long, conflicts_with = "no_catalog")]
+    correction: bool,
     /// Add up lines with the same store and item, such as lots or bins, instead of rejecting all but the first
     #[arg(long)]
     sum_duplicates: bool,
@@ -91,15 +108,10 @@ impl Import {
         let reject_path = self.reject_file.clone().unwrap_or_else(|| self.file.with_extension("rejects.csv"));
         check_outputs(&self.file, &[reject_path.as_path()])?;
         let mut warnings = Vec::new();
-        let as_of = match (self.mode, self.as_of) {
-            (Mode::Set, stated) => Some(as_of::resolve(stated, &self.file, &mut warnings).await?),
-            (Mode::Create, None) if self.zero_absent => {
-                return Err(Failure::Usage("--zero-absent applies only with --mode set".to_owned()));
-            }
-            (Mode::Create, None) => None,
-            (Mode::Create, Some(_)) => {
-                return Err(Failure::Usage("--as-of applies only with --mode set".to_owned()));
-            }
+        self.check_flags()?;
+        let as_of = match self.mode {
+            Mode::Set => Some(as_of::resolve(self.as_of, &self.file, &mut warnings).await?),
+            Mode::Create => None,
         };
 
         let bar = out.byte_progress(0, "read");
@@ -154,11 +166,12 @@ impl Import {
 
         let mut absent = AbsentRows::take(&mut current, &table);
         let zero_at = as_of.filter(|_| self.zero_absent);
-        if let Some(as_of) = zero_at {
-            let loss = absent.plan_zeroing(client, as_of).await?;
-            if !self.dry_run {
-                Confirmation::new(self.yes).ask(out, &loss)?;
-            }
+        let has_runs = model_version::is_reached(client, VERSION_8).await?;
+        if self.correction && !has_runs {
+            return Err(Failure::Check(model_version::needed_by("--correction", VERSION_8)));
+        }
+        if let Some(as_of) = as_of {
+            self.check_change(client, out, &table, &current, &mut absent, as_of).await?;
         }
 
         let mut catalog = None;
@@ -173,7 +186,9 @@ impl Import {
                 out.note(&format!("warning: {warning}"));
                 warnings.push(warning);
                 report.not_imported = Some(reason);
-            } else if table.skip_kits(&catalog::apply(client, out, entries, &table, report).await?) {
+            } else if table
+                .skip_kits(&catalog::apply(client, out, entries, &table, self.correction, report).await?)
+            {
                 current = CurrentRows::fetch(client, &table, false).await?;
             }
             // Beside stock, a value that is left out is only a warning, because the line's row is imported.
@@ -186,18 +201,39 @@ impl Import {
             })?;
         }
 
+        let label = if has_runs && !self.dry_run {
+            self.start_run(client, out, &table, &absent, as_of).await?
+        } else {
+            RunLabel::default()
+        };
         let mut tally =
             Tally::new(self.dry_run, self.max_listed, out.progress(table.rows.len() as u64, "import"));
-        let applied = self.apply(client, &table, &current, as_of, &mut tally).await;
+        let rows = &table.rows;
+        let applied = match as_of {
+            Some(as_of) if self.dry_run => set_mode::preview(client, rows, &current, as_of, &mut tally).await,
+            Some(as_of) => set_mode::apply(client, rows, &current, as_of, label, &mut tally).await,
+            None => {
+                let vacant =
+                    if has_runs { vacant::find(client, rows, &current).await? } else { HashSet::new() };
+                if self.dry_run {
+                    create_mode::preview(rows, &current, &vacant, &mut tally);
+                    Ok(())
+                } else {
+                    create_mode::apply(client, rows, &current, &vacant, label, &mut tally).await
+                }
+            }
+        };
         rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock)?;
         applied?;
         if let Some(as_of) = zero_at.filter(|_| !self.dry_run) {
-            absent.zero(client, out, as_of).await?;
+            absent.zero(client, out, as_of, label).await?;
         }
 
         let has_usable_entries = catalog.as_ref().is_some_and(|report| report.not_imported.is_none());
         let report = Report {
             tally: &tally,
+            run_id: label.id,
+            stock_change: absent.added_to(tally.stock_change),
             rejected: rejections.count(),
             reject_file: (!self.dry_run).then(|| reject_path.display().to_string()),
             rejections: rejections.listed(),
@@ -212,6 +248,9 @@ impl Import {
             warnings,
         };
         report.print(out)?;
+        if let Some(limit) = self.max_change.filter(|_| self.dry_run) {
+            limit.check(&report.stock_change)?;
+        }
         match (report.rejected, &report.reject_file) {
             (0, _) if table.rows.is_empty() && !has_usable_entries => {
                 Err(Failure::Check(format!("{}: the file has no usable row", self.file.display())))
@@ -225,23 +264,69 @@ impl Import {
         }
     }
 
-    /// Applies or previews the file. `as_of` is set exactly in `--mode set`.
-    async fn apply(
+    fn check_flags(&self) -> CliResult {
+        let set_only = [
+            ("--as-of", self.as_of.is_some()),
+            ("--zero-absent", self.zero_absent),
+            ("--max-change", self.max_change.is_some()),
+            ("--physical-count", self.physical_count),
+            ("--yes", self.yes),
+        ];
+        match set_only.iter().find(|(_, is_given)| *is_given && self.mode != Mode::Set) {
+            Some((flag, _)) => Err(Failure::Usage(format!("{flag} applies only with --mode set"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Plans the absent rows of `--mode set` and, unless this is a dry run, enforces `--max-change` and gets the operator's consent.
+    async fn check_change(
         &self,
         client: &Client,
+        out: &Output,
         table: &StockTable,
         current: &CurrentRows,
-        as_of: Option<UtcMillis>,
-        tally: &mut Tally,
+        absent: &mut AbsentRows,
+        as_of: UtcMillis,
     ) -> CliResult {
-        match (as_of, self.dry_run) {
-            (None, false) => create_mode::apply(client, &table.rows, current, tally).await,
-            (None, true) => {
-                create_mode::preview(&table.rows, current, tally);
-                Ok(())
-            }
-            (Some(as_of), false) => set_mode::apply(client, &table.rows, current, as_of, tally).await,
-            (Some(as_of), true) => set_mode::preview(client, &table.rows, current, as_of, tally).await,
+        let mut loss =
+            if self.zero_absent { absent.plan_zeroing(client, as_of).await? } else { Loss::default() };
+        if self.dry_run {
+            return Ok(());
         }
+        if self.max_change.is_some() || (can_ask(out) && !self.yes) {
+            let mut tally = Tally::new(true, 0, out.progress(table.rows.len() as u64, "check"));
+            set_mode::preview(client, &table.rows, current, as_of, &mut tally).await?;
+            tally.finish();
+            let change = absent.added_to(tally.stock_change);
+            match self.max_change {
+                Some(limit) => limit.check(&change)?,
+                None if max_change::is_large(&change) => loss.sentences.push(max_change::describe(&change)),
+                None => {}
+            }
+        }
+        Confirmation::new(self.yes).ask(out, &loss).map(drop)
+    }
+
+    /// Chooses the run, and names it before any stock is written, so that an interrupted import can be undone too.
+    async fn start_run(
+        &self,
+        client: &Client,
+        out: &Output,
+        table: &StockTable,
+        absent: &AbsentRows,
+        as_of: Option<UtcMillis>,
+    ) -> Result<RunLabel, Failure> {
+        let last_absent = absent.last_counted();
+        let last_row = last_absent.as_ref().or(table.rows.last());
+        let counts = as_of.zip(last_row).map(|(as_of, last_row)| Counts { as_of, last_row });
+        let (id, is_continued) = run::choose(client, &table.rows, counts).await?;
+        if is_continued {
+            out.note(&format!(
+                "this continues an earlier import of the same rows; holdfast undo {id} takes back both"
+            ));
+        } else if last_row.is_some() {
+            out.note(&format!("holdfast undo {id} takes back this import's stock"));
+        }
+        Ok(RunLabel { id: Some(id), book_entry: !self.physical_count })
     }
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use holdfast_files::cell_text::printable;
 use holdfast_sdk::api::Problem;
-use holdfast_sdk::model::{ItemId, Refusal, StoreId};
+use holdfast_sdk::model::{ItemId, Refusal, RunId, StoreId};
 use indicatif::ProgressBar;
 use serde::Serialize;
 use serde_json::Value;
@@ -17,6 +17,7 @@ use super::table::{FileRow, RowState};
 use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::tables::{numbers, one_row, table};
+use crate::runs::stock_change::StockChange;
 
 /// A row of the file that the cluster refused.
 pub struct Refused {
@@ -60,6 +61,8 @@ pub struct Tally {
     changes: Vec<ListedRow>,
     differences: Vec<ListedRow>,
     #[serde(skip)]
+    pub stock_change: StockChange,
+    #[serde(skip)]
     refused: Vec<Refused>,
     #[serde(skip)]
     max_listed: usize,
@@ -78,6 +81,7 @@ impl Tally {
             differ: 0,
             changes: Vec::new(),
             differences: Vec::new(),
+            stock_change: StockChange::default(),
             refused: Vec::new(),
             max_listed,
             bar,
@@ -92,6 +96,7 @@ impl Tally {
         self.existed += u64::from(before.is_some());
         self.changed += u64::from(is_changed);
         self.differ += u64::from(file != after);
+        self.stock_change.add(before.map_or(0, |before| before.on_hand), after.on_hand);
         let listed = || ListedRow {
             line: row.line,
             store_id: row.store.clone(),
@@ -139,6 +144,10 @@ impl Tally {
 pub struct Report<'a> {
     #[serde(flatten)]
     pub tally: &'a Tally,
+    /// Absent in a dry run, and below model version 8.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub run_id: Option<RunId>,
+    pub stock_change: StockChange,
     pub rejected: u64,
     /// `None` in a dry run.
     pub reject_file: Option<String>,
@@ -198,7 +207,11 @@ impl Report<'_> {
             for Rejection { line, reason } in self.rejections {
                 out.line(&format!("line {line} would be rejected: {}", printable(reason)))?;
             }
+            out.line(&format!("the import would change {}", self.stock_change))?;
             out.line("dry run: nothing was changed")?;
+        }
+        if let Some(run) = self.run_id {
+            out.line(&format!("run {run}"))?;
         }
         Ok(())
     }

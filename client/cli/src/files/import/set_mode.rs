@@ -15,11 +15,10 @@ use super::commands::{self, BATCH};
 use super::current::CurrentRows;
 use super::history::{self, Since};
 use super::report::Tally;
+use super::run::RunLabel;
 use super::table::{FileRow, RowState};
 use crate::output::failure::CliResult;
-
-/// The factor by which batches shrink when the leader cannot look up their counts in time.
-const SHRINK_FACTOR: usize = 10;
+use crate::runs::SHRINK_FACTOR;
 
 /// Applies the file.
 pub async fn apply(
@@ -27,6 +26,7 @@ pub async fn apply(
     rows: &[FileRow],
     current: &CurrentRows,
     as_of: UtcMillis,
+    label: RunLabel,
     tally: &mut Tally,
 ) -> CliResult {
     let is_negative = |&position: &usize| {
@@ -34,7 +34,7 @@ pub async fn apply(
     };
     let negative = (0..rows.len()).filter(is_negative).collect();
     let history = history::read(client, rows, current, negative, as_of).await?;
-    let run = SetRun { client, rows, current, history, as_of };
+    let run = SetRun { client, rows, current, history, as_of, label };
     let (mut start, mut size) = (0, BATCH);
     while start < rows.len() {
         let end = rows.len().min(start + size);
@@ -84,6 +84,7 @@ struct SetRun<'a> {
     current: &'a CurrentRows,
     history: HashMap<usize, Since>,
     as_of: UtcMillis,
+    label: RunLabel,
 }
 
 impl SetRun<'_> {
@@ -95,7 +96,7 @@ impl SetRun<'_> {
         let creations = batch.len();
         batch.extend(rows.iter().map(|row| commands::count(row, self.as_of)));
         // A creation's reply adds nothing: either the row exists afterwards, or its count is refused too.
-        Ok(self.client.batch_repeatable(&batch).await?.split_off(creations))
+        Ok(self.client.batch_repeatable(&self.label.on(batch)).await?.split_off(creations))
     }
 
     /// Books the negative balances and settings of the rows from `start` whose counts were accepted, and records the results.
@@ -125,8 +126,11 @@ impl SetRun<'_> {
             batch.extend(commands::settings(row, state));
             counted.push((position, before, state, first..batch.len()));
         }
-        let replies =
-            if batch.is_empty() { Vec::new() } else { self.client.batch_repeatable(&batch).await? };
+        let replies = if batch.is_empty() {
+            Vec::new()
+        } else {
+            self.client.batch_repeatable(&self.label.on(batch)).await?
+        };
         for (position, before, state, range) in counted {
             match commands::state_after(state, &replies[range]) {
                 Ok(after) => tally.record(&self.rows[position], before, after),

@@ -197,11 +197,16 @@ fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
             or_blank(stocktake.uncounted.map(|_| stocktake.booked_items)),
             or_blank(stocktake.uncounted.map(|_| stocktake.failed_items)),
             or_blank(stocktake.reference.as_ref()),
+            or_blank(stocktake.run_id),
         ]
     };
     let always = ["stocktake", "store", "status", "scope", "opened at", "tallies", "items"];
     numbers(
-        sparse_table(&always, &["booked", "failed", "reference"], stocktakes.iter().map(line).collect()),
+        sparse_table(
+            &always,
+            &["booked", "failed", "reference", "run"],
+            stocktakes.iter().map(line).collect(),
+        ),
         5,
     )
 }

@@ -19,4 +19,5 @@ pub mod planning;
 pub mod silent_stores;
 pub mod stocktakes;
 pub mod support;
+pub mod undo;
 pub mod webhooks;

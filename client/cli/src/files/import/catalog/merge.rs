@@ -31,11 +31,13 @@ impl Change {
     }
 }
 
-/// Returns the changes, and the items that are kits once they are applied.
+/// Returns the changes, and the items that are kits once they are applied. A correction includes the entries that are already
+/// right, because their past may not be.
 pub fn plan(
     mut file: CatalogTable,
     mut current: CurrentCatalog,
     stock: &StockTable,
+    is_correction: bool,
     report: &mut CatalogReport,
 ) -> (Vec<Change>, HashSet<ItemId>) {
     let mut kits = Kits::default();
@@ -103,7 +105,7 @@ pub fn plan(
         for fault in faults {
             report.problem(line, &stated.item, fault);
         }
-        if before.as_ref() == Some(&after) {
+        if before.as_ref() == Some(&after) && !is_correction {
             report.record_unchanged();
         } else if before.is_some() || stated.replaces_codes || after != CatalogItem::new(stated.item) {
             changes.push(Change { line, before, after });

@@ -7,9 +7,7 @@ mod report;
 mod table;
 
 use std::collections::HashSet;
-use std::time::Duration;
 
-use futures_util::future::select_ok;
 use holdfast_sdk::api::{BatchCommand, Problem};
 use holdfast_sdk::model::{CatalogItem, Command, ItemId, SHOP_FLOOR_VERSION};
 use holdfast_sdk::{Client, Error};
@@ -20,10 +18,8 @@ pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
 use super::commands::BATCH;
 use super::table::StockTable;
+use crate::model_version;
 use crate::output::Output;
-
-/// How long a node may take to state its model version.
-const STATUS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
 /// which cannot be undone.
@@ -31,20 +27,8 @@ pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
     if client.who_am_i().await?.stores.is_some() {
         return Ok(Some("the catalog is shared by all stores, and this key is limited to some".to_owned()));
     }
-    // Versions only rise, so one node that has the catalog is proof even if others lag.
-    let probes = client.endpoints().iter().map(|endpoint| {
-        Box::pin(async move {
-            match tokio::time::timeout(STATUS_TIMEOUT, client.status_of(endpoint)).await {
-                Ok(Ok(status)) if status.model_version >= SHOP_FLOOR_VERSION => Ok(()),
-                _ => Err(()),
-            }
-        })
-    });
-    Ok(select_ok(probes).await.is_err().then(|| {
-        format!(
-            "the catalog needs model version {SHOP_FLOOR_VERSION}, and no node reports it; once every node is upgraded, run holdfast cluster raise-model-version"
-        )
-    }))
+    let is_reached = model_version::is_reached(client, SHOP_FLOOR_VERSION).await?;
+    Ok((!is_reached).then(|| model_version::needed_by("the catalog", SHOP_FLOOR_VERSION)))
 }
 
 /// Merges `file` into the catalog, or previews that. Returns the items of the file that are kits afterwards.
@@ -53,10 +37,12 @@ pub async fn apply(
     out: &Output,
     file: CatalogTable,
     stock: &StockTable,
+    is_correction: bool,
     report: &mut CatalogReport,
 ) -> Result<HashSet<ItemId>, Error> {
     let current = CurrentCatalog::fetch(client, &file).await?;
-    let (changes, mut kits) = merge::plan(file, current, stock, report);
+    let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
+    let put = |entry: &CatalogItem| put(entry, is_correction);
     let bar = out.progress(changes.len() as u64, "catalog");
     if !report.is_dry_run() {
         // A code may move between two items in either direction, so every entry gives up what it loses first.
@@ -91,6 +77,7 @@ pub async fn apply(
 }
 
 /// Putting an entry twice has no further effect, so it needs no idempotency key.
-fn put(entry: &CatalogItem) -> BatchCommand {
-    BatchCommand { command: Command::PutCatalogItem(Box::new(entry.clone())), idempotency_key: None }
+fn put(entry: &CatalogItem, is_correction: bool) -> BatchCommand {
+    let command = Command::PutCatalogItem(Box::new(entry.clone()));
+    BatchCommand { command: command.with_tagged(|it| it.correction = is_correction), idempotency_key: None }
 }

@@ -52,6 +52,9 @@ impl CatalogReport {
     }
 
     pub(super) fn record(&mut self, Change { line, before, after }: &Change) {
+        if before.as_ref() == Some(after) {
+            return self.record_unchanged();
+        }
         *if before.is_some() { &mut self.changed } else { &mut self.created } += 1;
         if (before.is_some() || self.dry_run) && self.changes.len() < self.max_listed {
             self.changes.push(ListedEntry {

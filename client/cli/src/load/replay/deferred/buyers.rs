@@ -78,11 +78,11 @@ async fn buy<'a>(
     args: &ReplayArgs,
     mut rng: Rng,
 ) -> Result<Option<WaitingOrder<'a>>, Error> {
-    let Some(order) = shop.place(purchase).await? else { return Ok(None) };
+    let Some(mut order) = shop.place(purchase).await? else { return Ok(None) };
     if happens(&mut rng, args.release_percent) {
         return shop.abandon(order).await.map(|()| None);
     }
-    shop.pay(&order).await?;
+    shop.pay(&mut order).await?;
     let rates = &args.deferred;
     // One shipment is shuffled in, so that moves and cancellations also meet partly fulfilled orders.
     let mut steps = vec![Step::Ship];

@@ -27,6 +27,8 @@ pub struct PlacedOrder {
     id: OrderId,
     /// The hold that the order was placed with, which its payment names.
     hold: HoldId,
+    /// The version in the latest response, from model version 8 on. Every write that is based on the units below names it.
+    version: Option<u64>,
     /// The units that are neither fulfilled nor cancelled.
     pub open: Units,
     pub fulfilled: Units,
@@ -83,7 +85,7 @@ impl Shop {
             let mut tally = self.tally.lock();
             tally.orders.insert(id, OrderUnits { ordered, ..OrderUnits::default() });
             tally.orders_split += u64::from(used.len() > 1);
-            return Ok(Some(PlacedOrder { id, hold, open, fulfilled: Units::new() }));
+            return Ok(Some(PlacedOrder { id, hold, version: order.version, open, fulfilled: Units::new() }));
         }
         let mut tally = self.tally.lock();
         tally.orders_refused += 1;
@@ -103,7 +105,7 @@ impl Shop {
         Ok(())
     }
 
-    pub async fn pay(&self, order: &PlacedOrder) -> Result<(), Error> {
+    pub async fn pay(&self, order: &mut PlacedOrder) -> Result<(), Error> {
         let payment = PaymentId::new(unique("pay")).expect("the id is valid");
         let mut body = ReportPayment::new(payment, "SUCCEEDED".to_owned());
         body.hold_id = Some(order.hold);
@@ -111,6 +113,7 @@ impl Shop {
         if paid.status != order_status_name(OrderStatus::Paid) {
             return Err(Error::Protocol(format!("{} was paid, but its status is {}", order.id, paid.status)));
         }
+        order.version = paid.version;
         self.tally.lock().orders_paid += 1;
         Ok(())
     }
@@ -119,9 +122,10 @@ impl Shop {
     pub async fn fulfil(&self, order: &mut PlacedOrder, units: Units) -> Result<(), Error> {
         let mut body = NewFulfillment::new(FulfillmentId::new(unique("ship")).expect("the id is valid"));
         body.lines = Some(lines_of(&units));
+        body.if_version = order.version;
         let _rows = self.shelves.lock(&units).await;
         self.shelves.fulfil(&units);
-        with_retries(|| self.orders.fulfil_order(order.id, &body)).await?;
+        order.version = with_retries(|| self.orders.fulfil_order(order.id, &body)).await?.version;
         self.record(order.id, |tally| &mut tally.fulfillments, |sums| sums.fulfilled += total(&units));
         subtract(&mut order.open, &units);
         add(&mut order.fulfilled, units);
@@ -133,10 +137,11 @@ impl Shop {
         let (mut body, mut refund) = (CancelOrder::new(), ReportRefund::new());
         refund.refund_id = Some(RefundId::new(unique("refund")).expect("the id is valid"));
         (body.refund_id, body.lines) = (refund.refund_id.clone(), units.as_ref().map(lines_of));
+        body.if_version = order.version;
         let units = units.unwrap_or_else(|| order.open.clone());
         self.shelves.release(&units);
         with_retries(|| self.orders.cancel_order_lines(order.id, body.clone())).await?;
-        with_retries(|| self.orders.report_refund(order.id, &refund)).await?;
+        order.version = with_retries(|| self.orders.report_refund(order.id, &refund)).await?.version;
         self.record(order.id, |tally| &mut tally.cancellations, |sums| sums.cancelled += total(&units));
         subtract(&mut order.open, &units);
         Ok(())
@@ -151,6 +156,7 @@ impl Shop {
         }
         let mut body = NewOrderLines::new(lines_of(&moved).into_iter().map(SourcedLineBody::from).collect());
         body.hold_id = Some(HoldId::from_uuid(Uuid::now_v7()));
+        body.if_version = order.version;
         self.shelves.release(&order.open);
         let response = with_retries(|| self.orders.move_order_lines(order.id, body.clone())).await;
         if let Some(response) = unless_short(response)? {
@@ -160,7 +166,7 @@ impl Shop {
                     order.id
                 )));
             }
-            order.open = moved;
+            (order.open, order.version) = (moved, response.version);
             self.tally.lock().moves += 1;
         }
         self.shelves.promise(&order.open);
@@ -198,7 +204,7 @@ impl Shop {
     /// Returns `qty` units that left the row `from` to the store `to`. The result is their block, if they come back blocked.
     pub async fn take_back(
         &self,
-        order: &PlacedOrder,
+        order: &mut PlacedOrder,
         (from, qty): (RowKey, u64),
         to: StoreId,
         is_blocked: bool,
@@ -208,9 +214,11 @@ impl Shop {
         let id = ReturnId::new(unique("return")).expect("the id is valid");
         let mut body = NewReturn::new(id, lines_of(&Units::from([(from, qty)])));
         (body.to_store_id, body.blocked) = (to_store_id, is_blocked);
+        body.if_version = order.version;
         let _rows = self.shelves.lock(&units).await;
         self.shelves.take_back(&units, is_blocked);
         let response = with_retries(|| self.orders.return_order(order.id, &body)).await?;
+        order.version = response.version;
         self.record(order.id, |tally| &mut tally.returns, |sums| sums.returned += qty);
         if !is_blocked {
             return Ok(None);

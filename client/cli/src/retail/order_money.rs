@@ -1,0 +1,92 @@
+//! `holdfast order request-refund`, `refund` and `chargeback`, which change what an order owes and move no goods.
+
+use clap::Args;
+use holdfast_sdk::api::{NewChargeback, NewRefund, Order, ReportRefund};
+use holdfast_sdk::model::{Currency, OrderId, PaymentId, Reason, RefundId};
+use holdfast_sdk::{Client, Error};
+
+use crate::retail::orders::{IfVersion, generated_id};
+
+/// Arguments of `holdfast order request-refund`.
+#[derive(Debug, Args)]
+pub struct RequestRefundArgs {
+    /// Order ID
+    order: OrderId,
+    /// Amount to refund, in the currency's minor unit
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
+    amount_minor: u64,
+    /// Currency code, such as EUR
+    #[arg(long)]
+    currency: Currency,
+    /// Payment to refund. Without it, the order's payments share the amount
+    #[arg(long)]
+    payment: Option<PaymentId>,
+    /// ID of the refund, generated if omitted. Reuse it to retry safely
+    #[arg(long)]
+    refund_id: Option<RefundId>,
+    /// Reason to record in the ledger
+    #[arg(long)]
+    reason: Option<Reason>,
+    #[command(flatten)]
+    guard: IfVersion,
+}
+
+/// Arguments of `holdfast order refund`.
+#[derive(Debug, Args)]
+pub struct RefundArgs {
+    /// Order ID
+    order: OrderId,
+    /// Payment ID assigned by the payment provider, for a payment that is due for a refund as a whole
+    #[arg(required_unless_present = "refund_id", conflicts_with_all = ["refund_id", "amount_minor", "currency"])]
+    payment: Option<PaymentId>,
+    /// ID of the refund that was paid
+    #[arg(long)]
+    refund_id: Option<RefundId>,
+    /// What was paid for a refund that had no amount, in the currency's minor unit. It can also be recorded afterwards
+    #[arg(long, requires = "currency")]
+    amount_minor: Option<u64>,
+    /// Currency code, such as EUR
+    #[arg(long, requires = "amount_minor")]
+    currency: Option<Currency>,
+    #[command(flatten)]
+    guard: IfVersion,
+}
+
+/// Arguments of `holdfast order chargeback`.
+#[derive(Debug, Args)]
+pub struct ChargebackArgs {
+    /// Order ID
+    order: OrderId,
+    /// Payment ID assigned by the payment provider
+    payment: PaymentId,
+    #[command(flatten)]
+    guard: IfVersion,
+}
+
+impl RequestRefundArgs {
+    pub async fn send(self, client: &Client) -> Result<Order, Error> {
+        let id = self.refund_id.unwrap_or_else(|| generated_id("R"));
+        let mut body = NewRefund::new(id, self.amount_minor, self.currency);
+        (body.payment_id, body.reason, body.if_version) = (self.payment, self.reason, self.guard.if_version);
+        let requested = client.request_refund(self.order, &body).await;
+        requested.map_err(|error| error.about(&format!("retry with --refund-id {}", body.refund_id)))
+    }
+}
+
+impl RefundArgs {
+    pub async fn send(self, client: &Client) -> Result<Order, Error> {
+        let mut body = ReportRefund::new();
+        (body.payment_id, body.refund_id) = (self.payment, self.refund_id);
+        (body.amount_minor, body.currency) = (self.amount_minor, self.currency);
+        body.if_version = self.guard.if_version;
+        client.report_refund(self.order, &body).await
+    }
+}
+
+impl ChargebackArgs {
+    pub async fn send(self, client: &Client) -> Result<Order, Error> {
+        let mut body = NewChargeback::new(self.payment);
+        body.if_version = self.guard.if_version;
+        client.record_chargeback(self.order, &body).await
+    }
+}

@@ -1,0 +1,163 @@
+//! Counts what an undo did to each row, and prints the result.
+
+use holdfast_sdk::model::{ItemId, RunId, StoreId};
+use serde::Serialize;
+
+use super::plan::{RowOutcome, RowUndo};
+use crate::output::failure::CliResult;
+use crate::output::tables::{numbers, one_row, or_blank, sparse_table};
+use crate::output::{Output, quantity};
+use crate::runs::stock_change::StockChange;
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct ListedRow {
+    store_id: StoreId,
+    item_id: ItemId,
+    before: i64,
+    /// `None` if the row is removed.
+    after: Option<i64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+}
+
+/// The result of an undo, in the shape of `-o json`. All totals are numbers of rows.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    run_id: RunId,
+    dry_run: bool,
+    /// The stores that the caller's key is limited to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    only_stores: Option<Vec<StoreId>>,
+    undone: u64,
+    already_undone: u64,
+    skipped: u64,
+    pub refused: u64,
+    created_removed: u64,
+    created_kept: u64,
+    policies_kept: u64,
+    stock_change: StockChange,
+    changes: Vec<ListedRow>,
+    skipped_rows: Vec<ListedRow>,
+    refused_rows: Vec<ListedRow>,
+    #[serde(skip)]
+    max_listed: usize,
+}
+
+impl Report {
+    pub fn new(run_id: RunId, dry_run: bool, only_stores: Option<Vec<StoreId>>, max_listed: usize) -> Self {
+        Self {
+            run_id,
+            dry_run,
+            only_stores,
+            undone: 0,
+            already_undone: 0,
+            skipped: 0,
+            refused: 0,
+            created_removed: 0,
+            created_kept: 0,
+            policies_kept: 0,
+            stock_change: StockChange::default(),
+            changes: Vec::new(),
+            skipped_rows: Vec::new(),
+            refused_rows: Vec::new(),
+            max_listed,
+        }
+    }
+
+    pub fn record(&mut self, undo: &RowUndo) {
+        let &RowUndo { before, after, .. } = undo;
+        let list = |rows: &mut Vec<ListedRow>, reason: Option<&str>| {
+            if rows.len() < self.max_listed {
+                let (store_id, item_id) = undo.row.clone();
+                rows.push(ListedRow { store_id, item_id, before, after, reason: reason.map(str::to_owned) });
+            }
+        };
+        match &undo.outcome {
+            RowOutcome::Undone => self.undone += 1,
+            RowOutcome::AlreadyUndone => self.already_undone += 1,
+            RowOutcome::CountedSince => {
+                self.skipped += 1;
+                list(&mut self.skipped_rows, Some("counted since"));
+            }
+            RowOutcome::RemovedSince => {
+                self.skipped += 1;
+                list(&mut self.skipped_rows, Some("removed since"));
+            }
+            RowOutcome::Refused(reason) => {
+                self.refused += 1;
+                list(&mut self.refused_rows, Some(reason));
+            }
+        }
+        if after.unwrap_or(0) != before {
+            list(&mut self.changes, None);
+        }
+        self.stock_change.add(before, after.unwrap_or(0));
+        self.created_removed += u64::from(undo.is_created && after.is_none());
+        self.created_kept += u64::from(undo.is_created && after.is_some());
+        self.policies_kept += u64::from(undo.has_policy && after.is_some());
+    }
+
+    /// Prints the totals and, in table format, the lists.
+    pub fn print(&self, out: &Output) -> CliResult {
+        let totals =
+            [self.undone, self.already_undone, self.skipped, self.refused].map(|rows| rows.to_string());
+        out.print(self, |_| one_row(&["undone", "already undone", "skipped", "refused"], totals.to_vec()))?;
+        let rows = |count: u64| quantity(count, "row", "rows");
+        let [changed, removed, kept, skipped] = if self.dry_run {
+            ["would change", "would remove", "would keep", "would skip"]
+        } else {
+            ["changed", "removed", "kept", "skipped"]
+        };
+        for (verb, count, which) in [
+            (removed, self.created_removed, "that the run created"),
+            (kept, self.created_kept, "that the run created, because of later use"),
+            (kept, self.policies_kept, "with the policy that the run set"),
+        ] {
+            if count > 0 {
+                out.line(&format!("{verb} {} {which}", rows(count)))?;
+            }
+        }
+        print_rows(out, &format!("{changed} {}", self.stock_change), self.stock_change.rows, &self.changes)?;
+        print_rows(out, &format!("{skipped} {}", rows(self.skipped)), self.skipped, &self.skipped_rows)?;
+        print_rows(
+            out,
+            &format!("the cluster refused {}", rows(self.refused)),
+            self.refused,
+            &self.refused_rows,
+        )?;
+        if self.only_stores.is_some() {
+            out.note(
+                "this key is limited to some stores; any rows of the run in other stores stay as they are",
+            );
+        }
+        if self.dry_run { out.line("dry run: nothing was changed") } else { Ok(()) }
+    }
+}
+
+fn print_rows(out: &Output, heading: &str, count: u64, rows: &[ListedRow]) -> CliResult {
+    if count == 0 {
+        return Ok(());
+    }
+    out.line(&format!("\n{heading}"))?;
+    if !rows.is_empty() {
+        let line = |row: &ListedRow| {
+            let after = row.after.map_or_else(|| "no row".to_owned(), |units| units.to_string());
+            vec![
+                row.store_id.to_string(),
+                row.item_id.to_string(),
+                row.before.to_string(),
+                after,
+                or_blank(row.reason.as_ref()),
+            ]
+        };
+        let list =
+            sparse_table(&["store", "item", "before", "after"], &["reason"], rows.iter().map(line).collect());
+        out.line(&numbers(list, 2).to_string())?;
+    }
+    match count - rows.len() as u64 {
+        0 => Ok(()),
+        unlisted => out.line(&format!("and {unlisted} more; raise --max-listed to see them")),
+    }
+}
