@@ -10,7 +10,9 @@ use std::fmt::Display;
 use std::str::FromStr;
 
 use holdfast_api::{Order, Payment, Refund, ReportRefund, payment_state_name};
-use holdfast_sdk::model::{OrderId, PaymentId, PaymentState, RefundId};
+use holdfast_http::json::decode;
+use holdfast_sdk::model::{Amount, OrderId, PaymentId, PaymentState, RefundId};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 /// Identifies money that must be refunded.
@@ -37,6 +39,31 @@ impl Due {
         body.refund_id.clone_from(&self.refund);
         body
     }
+
+    /// Like [`Self::settlement`], with the amount in the receiver's `response` if `order` has none for the refund and can record one.
+    /// It has no `ifVersion`, because the money has left whatever has happened to the order since.
+    pub fn priced_settlement(&self, order: &Order, response: &[u8]) -> ReportRefund {
+        let id = self.refund.as_ref().map(RefundId::as_str).filter(|_| order.version.is_some());
+        let unpriced =
+            order.refunds.iter().find(|it| Some(it.refund_id.as_str()) == id && it.amount_minor.is_none());
+        let (mut body, paid) =
+            (self.settlement(), unpriced.and_then(|refund| reported_amount(refund, response)));
+        (body.amount_minor, body.currency) = (paid.map(Amount::minor_units), paid.map(Amount::currency));
+        body
+    }
+}
+
+/// A receiver may respond with anything, so a body without a valid amount states none. The currency defaults to that of the cap.
+fn reported_amount(refund: &Refund, response: &[u8]) -> Option<Amount> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Paid {
+        amount_minor: u64,
+        currency: Option<String>,
+    }
+    let paid: Paid = decode(response).ok()?;
+    let currency = paid.currency.as_ref().or(refund.currency.as_ref())?;
+    Amount::new(paid.amount_minor, currency.to_ascii_uppercase().parse().ok()?).ok()
 }
 
 /// The due refunds of `order`, each with its message. An entry is an error if the cluster sent an invalid id.
@@ -68,11 +95,14 @@ fn partial(order: &Order, refund: &Refund) -> Result<(Due, Value), String> {
         refund: Some(parse(&refund.refund_id)?),
         key: refund.idempotency_key.clone(),
     };
-    let message = json!({
+    let mut message = json!({
         "refundId": refund.refund_id, "lines": refund.lines,
         "amountMinor": refund.amount_minor, "currency": refund.currency,
         "partOf": {"orderId": order.order_id, "paymentId": refund.payment_id, "reference": order.reference},
     });
+    if let Some(cap) = refund.max_amount_minor {
+        message["maxAmountMinor"] = cap.into();
+    }
     Ok((due, message))
 }
 
@@ -135,5 +165,20 @@ mod tests {
             "partOf": {"orderId": ORDER, "paymentId": "p1", "reference": "customer 7"},
         });
         assert_eq!(message, expected);
+    }
+
+    #[test]
+    fn only_a_valid_amount_in_the_response_is_recorded() {
+        let refund = json!({"refundId": "r", "paymentId": "p", "status": "REFUND_DUE", "lines": [], "seq": 7, "currency": "EUR"});
+        let refund = serde_json::from_value(refund).unwrap();
+        for response in [r#"{"amountMinor":5}"#, r#"{"id":1,"amountMinor":5.0,"currency":"eur"}"#] {
+            assert_eq!(
+                reported_amount(&refund, response.as_bytes()),
+                Amount::new(5, "EUR".parse().unwrap()).ok()
+            );
+        }
+        for response in ["", "OK", "{}", r#"{"amountMinor":null}"#, r#"{"amountMinor":-5}"#] {
+            assert_eq!(reported_amount(&refund, response.as_bytes()), None, "{response}");
+        }
     }
 }

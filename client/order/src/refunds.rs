@@ -4,6 +4,9 @@
 //! The cluster's list of due refunds is the source of truth, and the feed only triggers a scan of it. The task therefore
 //! persists nothing, and work interrupted by a crash is found by the next process. Every running instance may announce a
 //! refund: delivery is at least once, with an idempotency key that the cluster assigns, spelled in ASCII.
+//!
+//! A chargeback withdraws a refund, so its order is read again right before each post. A refund that the receiver has accepted is
+//! recorded even if it has left the list since.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -11,14 +14,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use futures_util::future::Either;
-use futures_util::stream::{self, BoxStream, Stream, StreamExt};
+use futures_util::stream::{self, BoxStream, Stream, StreamExt, TryStreamExt};
 use futures_util::{FutureExt, future};
-use holdfast_api::{ErrorCode, header, order_event_name, payment_state_name};
+use holdfast_api::{ErrorCode, ReportRefund, header, order_event_name, payment_state_name};
 use holdfast_sdk::model::{OrderEventKind, PaymentState};
 use holdfast_sdk::{Client, Error, FeedError, FeedEvent, FeedFilter};
 use holdfast_service::id_token;
 use holdfast_service::webhook::{WebhookClient, describe_error, retry_after};
-use serde_json::Value;
 use tokio::time::{Instant, sleep, sleep_until};
 
 use crate::config::RefundSettings;
@@ -30,7 +32,7 @@ const MAX_CONCURRENT_REFUNDS: usize = 8;
 /// The maximum length of a refund's idempotency key. It is the usual limit of receivers, and the cluster's own.
 const MAX_KEY_BYTES: usize = 255;
 
-/// The kinds of order event that make a refund due. A deposit's refund has the first, and an edit's refund the second.
+/// The kinds of order event that make a refund due. A deposit's refund has the first, and an edit's or a requested one the second.
 const REFUND_EVENTS: [OrderEventKind; 2] = [OrderEventKind::RefundDue, OrderEventKind::LinesCancelled];
 
 /// The delay before resubscribing after the feed ends or is rejected.
@@ -45,6 +47,8 @@ const OLD_NODE_SUBSCRIPTION: Duration = Duration::from_secs(30);
 struct RetryState {
     attempts: u32,
     next: Instant,
+    /// What remains to be recorded, if the receiver has accepted the refund.
+    accepted: Option<Box<ReportRefund>>,
 }
 
 /// Why an attempt to process a refund failed.
@@ -53,11 +57,13 @@ struct Failure {
     reason: String,
     /// The receiver's `Retry-After`, if it sent one.
     retry_after: Option<Duration>,
+    /// What remains to be recorded, if the receiver has accepted the refund.
+    accepted: Option<Box<ReportRefund>>,
 }
 
 impl From<String> for Failure {
     fn from(reason: String) -> Self {
-        Self { reason, retry_after: None }
+        Self { reason, retry_after: None, accepted: None }
     }
 }
 
@@ -111,24 +117,34 @@ impl Refunds {
         let (client, http, settings) = (&self.client, &self.http, &self.settings);
         let (counters, failing) = (&self.counters, &self.failing);
         let started = Instant::now();
-        let is_waiting =
-            |due: &Due| failing.get(due).is_some_and(|failing: &RetryState| failing.next > started);
-        let mut tried = due(client)
-            .map(|found| async move {
-                match found {
-                    Ok((due, _)) if is_waiting(&due) => Ok((due, None)),
-                    Ok((due, told)) => {
-                        let done = finish(client, http, settings, counters, &due, told).await;
-                        Ok((due, Some(done)))
-                    }
-                    Err(error) => Err(error),
+        let is_accepted = |due: &Due| failing.get(due).is_some_and(|state| state.accepted.is_some());
+        let accepted: Vec<_> =
+            failing.keys().filter(|due| is_accepted(due)).map(|due| Ok(vec![due.clone()])).collect();
+        let listed = due(client).map_ok(|mut series| {
+            series.retain(|due| !is_accepted(due));
+            series
+        });
+        let mut tried = stream::iter(accepted)
+            .chain(listed)
+            .map(|series| async move {
+                let mut results = Vec::new();
+                for due in series? {
+                    let done = match failing.get(&due) {
+                        Some(state) if state.next > started => None,
+                        Some(RetryState { accepted: Some(paid), .. }) => {
+                            Some(settle(client, counters, &due, paid).await)
+                        }
+                        _ => Some(finish(client, http, settings, counters, &due).await),
+                    };
+                    results.push((due, done));
                 }
+                Ok::<_, String>(results)
             })
             .buffer_unordered(MAX_CONCURRENT_REFUNDS);
         let (mut seen, mut is_whole) = (Vec::new(), true);
         while let Some(one) = tried.next().await {
             match one {
-                Ok(one) => seen.push(one),
+                Ok(results) => seen.extend(results),
                 Err(error) => {
                     tracing::warn!(error, "cannot list the due refunds; retrying");
                     is_whole = false;
@@ -148,7 +164,7 @@ impl Refunds {
             match (done, before) {
                 (Some(Ok(())), _) => {}
                 (None, before) => failing.extend(before.map(|before| (due, before))),
-                (Some(Err(Failure { reason, retry_after })), before) => {
+                (Some(Err(Failure { reason, retry_after, accepted })), before) => {
                     holdfast_metrics::one(&self.counters.failed_attempts);
                     let attempts = before.map_or(0, |before| before.attempts).saturating_add(1);
                     if attempts == 1 {
@@ -156,10 +172,15 @@ impl Refunds {
                         let refund = refund.as_ref().map(tracing::field::display);
                         tracing::warn!(%order, %payment, refund, reason, "a refund failed; retrying");
                     }
-                    failing
-                        .insert(due, RetryState { attempts, next: self.next_attempt(attempts, retry_after) });
+                    failing.insert(
+                        due,
+                        RetryState { attempts, next: self.next_attempt(attempts, retry_after), accepted },
+                    );
                 }
             }
+        }
+        for Due { order, payment, .. } in self.failing.keys() {
+            tracing::info!(%order, %payment, "a failing refund is no longer due; if it was withdrawn, check that no attempt paid it");
         }
         self.failing = failing;
         self.failing_count.store(self.failing.len() as u64, Ordering::Relaxed);
@@ -177,14 +198,20 @@ impl Refunds {
     }
 }
 
-/// Streams every due refund, each with the JSON body to post to the refund receiver. The stream ends if listing them fails.
-fn due(client: &Client) -> impl Stream<Item = Result<(Due, Value), String>> + use<> {
+/// Streams every due refund, in series whose members are sent one after another. An order's refunds with a cap form one series,
+/// because what the receiver pays for one lowers the cap of the next. The stream ends if listing them fails.
+fn due(client: &Client) -> impl Stream<Item = Result<Vec<Due>, String>> + use<> {
     let orders = client.orders(Some(payment_state_name(PaymentState::RefundDue)));
     orders.flat_map(|order| {
-        stream::iter(match order {
-            Ok(order) => due_refunds(&order),
-            Err(error) => vec![Err(error.to_string())],
-        })
+        let (mut series, mut capped) = (Vec::new(), Vec::new());
+        for found in order.map_or_else(|error| vec![Err(error.to_string())], |order| due_refunds(&order)) {
+            match found {
+                Ok((due, message)) if message.get("maxAmountMinor").is_some() => capped.push(due),
+                other => series.push(other.map(|(due, _)| vec![due])),
+            }
+        }
+        series.push(Ok(capped));
+        stream::iter(series)
     })
 }
 
@@ -196,22 +223,46 @@ async fn finish(
     settings: &RefundSettings,
     counters: &Counters,
     due: &Due,
-    told: Value,
 ) -> Result<(), Failure> {
     let key = id_token(due.id(), MAX_KEY_BYTES);
     let request = http.post(settings.url.as_str()).await?.header(header::IDEMPOTENCY_KEY, key);
+    let order = client
+        .get_order(due.order)
+        .await
+        .map_err(|error| format!("cannot check that it is still due: {error}"))?;
+    let Some((_, told)) = due_refunds(&order).into_iter().flatten().find(|(still_due, _)| still_due == due)
+    else {
+        return Ok(());
+    };
     let answer = request.json(&told).send().await.map_err(|error| describe_error(&error))?;
     let status = answer.status();
     if !status.is_success() {
         // A 410 is retried like any other status, because the money is still owed.
         let reason = format!("the receiver answered {status}");
-        return Err(Failure { reason, retry_after: retry_after(answer.headers()) });
+        return Err(Failure { reason, retry_after: retry_after(answer.headers()), accepted: None });
     }
     // Read the whole body, because a truncated response may have come from a proxy rather than the receiver.
-    answer.bytes().await.map_err(|error| describe_error(&error))?;
+    let response = answer.bytes().await.map_err(|error| describe_error(&error))?;
     holdfast_metrics::one(&counters.announced);
-    let settled = client.report_refund(due.order, &due.settlement()).await;
-    settled.map_err(|error| format!("the receiver accepted the refund, but settling it failed: {error}"))?;
+    settle(client, counters, due, &due.priced_settlement(&order, &response)).await
+}
+
+/// Records a refund that the receiver has accepted.
+async fn settle(client: &Client, counters: &Counters, due: &Due, paid: &ReportRefund) -> Result<(), Failure> {
+    let mut settled = client.report_refund(due.order, paid).await;
+    if let Err(Error::Refused(problem)) = &settled
+        && matches!(problem.code, ErrorCode::RefundExceedsPayment | ErrorCode::RefundExists)
+    {
+        let (order, amount) = (due.order, paid.amount_minor);
+        tracing::error!(%order, amount, problem.detail, "the receiver paid an amount that the order refuses; recording none");
+        settled = client.report_refund(order, &due.settlement()).await;
+    }
+    settled.map_err(|error| {
+        // A restore can make the cluster forget a refund, and then there is nothing to record.
+        let is_forgotten = error.problem().is_some_and(|problem| matches!(problem.status, 404 | 409));
+        let reason = format!("the receiver accepted the refund, but settling it failed: {error}");
+        Failure { reason, retry_after: None, accepted: (!is_forgotten).then(|| Box::new(paid.clone())) }
+    })?;
     holdfast_metrics::one(&counters.settled);
     Ok(())
 }

@@ -39,18 +39,25 @@ pub async fn run(app: App) {
 }
 
 async fn reroute_all(app: &App) -> Result<(), Error> {
-    let listed: Vec<String> =
-        app.client.orders(Some("REROUTABLE")).map_ok(|order| order.order_id).try_collect().await?;
+    let listed: Vec<(String, Option<u64>)> = app
+        .client
+        .orders(Some("REROUTABLE"))
+        .map_ok(|order| (order.order_id, order.version))
+        .try_collect()
+        .await?;
     // The newest order moves first. If that relieves the row, the older ones stay, which are the next to be picked.
-    for id in listed.iter().rev().filter_map(|id| id.parse::<OrderId>().ok()) {
+    for (id, version) in listed.into_iter().rev() {
+        let Ok(id) = id.parse::<OrderId>() else { continue };
         let (mut body, hold) = (RerouteOrder::new(), HoldId::from_uuid(Uuid::now_v7()));
-        body.hold_id = Some(hold);
+        (body.hold_id, body.if_version) = (Some(hold), version);
         match app.client.reroute_order(id, body).await {
             Ok(order) if order.hold_id == hold.to_string() => {
                 one(&app.counters.rerouted);
                 tracing::info!(order = %id, "rerouted");
             }
             Ok(_) => {}
+            // The next poll lists the order again if it still has to move.
+            Err(Error::Refused(problem)) if problem.code == ErrorCode::VersionConflict => {}
             Err(error) => {
                 one(&app.counters.reroute_failures);
                 tracing::warn!(order = %id, %error, "cannot reroute the order; retrying");

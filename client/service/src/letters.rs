@@ -2,9 +2,11 @@
 
 use holdfast_api::{BatchCommand, DeadLetter, MAX_BATCH_COMMANDS, Problem};
 use holdfast_sdk::model::{
-    Command, DeadLetterId, Direction, IdError, LetterAction, LetterBody, Reason, Refusal, StoreId,
+    Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, Reason, Refusal, StoreId,
+    notice_id,
 };
 use holdfast_sdk::{Client, Error};
+use serde::Deserialize;
 use uuid::Uuid;
 use xxhash_rust::xxh3::xxh3_128;
 
@@ -47,7 +49,9 @@ impl Letter {
 
     /// Creates the dead letter for an event that was applied, but contradicts its document.
     pub fn conflict(store: &StoreId, event_id: &str, body: Vec<u8>, why: &str) -> Self {
-        let id = letter_id(&[store.as_str().as_bytes(), b"conflict", event_id.as_bytes()]);
+        // The cluster closes the letter once the event settles, and knows the event only by its normalized ID.
+        let normalized = event_id.parse::<EventId>();
+        let id = notice_id(store.as_str(), normalized.as_ref().map_or(event_id, EventId::as_str));
         Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
     }
 
@@ -79,6 +83,19 @@ impl Letter {
         let idempotency_key = self.is_stored_once.then(|| self.id.to_string());
         BatchCommand { command: Command::DeadLetter { letter: self.id, action }, idempotency_key }
     }
+}
+
+/// Whether the cluster itself raised a letter, to tell a person about an order. It holds nothing to replay.
+#[must_use]
+pub fn is_notice(letter: &DeadLetter) -> bool {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Notice {
+        notice: String,
+        order_id: String,
+    }
+    let notice = letter.body().ok().and_then(|body| serde_json::from_slice::<Notice>(&body).ok());
+    notice.is_some_and(|it| notice_id(&it.notice, &it.order_id).to_string() == letter.dead_letter_id)
 }
 
 /// Returns how many of `letters` fit in one batch, which is at least one.
@@ -148,5 +165,13 @@ mod tests {
         let long = reason(&"ä".repeat(200));
         assert_eq!(long.as_str().len(), 256);
         assert_eq!(reason(&format!("x{}", "ä".repeat(200))).as_str().len(), 255);
+    }
+
+    #[test]
+    fn a_conflict_keeps_its_released_id_in_either_unicode_form() {
+        for event in ["K\u{f6}ln", "Ko\u{308}ln"] {
+            let letter = Letter::conflict(&"S1".parse().unwrap(), event, Vec::new(), "why");
+            assert_eq!(letter.id, letter_id(&[b"S1", b"conflict", "K\u{f6}ln".as_bytes()]));
+        }
     }
 }

@@ -1,24 +1,56 @@
 //! Builds the pages of filtered lists, for the read handlers.
 //!
 //! A reader blocks `apply`, so the model examines a bounded number of records per call. This module releases the lock and yields
-//! between calls. A page of a long list can therefore span several states.
+//! between calls. A page of a long list can therefore span several states. Raft shares the thread, so long lists take turns, and large
+//! pages are encoded on another.
 
 use std::convert::Infallible;
-use std::future::ready;
 
+use holdfast_http::response::{HandlerResult, json};
 use holdfast_model::{HoldFilter, Inventory, Scan};
+use serde::Serialize;
 use tokio::task::yield_now;
 
+use crate::blocking::blocking;
 use crate::http::App;
 
-/// A page ends early once its records have this many lines. Encoding a million would delay heartbeats enough to cause an election.
+/// A page ends early once its records have this many lines, which bounds its memory.
 const MAX_PAGE_LINES: usize = 50_000;
+
+/// A page with at most this many lines takes less time to encode than to hand to another thread.
+const MAX_INLINE_LINES: usize = 256;
 
 /// One page of a list whose cursor has the type `C`.
 pub struct Page<T, C> {
     pub items: Vec<T>,
     /// The cursor that continues after this page, or `None` if no record follows.
     pub next: Option<C>,
+}
+
+/// Responds with the page that `body` builds, which has about this many `lines`. Large pages share one core.
+///
+/// # Errors
+/// If `body` panics.
+pub async fn page_response<B: Serialize>(
+    app: &App,
+    lines: usize,
+    body: impl FnOnce() -> B + Send + 'static,
+) -> HandlerResult {
+    if lines <= MAX_INLINE_LINES {
+        return Ok(json(200, &body()));
+    }
+    let turn = app.page_encoding_turn().lock_owned().await;
+    let encode = move || {
+        let _turn = turn;
+        json(200, &body())
+    };
+    Ok(blocking(encode).await?)
+}
+
+/// Pauses between two parts of a long list. However many lists are being read, one continues per round of the scheduler.
+pub async fn await_scan_turn(app: &App) {
+    let _turn = app.scan_turn().lock().await;
+    yield_now().await;
 }
 
 /// Collects up to `limit` records that follow the cursor `after`. `scan` examines the part of the list that follows a cursor, and
@@ -40,8 +72,13 @@ pub async fn read_page_by_lines<T, C: Copy>(
     lines: fn(&T) -> usize,
     scan: impl Fn(&Inventory, Option<C>, usize) -> Scan<T, C>,
 ) -> Page<T, C> {
-    let step = |after, limit| {
-        ready(Ok::<_, Infallible>(app.replica().read(|inventory| scan(inventory, after, limit))))
+    let scan = &scan;
+    let step = |after, limit| async move {
+        let part = app.replica().read(|inventory| scan(inventory, after, limit));
+        if part.resume.is_some() && part.items.len() < limit {
+            await_scan_turn(app).await;
+        }
+        Ok::<_, Infallible>(part)
     };
     let Ok(page) = collect_page(after, limit, lines, step).await;
     page
@@ -87,12 +124,14 @@ pub async fn count_holds(app: &App, filter: &HoldFilter<'_>) -> u64 {
             return total;
         }
         after = resume;
-        yield_now().await;
+        await_scan_turn(app).await;
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::future::ready;
+
     use super::*;
 
     #[tokio::test]

@@ -15,13 +15,23 @@ use crate::http::App;
 /// Builds the HTTP response for a command's reply. If `created` is true, a success has status 201 unless it is an idempotent
 /// replay.
 pub fn of_reply(app: &App, reply: &Reply, ended: &EndedHolds, created: bool) -> Response {
+    of_reply_with(app, reply, created, |refusal| ended.problem(refusal))
+}
+
+/// Like [`of_reply`], for a caller that knows more about a refusal.
+pub fn of_reply_with(
+    app: &App,
+    reply: &Reply,
+    created: bool,
+    explain: impl FnOnce(&Refusal) -> Problem,
+) -> Response {
     let status = if created && !reply.replayed { 201 } else { 200 };
     let mut response = match &reply.result {
         Ok(Outcome::Configured(config)) => {
             json(status, &settings_at_version(config, app.replica().read(Inventory::model_version)))
         }
         Ok(outcome) => json(status, &AnswerBody::from(outcome)),
-        Err(refusal) => problem(&ended.problem(refusal)),
+        Err(refusal) => problem(&explain(refusal)),
     };
     if reply.replayed {
         let name = HeaderName::from_static(header::IDEMPOTENCY_REPLAYED);

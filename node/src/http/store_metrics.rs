@@ -1,9 +1,9 @@
-//! The metrics of the stores that send heartbeats. `metrics` calls it.
+//! The metrics of the stores' heartbeats and early events. `metrics` calls it.
 //!
 //! Only a store with a problem has a series of its own, so a healthy chain adds none however large it is.
 
 use holdfast_metrics::Text;
-use holdfast_model::{StoreId, UtcMillis};
+use holdfast_model::{Inventory, StoreId, UtcMillis};
 
 use crate::http::App;
 
@@ -21,6 +21,9 @@ pub fn write(out: &mut Text, app: &App) {
     out.gauge("holdfast_stores_silent", "Stores whose events are overdue.", silent.len());
     let about = "Undelivered events that the stores reported in their last heartbeats.";
     out.gauge("holdfast_stores_backlog_events", about, backlog);
+    let about =
+        "Lines of store events that are booked, and wait for the order, transfer or block that they name.";
+    out.gauge("holdfast_pending_match_lines", about, app.replica().read(Inventory::pending_match_lines));
     let about = "Unix time at which a store became silent. Only silent stores have this series.";
     let mut family = out.gauges("holdfast_store_silent_since_timestamp_seconds", about);
     for (store, since) in silent {

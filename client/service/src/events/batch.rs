@@ -15,7 +15,8 @@ use super::Destination;
 use crate::{is_basic_id, of_cluster};
 
 /// Tests for the commands that an older cluster refuses, newest feature first.
-const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 2] = [names_document_or_code, has_unicode_id];
+const NEWER_FEATURES: [fn(&BatchCommand) -> bool; 3] =
+    [has_tagged_options, names_document_or_code, has_unicode_id];
 
 /// Executes the commands and returns one result for each, in their order. If the cluster refuses the batch because of a newer
 /// feature, the commands that use it get that refusal, and the others are executed without them.
@@ -53,7 +54,8 @@ pub async fn submit(
 /// fulfillment.
 ///
 /// A void occurs at the time of its event, so it comes before the correction that a store reports with that same time. It comes right
-/// after its event, or first if the event is not in the batch. It also comes first for a count, which can be voided only until it arrives.
+/// after its event, or first if the event is not in the batch. It also comes first for a count, which before model version 8 can be
+/// voided only until it arrives.
 fn sort_by_occurrence(pending: &mut [(usize, BatchCommand)]) {
     let mut places: HashMap<EventId, (UtcMillis, usize)> = HashMap::new();
     for (position, request) in pending.iter().filter(|(_, it)| !is_count(&it.command)) {
@@ -68,7 +70,7 @@ fn sort_by_occurrence(pending: &mut [(usize, BatchCommand)]) {
 }
 
 fn is_count(command: &Command) -> bool {
-    match command {
+    match command.plain() {
         Command::StoreEvent(event) => {
             matches!(event.kind, StoreEventKind::Scan { kind: FactKind::Count { .. }, .. })
         }
@@ -77,19 +79,23 @@ fn is_count(command: &Command) -> bool {
 }
 
 fn voided_by(command: &Command) -> Option<&EventId> {
-    let Command::StoreEvent(reported) = command else { return None };
+    let Command::StoreEvent(reported) = command.plain() else { return None };
     if let StoreEventKind::Void { event } = &reported.kind { Some(event) } else { None }
 }
 
+fn has_tagged_options(request: &BatchCommand) -> bool {
+    request.command.options().tagged.if_any().is_some()
+}
+
 fn names_document_or_code(request: &BatchCommand) -> bool {
-    request.command.needed_model_version() >= SHOP_FLOOR_VERSION
+    request.command.plain().needed_model_version() >= SHOP_FLOOR_VERSION
 }
 
 /// Whether a store event's command has an ID that needs model version 4.
 fn has_unicode_id(request: &BatchCommand) -> bool {
     let (Command::RecordSale { store, item, event, .. }
     | Command::Receive { store, item, event, .. }
-    | Command::Count { store, item, event, .. }) = &request.command
+    | Command::Count { store, item, event, .. }) = request.command.plain()
     else {
         return false;
     };

@@ -318,6 +318,8 @@ mod tests {
             ("COUNT", json!({}), "counted"),
             ("COUNT", json!({"counted": 1, "qty": 1}), "qty"),
             ("SALE", json!({"qty": 1, "orderId": ORDER}), "RETURN or FULFILLMENT"),
+            ("COUNT", json!({"counted": 1, "asOfSeq": 1, "lastSeenSeq": 1}), "not both"),
+            ("SALE", json!({"qty": 1, "bookEntry": true}), "COUNT"),
             ("WASTE", json!({}), "qty"),
             ("VOID", json!({"voidsEventId": "e0"}), "itemId"),
             ("VOID", json!({"itemId": null}), "voidsEventId"),

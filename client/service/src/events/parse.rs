@@ -5,7 +5,7 @@ use holdfast_api::{Count, Receive, Sale, openapi};
 use holdfast_http::json::decode;
 use holdfast_sdk::model::{
     self, Code, Command, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId, Quantity, Reason,
-    ReceiptKind, Reference, Seq, StoreEventKind, StoreId, TransferId,
+    ReceiptKind, Reference, RunId, Seq, StoreEventKind, StoreId, TransferId,
 };
 use schemars::JsonSchema;
 use serde::Deserialize;
@@ -17,9 +17,9 @@ const MAX_LINES: usize = 10_000;
 /// Each type of event, with the members that it may have besides those of every event.
 const TYPES: [(&str, &[&str]); 7] = [
     ("SALE", &["itemId", "code", "qty"]),
-    ("RECEIPT", &["itemId", "code", "qty", "transferId"]),
+    ("RECEIPT", &["itemId", "code", "qty", "transferId", "runId"]),
     ("RETURN", &["itemId", "code", "qty", "orderId"]),
-    ("COUNT", &["itemId", "code", "counted", "asOfSeq"]),
+    ("COUNT", &["itemId", "code", "counted", "asOfSeq", "lastSeenSeq", "runId", "bookEntry"]),
     ("FULFILLMENT", &["orderId", "lines"]),
     ("WASTE", &["itemId", "code", "qty", "blockId"]),
     ("VOID", &["voidsEventId"]),
@@ -46,6 +46,13 @@ pub struct StoreEvent {
     #[schemars(range(max = openapi::MAX_TOTAL))]
     counted: Option<u64>,
     as_of_seq: Option<u64>,
+    /// In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
+    /// record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
+    last_seen_seq: Option<u64>,
+    /// The import that a `COUNT` or a `RECEIPT` belongs to.
+    run_id: Option<RunId>,
+    /// Whether a `COUNT` only restates the books.
+    book_entry: Option<bool>,
     reason: Option<Reason>,
     reference: Option<Reference>,
     /// The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with.
@@ -95,29 +102,38 @@ pub fn object(event: &RawValue) -> Option<&str> {
     Some(event.get()).filter(|text| text.starts_with('{'))
 }
 
-/// Converts an event into a command. An event that names no document and no code becomes a command that every model version has.
+/// Converts an event into a command. It needs a newer model version only for the members that it uses.
 ///
 /// # Errors
 /// Returns a description of what is wrong with the event.
 pub fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     let text = object(event).ok_or("an event must be a JSON object")?;
-    let event: StoreEvent =
+    let mut event: StoreEvent =
         decode(text.as_bytes()).map_err(|error| format!("the event cannot be read: {error}"))?;
     if holdfast_api::time::parse_member("sentAt", event.sent_at.as_deref())?.is_some() {
         event.occurred_at.parse::<Timestamp>()?;
         return Err("sentAt is for a store's agent; send the event to one, or leave sentAt out".to_owned());
     }
     event.check_members()?;
-    match event.store_event_kind(store)? {
+    let StoreEvent { last_seen_seq, run_id, book_entry, .. } = event;
+    if event.as_of_seq.is_some() && last_seen_seq.is_some() {
+        return Err("a COUNT takes either asOfSeq or lastSeenSeq, not both".to_owned());
+    }
+    event.as_of_seq = event.as_of_seq.or(last_seen_seq);
+    let command = match event.store_event_kind(store)? {
         Some(kind) => {
             let occurred_at = event.occurred_at.parse::<Timestamp>()?.get();
             let mut reported =
                 model::StoreEvent::new(store.clone(), Event { id: event.event_id, occurred_at }, kind);
             (reported.reason, reported.reference) = (event.reason, event.reference);
-            Ok(reported.into_command())
+            reported.into_command()
         }
-        None => event.into_row_command(store.clone()),
-    }
+        None => event.into_row_command(store.clone())?,
+    };
+    Ok(command.with_tagged(|tagged| {
+        (tagged.run, tagged.book_entry) = (run_id, book_entry == Some(true));
+        tagged.seq_is_last_seen = last_seen_seq.is_some();
+    }))
 }
 
 impl StoreEvent {
@@ -136,6 +152,9 @@ impl StoreEvent {
             ("qty", self.qty.is_some()),
             ("counted", self.counted.is_some()),
             ("asOfSeq", self.as_of_seq.is_some()),
+            ("lastSeenSeq", self.last_seen_seq.is_some()),
+            ("runId", self.run_id.is_some()),
+            ("bookEntry", self.book_entry.is_some()),
             ("orderId", self.order_id.is_some()),
             ("lines", self.lines.is_some()),
             ("transferId", self.transfer_id.is_some()),

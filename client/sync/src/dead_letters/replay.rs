@@ -5,7 +5,7 @@ use holdfast_http::query::id;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
 use holdfast_sdk::model::StoreId;
-use holdfast_service::{events, of_cluster};
+use holdfast_service::{events, letters, of_cluster};
 
 use crate::app::App;
 use crate::body::{ReplayResult, Replayed};
@@ -19,6 +19,12 @@ use crate::registry::{Marker, Registry, Subscription, Undelivered};
 /// # Errors
 /// If the retry fails or the dead letter cannot be deleted.
 pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<Replayed, Problem> {
+    if letters::is_notice(found) {
+        return Err(malformed(format!(
+            "this is a notice, with nothing to replay; act on it, then delete it: {}",
+            found.reason
+        )));
+    }
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
     let result = if found.direction == "FROM_STORE" {
         let result = events::apply_again(app.destination(&client, &store), &body).await?;

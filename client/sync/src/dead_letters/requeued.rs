@@ -6,7 +6,7 @@ use tokio::sync::watch;
 
 use crate::app::App;
 use crate::dead_letters::replay::try_again;
-use holdfast_service::letters::Letter;
+use holdfast_service::letters::{Letter, is_notice};
 
 /// Polls for requeued letters and replays them until shutdown. A letter whose replay is interrupted stays requeued.
 pub async fn run(app: App, mut stop: watch::Receiver<bool>) {
@@ -39,7 +39,12 @@ async fn try_marked(app: &App, letter: &DeadLetter) {
         code if code.retryable() && code != ErrorCode::DeliveryFailed => {}
         code => {
             tracing::warn!(letter = id, error = problem.detail, "a requeued dead letter failed again");
-            let reason = format!("{}: {}", code.as_str(), problem.detail);
+            // A notice's reason is its message.
+            let reason = if is_notice(letter) {
+                letter.reason.clone()
+            } else {
+                format!("{}: {}", code.as_str(), problem.detail)
+            };
             if let Ok(letter) = Letter::failed_again(letter, &reason) {
                 // If this write fails, the letter stays requeued too.
                 let _ = app.registry.keep(&[letter]).await;

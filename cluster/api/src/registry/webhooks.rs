@@ -87,12 +87,16 @@ pub fn describe_refund_webhook(document: &mut Document) {
             "lines",
             array(
                 &units,
-                "The cancelled units. Empty for an edit, and for all but the first payment of a refund.",
+                "The cancelled units. Empty for an edit, for a requested refund, and for all but the first payment of a refund.",
             ),
         ),
         ("partOf", described(part_of, "The payment that the refund is part of.")),
     ];
-    let partial = object("A refund for cancelled units or for an edit.", &[&part[..], &amount[..]].concat());
+    let about = "A refund for cancelled units, for an edit or on request. With neither lines nor an amount, it is the rest of the payment.";
+    let mut partial = object(about, &[&part[..], &amount[..]].concat());
+    partial["properties"]["maxAmountMinor"] = integer(
+        "For a refund without an amount, the most that all such refunds of its payment may add up to.",
+    );
     let kinds = [document.define("PaymentRefund", whole), document.define("PartialRefund", partial)];
     let message =
         document.define("RefundMessage", json!({"description": "A refund that is due.", "oneOf": kinds}));
@@ -104,7 +108,7 @@ pub fn describe_refund_webhook(document: &mut Document) {
         "parameters": [header("Idempotency-Key", true, key)],
         "requestBody": body(&message),
         "responses": {
-            "2XX": {"description": "The refund is recorded as paid."},
+            "2XX": {"description": "The refund is recorded as paid. If it had no amount, a JSON body may state `amountMinor` and `currency`."},
             "default": {"description": RETRIED},
         },
     });

@@ -42,6 +42,8 @@ struct Inner {
     backups: Arc<Semaphore>,
     audit_turn: Arc<tokio::sync::Mutex<()>>,
     catalog_search_turn: Arc<tokio::sync::Mutex<()>>,
+    scan_turn: tokio::sync::Mutex<()>,
+    page_encoding_turn: Arc<tokio::sync::Mutex<()>>,
     background_turn: Arc<tokio::sync::Mutex<()>>,
     ledger_summary: Arc<tokio::sync::Mutex<Option<LedgerSummary>>>,
     last_backup: LastBackup,
@@ -85,6 +87,8 @@ impl App {
             backups,
             audit_turn: Arc::default(),
             catalog_search_turn: Arc::default(),
+            scan_turn: tokio::sync::Mutex::default(),
+            page_encoding_turn: Arc::default(),
             background_turn: Arc::default(),
             ledger_summary: Arc::default(),
             last_backup: LastBackup::default(),
@@ -198,6 +202,16 @@ impl App {
     /// The lock that lets only one search of the catalog run at a time.
     pub(crate) fn catalog_search_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
         Arc::clone(&self.0.catalog_search_turn)
+    }
+
+    /// The lock that lets only one long list advance per round of the scheduler.
+    pub(crate) fn scan_turn(&self) -> &tokio::sync::Mutex<()> {
+        &self.0.scan_turn
+    }
+
+    /// The lock that lets only one large page be encoded at a time.
+    pub(crate) fn page_encoding_turn(&self) -> Arc<tokio::sync::Mutex<()>> {
+        Arc::clone(&self.0.page_encoding_turn)
     }
 
     /// The summary from which reports are served. Its lock lets only one request read the ledger at a time.

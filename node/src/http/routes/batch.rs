@@ -11,8 +11,8 @@ use holdfast_api::{
 use holdfast_http::response::{HandlerResult, json, malformed, problem, with_body};
 use holdfast_http::{BODIES_BYTES, Routes, endpoint};
 use holdfast_model::{
-    Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, codec, encode_released_replies,
-    encode_replies, encode_version_6_replies,
+    Command, Effect, Outcome, Refusal, Reply, SHOP_FLOOR_VERSION, Seq, VERSION_8, codec,
+    encode_released_replies, encode_replies, encode_version_6_replies, encode_version_7_replies,
 };
 use serde::{Serialize, Serializer};
 
@@ -56,6 +56,8 @@ enum Encoding {
     Released,
     /// The binary encoding with the fields that model version 5 adds.
     Version6,
+    /// The binary encoding without tagged fields.
+    Version7,
     /// The binary encoding with every field and variant of this release.
     Current,
 }
@@ -66,7 +68,8 @@ impl Encoding {
         let version = value("modelVersion=").and_then(|text| text.parse::<u32>().ok());
         let binary = match value("details=") {
             None | Some("false") => Self::Released,
-            Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Current,
+            Some("true") if version >= Some(VERSION_8) => Self::Current,
+            Some("true") if version >= Some(SHOP_FLOOR_VERSION) => Self::Version7,
             Some("true") => Self::Version6,
             Some(other) => return Err(malformed(format!("details must be true or false, got {other:?}"))),
         };
@@ -86,7 +89,7 @@ async fn batch(State(app): State<App>, request: Request) -> HandlerResult {
     let mut turn = background_turn(&app, &buffered.parts).await?;
     let (commands, is_atomic) = match encoding {
         Encoding::Json => decode_json(&buffered)?,
-        Encoding::Released | Encoding::Version6 | Encoding::Current => {
+        Encoding::Released | Encoding::Version6 | Encoding::Version7 | Encoding::Current => {
             without_marker(decode_compact(&buffered.body)?)?
         }
     };
@@ -255,6 +258,7 @@ fn answer(
     match (encoding, replies.split_first()) {
         (Encoding::Released, _) => with_body(200, OCTET_STREAM, encode_released_replies(replies)),
         (Encoding::Version6, _) => with_body(200, OCTET_STREAM, encode_version_6_replies(replies)),
+        (Encoding::Version7, _) => with_body(200, OCTET_STREAM, encode_version_7_replies(&replies)),
         (Encoding::Current, _) => with_body(200, OCTET_STREAM, encode_replies(&replies)),
         (Encoding::Json, Some((marker, rest))) if is_atomic => match marker.result {
             Ok(_) => outcomes(ended, created, rest),

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use crate::auth::Principal;
 use crate::blocking::blocking;
 use crate::http::App;
-use crate::http::paging::read_page;
+use crate::http::paging::{page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -49,17 +49,20 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
             inventory.scan_store_catalog(&store, after, limit)
         })
         .await;
-        return Ok(json(
-            200,
-            &CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next),
-        ));
+        let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
+        return page_response(&app, lines, move || {
+            CatalogPage::new(page.items.iter().map(CatalogItem::from).collect(), page.next)
+        })
+        .await;
     }
     if let Some(code) = code {
         return Ok(json(200, &by_code(&app, &code)));
     }
     let mut filter = CatalogFilter::default();
     (filter.words, filter.only_kits) = (words.map(|words| words.to_string()).unwrap_or_default(), only_kits);
-    Ok(json(200, &search(&app, filter, after, limit).await?))
+    let page = search(&app, filter, after, limit).await?;
+    let lines = page.items.iter().map(|it| 1 + it.codes.len() + it.components.len()).sum();
+    page_response(&app, lines, || page).await
 }
 
 fn by_code(app: &App, code: &Code) -> CatalogPage {

@@ -11,6 +11,7 @@ use holdfast_model::{Command, GroupId, GroupView, Refusal, StoreId};
 
 use crate::auth::Principal;
 use crate::http::App;
+use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -33,7 +34,7 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     let (after, limit) = (params.id::<GroupId>("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| first_page(inventory.groups(after.as_ref()), limit));
-    Ok(json(200, &page))
+    page_response(&app, page.groups.iter().map(|group| group.store_ids.len()).sum(), || page).await
 }
 
 fn first_page(views: impl Iterator<Item = GroupView>, limit: usize) -> GroupPage {

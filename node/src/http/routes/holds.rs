@@ -18,7 +18,7 @@ use serde::de::DeserializeOwned;
 
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::paging::{count_holds, read_page_by_lines};
+use crate::http::paging::{count_holds, page_response, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -78,8 +78,11 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     let is_whole = after.is_none() && page.next.is_none();
     let total = if is_whole { page.items.len() as u64 } else { total(&app, &filter).await };
     let now = app.replica().cluster_time();
-    let holds = page.items.into_iter().map(|hold| body_for(&principal, hold, now)).collect();
-    Ok(json(200, &HoldList { holds, total, next: page.next.map(|next| next.to_string()) }))
+    page_response(&app, page.items.iter().map(lines).sum(), move || {
+        let holds = page.items.into_iter().map(|hold| body_for(&principal, hold, now)).collect();
+        HoldList { holds, total, next: page.next.map(|next| next.to_string()) }
+    })
+    .await
 }
 
 /// The number of matching holds. The state keeps a count of all open holds, which the dashboard polls.

@@ -21,7 +21,7 @@ use super::orders::order_page;
 use crate::auth::Principal;
 use crate::errors::of_read_error;
 use crate::http::App;
-use crate::http::paging::read_page;
+use crate::http::paging::{page_response, read_page};
 use crate::http::read_path::{await_consistency, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -99,7 +99,11 @@ async fn store_rows(State(app): State<App>, Path(store): Path<String>, uri: Uri)
         inventory.scan_rows(&store, &filter, after, limit)
     })
     .await;
-    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
+    page_response(&app, page.items.len(), move || RowPage {
+        rows: page.items.iter().map(Row::from).collect(),
+        next: page.next,
+    })
+    .await
 }
 
 async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
@@ -110,7 +114,11 @@ async fn oversold_rows(State(app): State<App>, principal: Principal, uri: Uri) -
         inventory.scan_oversold(principal.stores(), after, limit)
     })
     .await;
-    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
+    page_response(&app, page.items.len(), move || RowPage {
+        rows: page.items.iter().map(Row::from).collect(),
+        next: page.next,
+    })
+    .await
 }
 
 async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -> HandlerResult {
@@ -119,7 +127,11 @@ async fn item_rows(State(app): State<App>, Path(item): Path<String>, uri: Uri) -
     let item: ItemId = id(&item)?;
     await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.rows_of_item(&item, after, limit));
-    Ok(json(200, &RowPage { rows: page.items.iter().map(Row::from).collect(), next: page.next }))
+    page_response(&app, page.items.len(), move || RowPage {
+        rows: page.items.iter().map(Row::from).collect(),
+        next: page.next,
+    })
+    .await
 }
 
 async fn orders_at_risk(
@@ -140,8 +152,10 @@ async fn orders_at_risk(
     let mut query = OrderQuery::default();
     query.selection = OrderSelection::Open;
     (query.stores, query.item) = (Some(std::slice::from_ref(&store)), Some(&item));
-    let page = order_page(&app, &principal, &query, after, limit).await?;
-    Ok(json(200, &OrdersAtRisk::new(row.short_by(), page.orders, page.next)))
+    order_page(&app, principal, &query, after, limit, move |page| {
+        OrdersAtRisk::new(row.short_by(), page.orders, page.next)
+    })
+    .await
 }
 
 /// Builds a command from the request body and the row in the path, and executes it.

@@ -12,6 +12,7 @@ use uuid::Uuid;
 
 use crate::auth::{Principal, hash};
 use crate::http::App;
+use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::reply::of_reply;
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed};
@@ -38,7 +39,8 @@ async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
     let keys = app.replica().read(holdfast_model::Inventory::api_keys);
-    Ok(json(200, &ApiKeyList { keys: keys.iter().map(ApiKey::from).collect() }))
+    page_response(&app, keys.len(), move || ApiKeyList { keys: keys.iter().map(ApiKey::from).collect() })
+        .await
 }
 
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {

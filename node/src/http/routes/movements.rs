@@ -16,11 +16,15 @@ use super::inventory::{names, unknown_item};
 use crate::blocking::blocking;
 use crate::errors::of_ledger_error;
 use crate::http::App;
+use crate::http::paging::{await_scan_turn, page_response};
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
 /// The most records scanned for one filtered page. At this limit the page ends early, with a cursor to continue from.
 const MAX_SCANNED_RECORDS: usize = 100_000;
+
+/// The records that are read before other tasks get a turn.
+const RECORDS_PER_READ: usize = 1000;
 
 /// The routes that list ledger records and a stock row's history, and that reverse a record.
 pub fn routes() -> Routes<App> {
@@ -78,7 +82,7 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
     let (mut found, mut looked_through) = (Vec::new(), 0);
     while after < last && found.len() < limit && looked_through < MAX_SCANNED_RECORDS {
         let block =
-            app.replica().movements(after, limit.max(1000)).map_err(|error| of_ledger_error(&error))?;
+            app.replica().movements(after, RECORDS_PER_READ).map_err(|error| of_ledger_error(&error))?;
         let Some(end) = block.last() else { break };
         let end = end.seq();
         looked_through += block.len();
@@ -89,7 +93,7 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
                 && (run.is_none() || run == run_of(&record));
             after = record.seq();
             if fits {
-                found.push(Record::from(&record));
+                found.push(record);
                 if found.len() == limit {
                     break;
                 }
@@ -98,11 +102,21 @@ async fn movements(State(app): State<App>, uri: Uri) -> HandlerResult {
         if found.len() < limit {
             after = end;
             // A long scan must not hold up the writes that share this thread.
-            tokio::task::yield_now().await;
+            await_scan_turn(&app).await;
         }
     }
     let next = (after < last).then_some(after.0);
-    Ok(json(200, &MovementPage { movements: found, next }))
+    let lines = found.iter().map(lines_of).sum();
+    page_response(&app, lines, move || MovementPage {
+        movements: found.iter().map(Record::from).collect(),
+        next,
+    })
+    .await
+}
+
+fn lines_of(record: &holdfast_model::Record) -> usize {
+    let holdfast_model::Record::Order(event) = record else { return 1 };
+    1 + event.detail.as_ref().map_or(0, |detail| detail.lines.len())
 }
 
 fn run_of(record: &holdfast_model::Record) -> Option<RunId> {
@@ -142,8 +156,8 @@ async fn history(State(app): State<App>, path: Path<(String, String)>, uri: Uri)
         Some(from) => read_ledger(&app, move |replica| replica.history(from, limit)).await?,
     };
     let next = found.last().filter(|movement| movement.prev_seq > Seq(0)).map(|movement| movement.seq.0);
-    let movements = found.iter().map(|movement| Record::Movement(Movement::from(movement)));
-    Ok(json(200, &MovementPage { movements: movements.collect(), next }))
+    let movements = found.into_iter().map(|movement| Record::Movement(Movement::from(&movement)));
+    page_response(&app, movements.len(), move || MovementPage { movements: movements.collect(), next }).await
 }
 
 /// Reads the ledger on a blocking thread.

@@ -14,13 +14,14 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
     ClusterTime, Command, ItemId, OrderId, OrderQuery, OrderView, Owner, Reference, StoreId,
 };
+use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use super::holds::refresh_expiry;
 use crate::auth::Principal;
 use crate::errors::of_archive_error;
 use crate::http::App;
-use crate::http::paging::{collect_page, read_page_by_lines};
+use crate::http::paging::{collect_page, page_response, read_page_by_lines};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -78,21 +79,22 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     (query.selection, query.reference, query.owner) = (selection, reference.as_ref(), owner.as_ref());
     (query.stores, query.item) = (principal.listed_stores(store.as_ref())?, item.as_ref());
     await_consistency(&app, &params).await?;
-    Ok(json(200, &order_page(&app, &principal, &query, after, limit).await?))
+    order_page(&app, principal.clone(), &query, after, limit, |page| page).await
 }
 
-/// Reads a page of the orders that match `query`, each with only the caller's lines. Only a query by reference finds archived
+/// Responds with a page of the orders that match `query`, each with only the caller's lines. Only a query by reference finds archived
 /// orders.
 ///
 /// # Errors
 /// If the archive cannot be searched within the request timeout.
-pub async fn order_page(
+pub async fn order_page<B: Serialize>(
     app: &App,
-    principal: &Principal,
+    principal: Principal,
     query: &OrderQuery<'_>,
     after: Option<u64>,
     limit: usize,
-) -> Result<OrderPage, Problem> {
+    body: impl FnOnce(OrderPage) -> B + Send + 'static,
+) -> HandlerResult {
     let page = match query.reference {
         Some(reference) => {
             let (replica, timeout) = (app.replica(), app.request_timeout());
@@ -108,8 +110,11 @@ pub async fn order_page(
         }
     };
     let now = app.replica().cluster_time();
-    let orders = page.items.into_iter().map(|order| body_for(principal, order, now)).collect();
-    Ok(OrderPage { orders, next: page.next })
+    page_response(app, page.items.iter().map(lines_of).sum(), move || {
+        let orders = page.items.into_iter().map(|order| body_for(&principal, order, now)).collect();
+        body(OrderPage { orders, next: page.next })
+    })
+    .await
 }
 
 async fn order(
@@ -218,7 +223,8 @@ async fn reroute(State(app): State<App>, Path(order): Path<String>, request: Req
 fn lines_of(order: &OrderView) -> usize {
     let history = order.detail.iter().flat_map(|detail| {
         let fulfilled = detail.fulfillments.iter().map(|it| it.lines.len());
-        let refunded = detail.refunds.iter().map(|it| it.lines.len());
+        let refunded =
+            detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds).map(|it| it.lines.len().max(1));
         fulfilled.chain(refunded).chain(detail.returns.iter().map(|it| it.lines.len()))
     });
     order.hold.lines.len() + order.payments.len() + history.sum::<usize>()

@@ -14,8 +14,12 @@ use holdfast_http::{Routes, endpoint};
 use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
 
 use crate::http::App;
+use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
+
+/// This much of a dead letter's body costs about as much to encode as a line of another list.
+const LINE_BYTES: usize = 128;
 
 /// The routes that manage webhook subscriptions and dead letters.
 pub fn routes() -> Routes<App> {
@@ -69,8 +73,11 @@ async fn subscriptions(State(app): State<App>, parts: Parts) -> HandlerResult {
     if with_secrets {
         app.auth().secret_reads().write(&parts);
     }
-    let subscriptions = page.items.iter().map(|view| Subscription::of(view, with_secrets)).collect();
-    Ok(json(200, &SubscriptionPage { subscriptions, next: page.next }))
+    page_response(&app, page.items.len(), move || {
+        let subscriptions = page.items.iter().map(|view| Subscription::of(view, with_secrets)).collect();
+        SubscriptionPage { subscriptions, next: page.next }
+    })
+    .await
 }
 
 async fn subscription(State(app): State<App>, Path(text): Path<String>, parts: Parts) -> HandlerResult {
@@ -141,8 +148,12 @@ async fn letters(State(app): State<App>, uri: Uri) -> HandlerResult {
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
     let page = app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
-    let dead_letters = page.items.iter().map(DeadLetter::from).collect();
-    Ok(json(200, &DeadLetterPage { dead_letters, next: page.next }))
+    let lines = page.items.iter().map(|letter| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
+    page_response(&app, lines, move || {
+        let dead_letters = page.items.iter().map(DeadLetter::from).collect();
+        DeadLetterPage { dead_letters, next: page.next }
+    })
+    .await
 }
 
 async fn letter(State(app): State<App>, Path(text): Path<String>, uri: Uri) -> HandlerResult {

@@ -25,6 +25,7 @@ use tokio::time::{Instant, sleep};
 
 use crate::auth::Principal;
 use crate::http::App;
+use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::reply::of_reply;
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, execute_all, keyed, read_in_turns};
@@ -74,7 +75,7 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     let has_more = found.len() > limit;
     found.truncate(limit);
     let next = found.last().filter(|_| has_more).map(|last| last.stocktake_id);
-    Ok(json(200, &StocktakePage::new(found, next)))
+    page_response(&app, found.len(), move || StocktakePage::new(found, next)).await
 }
 
 /// A stocktake has a run only if it booked counts under model version 8 or later.
@@ -106,7 +107,10 @@ async fn report(
         page_of_lines(&app, stocktake, filter, after, limit).await?
     };
     let body = app.replica().read(|inventory| body_of(inventory, &view));
-    Ok(json(200, &StocktakeReport::new(body, lines, next.map(|next| next.to_string()))))
+    page_response(&app, lines.iter().map(|line| 1 + line.tallies.len()).sum(), move || {
+        StocktakeReport::new(body, lines, next.map(|next| next.to_string()))
+    })
+    .await
 }
 
 async fn page_of_lines(

@@ -12,6 +12,7 @@ use holdfast_replica::wall_clock;
 
 use crate::auth::Principal;
 use crate::http::App;
+use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, choice, parse_query};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -43,7 +44,7 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     let has_more = stores.len() > limit;
     stores.truncate(limit);
     let next = stores.last().filter(|_| has_more).map(|last| last.store_id.clone());
-    Ok(json(200, &StoreStatusPage::new(stores, next)))
+    page_response(&app, stores.len(), move || StoreStatusPage::new(stores, next)).await
 }
 
 async fn status(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> HandlerResult {

@@ -19,7 +19,7 @@ use serde::de::DeserializeOwned;
 use super::movements::{read_ledger, reference_of};
 use crate::auth::Principal;
 use crate::http::App;
-use crate::http::paging::{Page, read_page};
+use crate::http::paging::{Page, page_response, read_page};
 use crate::http::read_path::{await_consistency, choice, parse_query, read_history};
 use crate::http::write::{BufferedRequest, MAX_BODY_BYTES, execute, keyed};
 
@@ -80,21 +80,30 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     await_consistency(&app, &params).await?;
     if reference.is_some() || with_reference {
         let page = page_with_references(&app, &filter, reference, after, limit).await?;
-        let transfers = page.items.into_iter().map(|(transfer, reference)| Transfer {
-            reference: reference.filter(|_| with_reference).map(|reference| reference.to_string()),
+        let transfers = page.items.into_iter().map(move |(transfer, reference)| Transfer {
+            reference: reference
+                .filter(|_| with_reference)
+                .or_else(|| transfer.detail.tagged.reference.clone())
+                .map(|reference| reference.to_string()),
             ..Transfer::from(&transfer)
         });
-        return Ok(json(200, &TransferPage::new(transfers.collect(), page.next)));
+        return page_response(&app, transfers.len(), move || {
+            TransferPage::new(transfers.collect(), page.next)
+        })
+        .await;
     }
     let page = read_page(&app, after, limit, |inventory, after, limit| {
         inventory.scan_transfers(&filter, after, limit)
     })
     .await;
-    Ok(json(200, &TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)))
+    page_response(&app, page.items.len(), move || {
+        TransferPage::new(page.items.iter().map(Transfer::from).collect(), page.next)
+    })
+    .await
 }
 
-/// Reads a page of the transfers that match `filter` and were created with the reference `wanted`, if that is set. The state does not
-/// keep references, so each is read from the movement that created its transfer. The page can be short, or empty, and still have a cursor.
+/// Reads a page of the transfers that match `filter` and were created with the reference `wanted`, if that is set. A reference from
+/// before model version 8 is read from the movement that created its transfer. The page can be short, or empty, and still have a cursor.
 async fn page_with_references(
     app: &App,
     filter: &TransferFilter<'_>,
@@ -111,18 +120,20 @@ async fn page_with_references(
     read_ledger(app, move |replica| {
         let (mut items, mut last_match) = (Vec::new(), None);
         for (seq, transfer) in candidates.items {
-            let record = match replica.movement(Seq(seq)) {
-                Err(LedgerError::Compacted { .. }) => None,
-                record => record?,
+            let reference = match &transfer.detail.tagged.reference {
+                Some(kept) => Some(kept.clone()),
+                None => match replica.movement(Seq(seq)) {
+                    Err(LedgerError::Compacted { .. }) => None,
+                    record => record?.as_ref().and_then(reference_of).cloned(),
+                },
             };
-            let reference = record.as_ref().and_then(reference_of);
-            if wanted.is_some() && reference != wanted.as_ref() {
+            if wanted.is_some() && reference != wanted {
                 continue;
             }
             if items.len() == limit {
                 return Ok(Page { items, next: last_match });
             }
-            items.push((transfer, reference.cloned()));
+            items.push((transfer, reference));
             last_match = Some(seq);
         }
         Ok(Page { items, next: candidates.next })

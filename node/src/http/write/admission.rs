@@ -11,7 +11,7 @@ use super::attempt::Attempt;
 use super::guards::Guards;
 use super::idempotency::Submission;
 use super::request::BufferedRequest;
-use super::{admin, extreme_values, retention_floor, unicode_ids};
+use super::{admin, extreme_values, retention_floor, version_gate};
 use crate::auth::{Principal, check_commands};
 use crate::http::App;
 
@@ -32,7 +32,7 @@ pub async fn before_routing(
 ) -> Result<Refusals, Problem> {
     let mut refusals = authorize(app, buffered, submission).await?;
     retention_floor::check(app, &buffered.parts.uri, &submission.requests)?;
-    refusals.extend(check_unicode_ids(app, buffered, submission).await?);
+    refusals.extend(check_version_gate(app, buffered, submission).await?);
     Ok(refusals)
 }
 
@@ -66,16 +66,16 @@ async fn authorize(
     check_commands(app.replica(), caller, &submission.requests, app.request_timeout()).await
 }
 
-async fn check_unicode_ids(
+async fn check_version_gate(
     app: &App,
     buffered: &BufferedRequest,
     submission: &Submission,
 ) -> Result<Refusals, Problem> {
-    if !unicode_ids::may_be_refused(app, submission) {
+    if !version_gate::may_be_refused(app, submission) {
         return Ok(Vec::new());
     }
     let deadline = buffered.deadline(app)?;
-    Box::pin(unicode_ids::refusals(app, submission, deadline)).await
+    Box::pin(version_gate::refusals(app, submission, deadline)).await
 }
 
 /// Refuses commands that add to the state while the leader is low on disk space.
@@ -95,7 +95,8 @@ fn model_version_of(requests: &[Request]) -> u32 {
 }
 
 /// Raises the cluster's model version (the version of the state machine's rules) to `needed`. Commands that need that version
-/// cannot be proposed before then, because a member on an older release could not decode them.
+/// cannot be proposed before then, because a member on an older release could not decode them. `version_gate` has withheld
+/// those that must not raise it.
 ///
 /// # Errors
 /// If a member does not support that version or does not respond.

@@ -6,16 +6,16 @@ use axum::response::Response;
 use holdfast_http::response::problem;
 use holdfast_replica::{AdminError, Submitted};
 
-use super::admission;
 use super::attempt::Attempt;
 use super::idempotency::Submission;
 use super::leader::on_leader;
 use super::proposal::Proposal;
 use super::request::BufferedRequest;
 use super::withheld::Withheld;
+use super::{admission, preorder_advice};
 use crate::auth::{Audited, Principal, needs_admin, restrict_replies};
 use crate::http::App;
-use crate::http::reply::{EndedHolds, of_reply};
+use crate::http::reply::{EndedHolds, of_reply_with};
 
 /// Executes one command and converts its reply into a response.
 pub async fn execute(
@@ -24,8 +24,10 @@ pub async fn execute(
     submission: Submission,
     created: bool,
 ) -> Response {
+    let advice = preorder_advice::of(&submission.requests[0].command);
     execute_all(app, buffered, submission, |submitted, ended| {
-        of_reply(app, &submitted.replies[0], ended, created)
+        let explain = |refusal: &_| preorder_advice::add(app, advice, ended.problem(refusal));
+        of_reply_with(app, &submitted.replies[0], created, explain)
     })
     .await
 }

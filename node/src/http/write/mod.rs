@@ -14,11 +14,12 @@ mod extreme_values;
 mod guards;
 pub mod idempotency;
 mod leader;
+mod preorder_advice;
 mod proposal;
 mod request;
 mod retention_floor;
 mod stocktake_posting;
-mod unicode_ids;
+mod version_gate;
 mod withheld;
 
 pub use background::BackgroundTurn;

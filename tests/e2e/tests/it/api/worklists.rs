@@ -52,7 +52,7 @@ async fn oversold_rows_a_store_catalog_and_overdue_deliveries_are_listed_within_
     for (query, references) in [
         ("withReference=true", json!(["late", "due", "undated"])),
         ("withReference=true&expectedBefore=2030-01-01T00:00:00Z", json!(["late"])),
-        ("expectedBefore=2030-01-01T00:00:00Z", json!([null])),
+        ("expectedBefore=2030-01-01T00:00:00Z", json!(["late"])),
     ] {
         assert_eq!(
             listed(&store, &format!("/transfers?{query}&"), "transfers", "reference").await,

@@ -123,7 +123,7 @@ async fn each_partial_cancellation_is_refunded_once_and_never_as_the_whole_payme
     assert_eq!(refund_requests[first["refunds"][0]["idempotencyKey"].as_str().unwrap()], [expected]);
     for refund in state["refunds"].as_array().unwrap() {
         let id = refund["refundId"].as_str().unwrap();
-        let unpriced = json!({"refundId": id, "lines": lines(1), "amountMinor": null, "currency": null, "partOf": part_of(&state)});
+        let unpriced = json!({"refundId": id, "lines": lines(1), "amountMinor": null, "maxAmountMinor": 900, "currency": "EUR", "partOf": part_of(&state)});
         assert_eq!(refund_requests[id], [unpriced]);
     }
     cluster.audit().await;

@@ -2,5 +2,6 @@
 
 pub mod failures;
 pub mod fulfillment;
+pub mod money;
 pub mod relay;
 pub mod rerouting;

@@ -84,6 +84,7 @@ fn path_of(access: &Access, store_index: usize) -> String {
         .replace("{transferId}", TRANSFER[store_index])
         .replace("{stocktakeId}", STOCKTAKE[store_index])
         .replace("{groupId}", GROUP[store_index])
+        .replace("{runId}", "RUN-01981c50-0000-7000-8000-000000000001")
         .replace("{name}", "nobody")
         .replace("{sinkId}", "nothing")
         .replace("{id}", "99")
@@ -115,7 +116,8 @@ fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/groups/{groupId}" if method == "PUT" => json!({"storeIds": [store]}),
         "/availability" => json!({"itemIds": ["A"], "storeIds": [store]}),
         "/orders/{orderId}/payment" => json!({"paymentId": "p1", "outcome": "FAILED"}),
-        "/orders/{orderId}/refund" => json!({"paymentId": "p1"}),
+        "/orders/{orderId}/refunds" => json!({"refundId": "r1", "amountMinor": 1, "currency": "EUR"}),
+        "/orders/{orderId}/refund" | "/orders/{orderId}/chargebacks" => json!({"paymentId": "p1"}),
         "/holds/{holdId}/extend" | "/orders/{orderId}/extend" => json!({"ttlSeconds": 60}),
         "/transfers" => json!({"itemId": "A", "fromStoreId": store, "toStoreId": "S3", "qty": 1}),
         "/transfers/{transferId}" => json!({"expectedAt": "2099-01-05T08:00:00Z"}),

@@ -53,7 +53,9 @@ async fn preorders_and_the_signal_basis_follow_the_node_when_live_after_a_restar
         json!({"itemId": "A", "fromStoreId": "S2", "toStoreId": "S1", "qty": 4, "expectedAt": EARLY});
     let transfer = ship(&node, transfer).await;
     let lines = json!([{"storeId": "S1", "itemId": "A", "qty": 10}]);
-    node.post("/orders", json!({"lines": lines, "acceptUntil": EARLY})).await.expect(201);
+    node.post("/orders", json!({"lines": lines, "fulfillment": "DEFERRED", "acceptUntil": EARLY}))
+        .await
+        .expect(201);
     eventually("a webhook has the new members", || async {
         let texts: String = receiver.received().into_iter().map(|message| message.text).collect();
         (texts.contains(r#""preordered":10"#) && texts.contains(r#""signalBasis":"SHELF""#)).then_some(())
@@ -80,6 +82,8 @@ async fn preorders_and_the_signal_basis_follow_the_node_when_live_after_a_restar
     node.post(&format!("{transfer}/cancel"), json!({})).await.expect(200);
     let row = assert_view_agrees(&node, &http).await;
     assert_eq!((&row["preordered"], &row["oversold"]), (&json!(6), &json!(true)));
+    node.send(Method::PATCH, &delivery, &[], Some(json!({"qty": 4}))).await.expect(200);
+    assert_eq!(assert_view_agrees(&node, &http).await["preordered"], 4);
     redate(&node, &delivery, Value::Null).await;
     assert_eq!(assert_view_agrees(&node, &http).await["preordered"], Value::Null);
     let excess = json!({"qty": 12, "allowExcess": true});
