@@ -23,8 +23,9 @@ import { OrderLocks } from "./order-locks";
 import { checkDeletion, checkSkuChange } from "./stock/catalog";
 import { Claims, type Demand } from "./stock/claims";
 import { type Database, lockSkus, sql } from "./stock/database";
+import { type LevelWriteKind, LevelWrites, enqueueRollbacks, standingWrites } from "./stock/levels";
 import { type NewEntry, enqueue, markPaired, originalOf } from "./stock/outbox";
-import { apiRow, createRow, rowOf, wholeUnits } from "./stock/rows";
+import { rowOf, wholeUnits } from "./stock/rows";
 import { type Run, runOf } from "./stock/run";
 import { sweep } from "./stock/sweeper";
 
@@ -238,28 +239,24 @@ export class HoldfastInventoryService extends InventoryModuleService {
     input: InventoryTypes.CreateInventoryLevelInput[],
     context: Context = {},
   ): ReturnType<InventoryModuleService["createInventoryLevels_"]> {
-    return this.transact(context, async (tx, inner) => {
+    return this.writeLevels(context, async (tx, inner, writes) => {
       const levels = await super.createInventoryLevels_(input, inner);
       await flush(inner);
-      for (const { row, qty } of await this.stockOf(tx, input)) await createRow(this.client, row, qty);
+      await writes.create(tx, await this.stockOf(tx, input));
       return levels;
     });
   }
 
   /** An absolute quantity is a stock count. */
-  override updateInventoryLevels_(updates: InventoryTypes.UpdateInventoryLevelInput[], context: Context = {}) {
-    return this.transact(context, async (tx, inner) => {
+  override async updateInventoryLevels_(updates: InventoryTypes.UpdateInventoryLevelInput[], context: Context = {}) {
+    const counted = updates.filter((update) => update.stocked_quantity != null);
+    const selectors = counted.map(({ inventory_item_id, location_id }) => ({ inventory_item_id, location_id }));
+    await this.compensate(context, "count", (inner) => this.select("levels", selectors, inner));
+    return this.writeLevels(context, async (tx, inner, writes) => {
       await this.lockItems(tx, updates);
       const levels: unknown[] = await super.updateInventoryLevels_(updates, inner);
       await flush(inner);
-      const counted = updates.filter((update) => update.stocked_quantity != null);
-      const counts = (await this.stockOf(tx, counted)).map(({ row, qty }) => ({
-        op: "count" as const,
-        ...apiRow(row),
-        counted: qty,
-        reason: "Medusa",
-      }));
-      if (counts.length > 0) await this.client.batchAtomic(counts);
+      await writes.count(tx, await this.stockOf(tx, counted));
       return levels;
     });
   }
@@ -281,28 +278,65 @@ export class HoldfastInventoryService extends InventoryModuleService {
     for (const name of Object.keys(DELETIONS) as (keyof typeof DELETIONS)[]) {
       const remove = methods[name].bind(this);
       const position = DELETIONS[name];
-      const records = name.endsWith("Items") ? this.inventoryItemService_ : this.inventoryLevelService_;
-      methods[name] = (...args) =>
-        this.transact(args[position] ?? {}, async (tx, inner) => {
-          const $or = [args[0]].flat().map((selector) => (typeof selector === "string" ? { id: selector } : selector));
-          const selected = ($or.length > 0 ? await records.list({ $or }, {}, inner) : []) as { id: string }[];
-          await checkDeletion(
-            tx,
-            selected.map(({ id }) => id),
-          );
+      methods[name] = async (...args) => {
+        const context = args[position] ?? {};
+        const selected = (inner: Context) => this.select(name.endsWith("Items") ? "items" : "levels", args[0], inner);
+        await this.compensate(context, "creation", selected);
+        return this.transact(context, async (tx, inner) => {
+          await checkDeletion(tx, await selected(inner));
           // Medusa's check is over, so the response shows Holdfast's quantities again.
           delete currentAction.getStore()?.checksDeletion;
           args[position] = inner;
           return remove(...args);
         });
+      };
     }
+  }
+
+  private async select(table: "items" | "levels", selectors: unknown, context: Context): Promise<string[]> {
+    const records = table === "items" ? this.inventoryItemService_ : this.inventoryLevelService_;
+    const $or = [selectors].flat().map((selector) => (typeof selector === "string" ? { id: selector } : selector));
+    const selected = ($or.length > 0 ? await records.list({ $or }, {}, context) : []) as { id: string }[];
+    return selected.map(({ id }) => id);
+  }
+
+  /** Medusa does not compensate the step that failed, so a failed transaction rolls back its own writes. */
+  private async writeLevels<T>(
+    context: Context,
+    work: (tx: Database, inner: Context, writes: LevelWrites) => Promise<T>,
+  ): Promise<T> {
+    const run = runOf(context.idempotencyKey);
+    const writes = new LevelWrites(this.client, run);
+    try {
+      return await this.transact(context, (tx, inner) => work(tx, inner, writes));
+    } catch (error) {
+      const skus = await enqueueRollbacks(this.db, writes.sent, this.settings.settleSeconds);
+      // A write that may still be in flight is left to the sweeper, which looks for it later.
+      if (!writes.isInDoubt) await this.deliverCommitted(context, run, skus);
+      throw error;
+    }
+  }
+
+  /** In a compensation, rolls back the run's writes to the selected levels, even if Medusa's own part then fails. */
+  private async compensate(
+    context: Context,
+    kind: LevelWriteKind,
+    selected: (inner: Context) => Promise<string[]>,
+  ): Promise<void> {
+    const run = runOf(context.idempotencyKey);
+    if (!run.compensating) return;
+    const skus = await this.transact(context, async (tx, inner) => {
+      const writes = await standingWrites(tx, run, kind, await selected(inner));
+      return enqueueRollbacks(tx, writes, this.settings.settleSeconds);
+    });
+    await this.deliverCommitted(context, run, skus);
   }
 
   private async stockOf(tx: Database, levels: InventoryTypes.UpdateInventoryLevelInput[]) {
     const stock = [];
     for (const level of levels) {
       const row = await rowOf(tx, level);
-      stock.push({ row, qty: wholeUnits(toNumber(level.stocked_quantity ?? 0), row.sku) });
+      stock.push({ ...row, qty: wholeUnits(toNumber(level.stocked_quantity ?? 0), row.sku) });
     }
     return stock;
   }

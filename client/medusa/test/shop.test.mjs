@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { catalogTests } from "./scenarios/catalog.mjs";
 import { crashTests } from "./scenarios/crashes.mjs";
 import { faultTests } from "./scenarios/faults.mjs";
+import { installTests } from "./scenarios/install.mjs";
 import { lifecycle, specialOrders } from "./scenarios/lifecycle.mjs";
+import { rollbackTests } from "./scenarios/rollbacks.mjs";
 import { simultaneousTests } from "./scenarios/simultaneous.mjs";
 import { tradingTests } from "./scenarios/trading.mjs";
 import { Deployment } from "./support/deployment.mjs";
@@ -50,6 +52,8 @@ try {
     assert.deepEqual(await site.row(mug), [6, 0]);
   });
 
+  await rollbackTests(site, shop);
+
   await test("checkout, fulfillments, edits, a return and cancellations give the levels of Medusa's own module", async () => {
     const levels = await lifecycle(shop, "COMPARED", async (product, [stocked, reserved], step) => {
       assert.deepEqual(await site.row(product), [stocked, reserved], step);
@@ -71,6 +75,7 @@ try {
   await catalogTests(site, shop);
   await simultaneousTests(site, shop, sweeping);
   await crashTests(site, shop, sweeping);
+  await installTests(site);
 } finally {
   await site.destroy();
 }

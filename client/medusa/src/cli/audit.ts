@@ -73,7 +73,9 @@ const QUERIES = {
       select from product_variant_inventory_item other
       where other.id <> vi.id and other.deleted_at is null and (other.variant_id = v.id or other.inventory_item_id = i.id))`,
   undelivered_change: `
-    select id::text, format('a %s of %s at %s/%s: %s', kind, qty, store_id, sku, coalesce(error, 'not sent yet')), created_at
+    select id::text, format('a %s of %s at %s/%s: %s',
+      case when kind in ('count', 'creation') then 'rollback of a ' || kind else kind end,
+      qty, store_id, sku, coalesce(error, 'not sent yet')), created_at
     from holdfast_outbox where delivered_at is null`,
 };
 

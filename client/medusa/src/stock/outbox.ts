@@ -3,17 +3,21 @@
 import type { BatchCommand, Client } from "holdfast-sdk";
 import { type Step, apply } from "./batch";
 import { type Database, sql } from "./database";
-import { type RowId, apiRow } from "./rows";
+import { undoCreation, withdrawCounts } from "./rollback";
+import { type RowId, apiRow, ledgerIdOf } from "./rows";
 
 export interface NewEntry extends RowId {
   run: string;
-  kind: "hold" | "release" | "sale" | "return" | "delivery";
+  /** A count or a creation is recorded as delivered, so only its rollback waits here. */
+  kind: "hold" | "release" | "sale" | "return" | "delivery" | "count" | "creation";
   qty: number;
   hold_id?: string;
   reservation_id?: string;
   order_number?: string;
   /** The entry that this one undoes, because its workflow rolled back. */
   reverses?: string;
+  /** The ledger's end before a count or a creation. Its movement can be found from there even if the response was lost. */
+  after_seq?: number;
   /** Set until the run changes the matching reservation. If it never does, the entry stays for the audit. */
   awaits_reservation?: boolean;
 }
@@ -35,7 +39,8 @@ export async function enqueue(tx: Database, entry: NewEntry, dueSeconds: number)
 export function pending(tx: Database, run: string, skus: string[]): Promise<Entry[]> {
   return sql(
     tx,
-    `select id, run, kind, store_id, sku, qty::float8, hold_id, reservation_id, order_number, reverses, created_at
+    `select id, run, kind, store_id, sku, qty::float8, hold_id, reservation_id, order_number, reverses, created_at,
+       after_seq::float8
      from holdfast_outbox where run = ? and sku = any(?) and delivered_at is null order by created_at`,
     run,
     skus,
@@ -70,6 +75,10 @@ export async function send(tx: Database, client: Client, entries: Entry[], takes
   await apply(client, await facts(client, undone));
   const rest = entries.filter((entry) => !undone.includes(entry));
   await apply(client, [...(await releases(tx, holdIds, ids)), ...(await facts(client, rest)), ...takes]);
+  for (const entry of entries) {
+    if (entry.kind === "count") await withdrawCounts(tx, client, entry);
+    if (entry.kind === "creation") await undoCreation(client, entry);
+  }
   if (ids.length === 0) return;
   // Facts stay for reversals and the audit, until the sweeper removes them.
   await sql(tx, "delete from holdfast_outbox where id = any(?) and kind in ('hold', 'release')", ids);
@@ -101,18 +110,16 @@ async function releases(tx: Database, holdIds: string[], entryIds: string[]): Pr
   }));
 }
 
-const eventIdOf = (entryId: string) => `medusa:${entryId}`;
-
 async function facts(client: Client, entries: Entry[]): Promise<Step[]> {
   const steps: Step[] = [];
   for (const entry of entries) {
     const { id, kind, qty, reverses, order_number } = entry;
-    if (kind === "hold" || kind === "release") continue;
+    if (kind !== "sale" && kind !== "return" && kind !== "delivery") continue;
     const reason = `Medusa${order_number ? ` order #${order_number}` : ""}${reverses ? ", rolled back" : ""}`;
     const fields = {
       ...apiRow(entry),
       qty,
-      eventId: eventIdOf(id),
+      eventId: ledgerIdOf(id),
       occurredAt: entry.created_at.toISOString(),
       reason,
     };
@@ -120,7 +127,7 @@ async function facts(client: Client, entries: Entry[]): Promise<Step[]> {
       kind === "sale"
         ? { op: "sale", ...fields }
         : { op: "receive", kind: kind === "return" ? "RETURN" : "DELIVERY", ...fields };
-    const seq = reverses && (await movementOf(client, entry, eventIdOf(reverses)));
+    const seq = reverses && (await movementOf(client, entry, ledgerIdOf(reverses)));
     const fallbacks = { already_reversed: [], not_reversible: [fact] };
     steps.push(seq ? { command: { op: "reverse", seq, reason }, fallbacks } : { command: fact });
   }

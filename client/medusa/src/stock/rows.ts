@@ -25,6 +25,9 @@ const MAX_PAIRS = 10_000;
 
 export const apiRow = (row: RowId) => ({ storeId: row.store_id, itemId: row.sku });
 
+/** The `eventId` or `reference` of an outbox entry's movement. */
+export const ledgerIdOf = (entryId: string) => `medusa:${entryId}`;
+
 /** Holdfast responds with ids in NFC, and no id contains a line feed. */
 export const rowKey = (row: RowId) => `${row.store_id}\n${row.sku}`.normalize();
 
