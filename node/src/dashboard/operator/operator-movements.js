@@ -3,12 +3,13 @@
 
 import { number } from "./dom.js";
 
-/** @typedef {{ kind: string, reversedKind?: string, alreadyCounted?: boolean }} LedgerRecord */
+/** @typedef {{ kind: string, reversedKind?: string, alreadyCounted?: boolean, reasonCode?: string, bookEntry?: boolean }} LedgerRecord */
 
 /** @param {LedgerRecord} record */
-export function kindLabel({ kind, reversedKind, alreadyCounted }) {
+export function kindLabel({ kind, reversedKind, alreadyCounted, reasonCode, bookEntry }) {
   if (alreadyCounted) return "already counted";
-  return (reversedKind ? `${kind}: ${reversedKind}` : kind).toLowerCase().replaceAll("_", " ");
+  if (bookEntry) return "book entry";
+  return (reversedKind ? `${reasonCode === "MATCHED" ? reasonCode : kind}: ${reversedKind}` : kind).toLowerCase().replaceAll("_", " ");
 }
 
 /**

@@ -8,24 +8,26 @@ import { itemName } from "./operator-names.js";
 /** @typedef {"granted" | "reserved" | "picked" | "backordered" | "confirmed" | "released" | "expired" | "returned" | "writtenOff"} Counter */
 /** @typedef {{ storeId: string, itemId: string, expectedAt?: string } & Partial<Record<Counter, number>>} Line */
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
-/** @typedef {{ amountMinor?: number | null, currency?: string | null }} Amount */
+/** @typedef {{ amountMinor?: number | null, maxAmountMinor?: number, currency?: string | null }} Amount */
 /** @typedef {{ status: string, holdId: string, owner: string | null, expiresAt: string | null, lines: Line[] }} Reservation */
 /** @typedef {Reservation & { kind?: string, reason?: string, orderId?: string }} Hold */
 /**
  * @typedef {Reservation & { orderId: string, reference: string | null, refundDue: boolean, fulfillment?: string,
- *   payments: (Amount & { paymentId: string, status: string, partial?: boolean })[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
+ *   payments: (Amount & { paymentId: string, status: string, partial?: boolean, chargedBack?: boolean })[], fulfillments?: { fulfillmentId: string, lines: unknown[] }[],
  *   refunds?: (Amount & { refundId: string, status: string, lines?: Units[] })[], returns?: { returnId: string, lines: unknown[] }[], createdAt?: string,
  *   committedAt?: string, paidAt?: string, metadata?: Record<string, string>, ready?: { storeId: string, readyAt: string }[],
- *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[] }} Order
+ *   edits?: { editId: string, added: Units[], removed: Units[] }[], cancellations?: { refundId: string, lines: Units[] }[],
+ *   withdrawnRefunds?: { refundId: string }[], withdrawnPayments?: string[] }} Order
  */
 /**
  * @typedef {{ transferId: string, status: string, kind?: string, supplier?: string, expectedAt?: string, itemId: string,
  *   fromStoreId: string, toStoreId: string, qty: number, received: number, inTransit: number, shortfall: number,
- *   returned: number, excess?: number, fromBlockId?: string, blockId?: string }} Transfer
+ *   returned: number, excess?: number, fromBlockId?: string, blockId?: string, reference?: string }} Transfer
  */
 /**
  * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, reason?: string,
- *   holdId?: string, orderId?: string, transferId?: string, reversesSeq?: number, reversedKind?: string, alreadyCounted?: boolean }} Movement
+ *   holdId?: string, orderId?: string, transferId?: string, reversesSeq?: number, reversedKind?: string, alreadyCounted?: boolean,
+ *   corrects?: number, runId?: string }} Movement
  */
 /**
  * @typedef {{ type: "order", record: Order } | { type: "hold", record: Hold } | { type: "transfer", record: Transfer }
@@ -87,11 +89,13 @@ export function recordCard(found, lookUp) {
     case "transfer":
       return card(found.record.kind === "DELIVERY" ? "Delivery" : "Transfer", id, found.record.status, transferFacts(found.record));
     case "movement": {
-      const { at, storeId, itemId, actor, reason, reversesSeq } = found.record;
+      const { at, storeId, itemId, actor, reason, reversesSeq, corrects, runId } = found.record;
       return card("Movement", id, kindLabel(found.record), [
         ["Row", rowButton(storeId, itemId)],
         ["Quantity", quantityLabel(found.record)],
         ["Reverses", reversesSeq ? `#${reversesSeq}` : null],
+        ["Corrects", corrects && !reversesSeq ? `#${corrects}` : null],
+        ["Run", runId],
         ["Time", dateTime(at)],
         ["Actor", actor],
         ["Reason", reason],
@@ -126,9 +130,10 @@ function orderFacts(order) {
     ["Ready", order.ready?.map(({ storeId, readyAt }) => `${storeId} since ${dateTime(readyAt)}`).join("; ")],
     ["Expected", order.lines.flatMap(({ storeId, itemId, expectedAt }) => (expectedAt ? `${storeId}/${itemId} on ${dateTime(expectedAt)}` : [])).join("; ")],
     ["Pay by", order.status === "PLACED" ? dateTime(order.expiresAt) : null],
-    ["Payments", order.payments.map(({ paymentId, status, partial }) => `${paymentId} (${partial ? "partial, " : ""}${words(status)})`).join(", ")],
+    ["Payments", order.payments.map(({ paymentId, status, partial, chargedBack }) => `${paymentId} (${partial ? "partial, " : ""}${chargedBack ? "charged back" : words(status)})`).join(", ")],
     ["Fulfillments", order.fulfillments?.map(({ fulfillmentId, lines }) => partLabel(fulfillmentId, lines)).join(", ")],
     ["Refunds", order.refunds?.map(({ refundId, status }) => `${refundId} (${words(status)})`).join(", ")],
+    ["Withdrawn refunds", [...(order.withdrawnRefunds ?? []).map(({ refundId }) => refundId), ...(order.withdrawnPayments ?? [])].join(", ")],
     ["Returns", order.returns?.map(({ returnId, lines }) => partLabel(returnId, lines)).join(", ")],
     ["Edits", order.edits?.map(({ editId, added, removed }) => changeLabel(editId, added, removed)).join(", ")],
     ["Cancelled without a refund", order.cancellations?.map(({ refundId, lines }) => changeLabel(refundId, [], lines)).join(", ")],
@@ -142,6 +147,7 @@ function orderFacts(order) {
  */
 function transferFacts(transfer) {
   return [
+    ["Reference", transfer.reference],
     ["From", transfer.fromStoreId ? rowButton(transfer.fromStoreId, transfer.itemId) : transfer.supplier],
     ["To", h("span", {}, rowButton(transfer.toStoreId, transfer.itemId), " ", itemName(transfer.itemId))],
     ["Expected", dateTime(transfer.expectedAt)],

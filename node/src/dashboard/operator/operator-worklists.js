@@ -59,9 +59,9 @@ function unitsCell(lines) {
 /** @param {string[]} stores */
 const storesCell = (stores) => [...new Set(stores)].map((store) => h("div", {}, storeLink(store)));
 
-/** @param {import("./operator-records.js").Amount} amount */
-function money({ amountMinor, currency }) {
-  if (typeof amountMinor !== "number") return "No amount stated";
+/** @type {(amount: import("./operator-records.js").Amount) => string} */
+function money({ amountMinor, maxAmountMinor, currency }) {
+  if (typeof amountMinor !== "number") return maxAmountMinor === undefined ? "No amount stated" : `No amount stated, at most ${money({ amountMinor: maxAmountMinor, currency })}`;
   if (!currency) return `${number(amountMinor)} minor units`;
   const format = new Intl.NumberFormat("en", { style: "currency", currency, currencyDisplay: "code", minimumFractionDigits: ISO_DECIMALS[currency] });
   return format.format(amountMinor / 10 ** (format.resolvedOptions().maximumFractionDigits ?? 2));

@@ -24,6 +24,7 @@ files! {
     "data" / "store-clock.js": JS,
     "data" / "store-connection.js": JS,
     "data" / "store-copy.js": JS,
+    "data" / "store-decision.js": JS,
     "data" / "store-feed.js": JS,
     "data" / "store-inverse.js": JS,
     "data" / "store-outbox.js": JS,

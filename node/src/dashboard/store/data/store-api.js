@@ -13,14 +13,15 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, lines: Line[],
- *   ready?: { storeId: string, readyAt: string }[] }} Order
+ *   ready?: { storeId: string, readyAt: string }[], version?: number, refunds?: { refundId: string, lines?: object[] }[],
+ *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
  *   received: number, inTransit: number, fromBlockId?: string, reference?: string }} Transfer
  * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
- *   alreadyCounted?: boolean, holdId?: string }} Movement
+ *   alreadyCounted?: boolean, holdId?: string, reasonCode?: string, bookEntry?: boolean, superseded?: boolean }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
  *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number }} Stocktake
@@ -67,6 +68,9 @@ export const listRows = (store, filters, wanted) => list(`/inventory/${encodeURI
 /** @type {(store: string, item: string, wanted: number) => Promise<Listing<Movement>>} */
 export const listHistory = (store, item, wanted) =>
   list(`${rowPath(store, item)}/movements`, "movements", {}, wanted, "before").catch(recover([400, 404, 410], { items: [], hasMore: false }));
+
+/** @type {(storeId: string, wanted: number) => Promise<Listing<Order>>} */
+export const listOrdersToPick = (storeId, wanted) => list("/orders", "orders", { storeId, status: "AWAITING_FULFILLMENT" }, wanted);
 
 /** @type {(stocktakeId: string) => string} */
 export const stocktakePath = (stocktakeId) => `/stocktakes/${encodeURIComponent(stocktakeId)}`;

@@ -8,6 +8,7 @@ import { isDevice } from "./key.js";
 import { nodeTimeMs } from "./store-clock.js";
 import { connectionChange, isOnline, isOutage, isTransient, request, sleep } from "./store-connection.js";
 import { absorb, copy, flush, putRows, redraw } from "./store-copy.js";
+import { withCurrentVersion } from "./store-decision.js";
 import { inverseOf } from "./store-inverse.js";
 import { load, update } from "./store-storage.js";
 import { randomId, refusalText, replacingBody } from "./store-write.js";
@@ -189,12 +190,27 @@ function nextRequest(entries) {
   return end < 0 ? own : own.slice(0, end);
 }
 
+/**
+ * Brings the `ifVersion` of a write up to date. A retry must repeat the body of its first attempt.
+ * @param {Entry} entry
+ */
+async function updateVersion({ id, body, basis, store, attempts }) {
+  if (!basis || attempts > 0) return;
+  // If the read is refused, the response to the write explains why.
+  const current = await withCurrentVersion(body, basis, store).catch((error) => (isTransient(error) ? Promise.reject(error) : body));
+  await changeEach([id], (entry) => (entry.attempts === 0 ? { ...entry, body: current } : entry));
+}
+
 /** Makes one attempt, and returns false if it has to be repeated. */
 async function sendOldest() {
+  const [expected] = nextRequest(stored);
+  if (expected) await updateVersion(expected);
   /** @type {Entry[]} As they were before this attempt. */
   let group = [];
   await change((entries) => {
     group = nextRequest(entries);
+    // Another tab has moved the queue on, to a write whose version is yet to be updated.
+    if (group[0]?.basis && group[0].id !== expected?.id) group = [];
     const first = { sentAt: nodeTimeMs(), sentBy: caller.name };
     return entries.map((entry) => (group.includes(entry) ? { ...entry, ...(entry.attempts === 0 ? first : {}), attempts: entry.attempts + 1 } : entry));
   });

@@ -1,7 +1,7 @@
 // @ts-check
 // Keeps the rest of the copy current: the node's clock, the catalog, and the lists of orders, transfers, blocks and stocktakes.
 
-import { list } from "./store-api.js";
+import { list, listOrdersToPick } from "./store-api.js";
 import { nodeTimeMs, sampleClock } from "./store-clock.js";
 import { connectionChange, isOnline, isTransient, request, setOnline, sleep } from "./store-connection.js";
 import { changed, copy, hasShopFloorFeatures, putList, redraw } from "./store-copy.js";
@@ -25,7 +25,7 @@ const CATALOG_DUTY = 10;
 
 /** @type {Record<ListName, (storeId: string) => Promise<import("./store-api.js").Listing<any>>>} */
 const READS = {
-  orders: (storeId) => list("/orders", "orders", { storeId, status: "AWAITING_FULFILLMENT" }, MAX_RECORDS),
+  orders: (storeId) => listOrdersToPick(storeId, MAX_RECORDS),
   transfers: (toStoreId) => list("/transfers", "transfers", { toStoreId, status: "SHIPPED", withReference: "true" }, MAX_RECORDS),
   blocks: (storeId) => list("/holds", "holds", { storeId, kind: "BLOCK" }, MAX_RECORDS),
   stocktakes: async (storeId) => (hasShopFloorFeatures() ? list("/stocktakes", "stocktakes", { storeId }, MAX_RECORDS) : { items: [], hasMore: false }),

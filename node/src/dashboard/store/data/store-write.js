@@ -14,6 +14,7 @@ import { hasShopFloorFeatures } from "./store-copy.js";
  * @property {import("./store-copy.js").Effects} [effects]
  * @property {Record<string, string>} [refusals] Words for the error codes that have a particular meaning for this write.
  * @property {boolean} [hasOwnIds] Whether its ids make a retry safe after the idempotency key has expired, or with another API key.
+ * @property {import("./store-decision.js").Basis} [basis] What its `ifVersion` stands for.
  * @property {string} [slot] A write replaces the one before it if that has the same slot and was never sent.
  * @property {boolean} [isPacked] Whether the units that it hands over were picked, as they are again after an undo.
  * @property {boolean} [isByLine] Whether it has one command for each of `items`, so that a refusal can name its lines.
@@ -27,6 +28,7 @@ export const FEWER_IN_RECORDS = "The records have fewer units in the store. Writ
 /** @type {Record<string, string>} */
 const REFUSALS = {
   record_changed: CHANGED,
+  version_conflict: CHANGED,
   exceeds_order: CHANGED,
   order_conflict: CHANGED,
   over_receipt: CHANGED,

@@ -52,10 +52,13 @@ const REVERSALS = {
 };
 
 /** @param {Movement} movement */
-function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason }) {
+function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason, reasonCode, bookEntry, superseded }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
   if (alreadyCounted) return { label: "Already in the last count", factor };
-  if (kind === "ADJUSTED" && reason?.startsWith(WASTE)) return { label: "Waste", factor };
+  if (reasonCode === "MATCHED") return { label: reversedKind ? "Earlier entry replaced" : "Order's sale redated", factor };
+  if (bookEntry) return { label: "Set from the books", factor };
+  if (superseded) return { label: "Counted before a later count", factor };
+  if (kind === "ADJUSTED" && (reasonCode === "WASTE" || reason?.startsWith(WASTE))) return { label: "Waste", factor };
   if (reversedKind === "COUNTED") return { label: "Count undone", factor };
   if (reversedKind === "RECEIVED" && orderId) return { label: "Return undone", factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
@@ -69,8 +72,13 @@ function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounte
  */
 export function movementList(movements, { store, mayUndo }) {
   const reversed = new Set(movements.map((movement) => movement.reversesSeq));
+  const matched = new Set(movements.filter(({ reasonCode }) => reasonCode === "MATCHED").map((movement) => movement.reversesSeq));
   // A count replaces all earlier ones, so only the latest that stands can be undone.
-  const lastCount = movements.find(({ seq, kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted && !reversed.has(seq));
+  const counts = movements.filter(({ seq, kind, alreadyCounted }) => kind === "COUNTED" && !alreadyCounted && !reversed.has(seq));
+  const takenAt = (/** @type {Movement} */ { occurredAt, at }) => Date.parse(occurredAt ?? at);
+  const inEffect = counts.find(({ superseded }) => !superseded);
+  // A count that arrived late takes effect once the later ones are undone.
+  const lastCount = counts.reduce((last, count) => (count.superseded && (!last || takenAt(count) > takenAt(last)) ? count : last), inEffect);
   /** @param {Movement} movement */
   function entry(movement) {
     const { label, factor } = describe(movement);
@@ -80,13 +88,13 @@ export function movementList(movements, { store, mayUndo }) {
     const isReversed = reversed.has(movement.seq);
     const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
     const undo =
-      mayUndo && !isReversed && (movement.kind in REVERSALS || movement === lastCount)
+      mayUndo && !isReversed && movement.reasonCode !== "MATCHED" && (movement.kind in REVERSALS || movement === lastCount)
         ? button("Undo", () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
         : null;
     return h(
       "li",
       { class: "s-row", "data-key": movement.seq },
-      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge("Undone") : null), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
+      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? "Matched" : "Undone") : null), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
       undo,
       h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, amount), h("small", {}, `${number(movement.onHand)} on hand`)),
     );

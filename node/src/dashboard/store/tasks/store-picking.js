@@ -6,6 +6,7 @@ import { hasOpenUnits, hasRole, openLines, unitsInStore } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { changed, copy, hasShopFloorFeatures } from "./store-copy.js";
+import { basisOf } from "./store-decision.js";
 import { itemName, notice, userText } from "./store-dom.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
 import { enqueue, waiting } from "./store-outbox.js";
@@ -277,8 +278,12 @@ export function shortPick(caller, order) {
         return entry ? { picked: entry.found.read(), reserved: line.reserved - (cancellation ? entry.missing() : 0) } : {};
       }
       const missingText = `short pick of ${orderName(order)}, missing ${missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ")}`;
+      const basis = cancellation ? basisOf(order, copy.store) : undefined;
+      // The first command that changes the order checks its version, because it also raises it.
+      const [first, ...rest] = [(isNews || !basis) && pickCommand(order, picks), cancellation].filter(Boolean);
       return {
-        ...batch(...short.map(({ shelf }) => shelf.command()), pickCommand(order, picks), cancellation),
+        ...batch(...short.map(({ shelf }) => shelf.command()), basis ? { ...first, ifVersion: order.version } : first, ...rest),
+        basis,
         effects: { orders: [withLines(order, after)] },
         summary: [missingText, ...short.map(({ shelf }) => shelf.summary())].filter(Boolean).join("; "),
         items: short.map(({ line }) => line.itemId),
@@ -329,11 +334,13 @@ export function substitute(caller, order, line, itemId) {
       if (draft) draft.picked = draft.reserved - 1;
       // The goods are in the picker's hands, whatever the records say.
       const restated = lines.filter(({ reserved }) => reserved > 0).map((other) => ({ ...part(other, other.reserved), force: (mayCount && other.storeId === storeId) || undefined }));
-      const edit = { op: "replaceOrderLines", orderId: order.orderId, editId: randomId(), holdId, lines: restated, reason: "substitute", ifHoldId: order.holdId };
-      // An edit restates the open units and takes no `ifOpenQty`. This pick refuses it if picked units have been handed over since.
-      const stillOpen = pickCommand(order, openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)));
+      const edit = { op: "replaceOrderLines", orderId: order.orderId, editId: randomId(), holdId, lines: restated, reason: "substitute", ifHoldId: order.holdId, ifVersion: order.version };
+      const basis = basisOf(order, storeId);
+      // An edit restates the open units and takes no `ifOpenQty`. Without a version, this pick refuses it if picked units have been handed over since.
+      const stillOpen = !basis && pickCommand(order, openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)));
       return {
         ...batch(stillOpen, edit, shelf.command(), pickCommand(edited, own.map((other) => part(other, other.picked ?? 0)))),
+        basis,
         effects: { orders: [edited] },
         summary: [`${units(qty.read(), itemId)} in place of ${units(missing, line.itemId)} for ${orderName(order)}`, shelf.summary()].filter(Boolean).join("; "),
         items: [itemId, line.itemId],

@@ -61,7 +61,7 @@ async function expectMissing({ transferId, storeId, itemId, qty }, history) {
   const { supplier, expectedAt } = transfer;
   /** @param {Movement} movement */
   const isAnnouncement = (movement) => movement.transferId === transferId && movement.kind === "EXPECTED" && movement.qty > 0;
-  const { reference } = history.findLast(isAnnouncement) ?? (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ?? {};
+  const { reference } = transfer.reference ? transfer : history.findLast(isAnnouncement) ?? (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ?? {};
   return {
     element: notice(`The ${missing} recorded as missing will be expected again too, as a separate line.`),
     command: () => ({ op: "transfer", transferId: recordId("T"), itemId, toStoreId: storeId, qty: Math.abs(qty), supplier, expectedAt, reference }),
@@ -97,7 +97,7 @@ async function readFollowUps(movement, history) {
  */
 export function undoMovement(movement, description, history) {
   const { seq, itemId } = movement;
-  const isCount = movement.kind === "COUNTED";
+  const isCount = movement.kind === "COUNTED" && !movement.alreadyCounted;
   async function form() {
     const followUps = await readFollowUps(movement, history);
     const reason = reasonField("", "Say what the mistake was.");

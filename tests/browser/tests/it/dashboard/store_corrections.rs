@@ -141,6 +141,29 @@ async fn picks_survive_a_stale_pick_and_an_undone_hand_over() {
 }
 
 #[tokio::test]
+async fn a_queued_substitute_follows_own_picks_but_not_a_cancellation() {
+    let Some((_cluster, admin, phone)) = start().await else { return };
+    let refunded = order(&admin, "WEB-1", &[(COLA, 3)]).await;
+    let own = order(&admin, "WEB-2", &[(COLA, 3)]).await;
+    phone.has_stored("WEB-2").await;
+    go_offline(&phone).await;
+    for reference in ["WEB-2", "WEB-1"] {
+        phone.scan(reference).await;
+        phone.scan(&COLA.ean()).await;
+        phone.shows(".s-heading", "1 of 3").await;
+        phone.act("substitute").await;
+        phone.scan(&OATS.ean()).await;
+        phone.save(&format!("for {reference}")).await;
+    }
+    let cancel = json!({"refundId": "r", "lines": [{"storeId": STORE, "itemId": COLA.id(), "qty": 1}]});
+    admin.post(&format!("{refunded}/cancel"), cancel).await.expect(200);
+    reconnect(&phone).await;
+    phone.shows("[data-key=refused]", "1 change was refused").await;
+    assert!(admin.get(&own).await.body["edits"][0].is_object());
+    assert!(admin.get(&refunded).await.body["edits"][0].is_null());
+}
+
+#[tokio::test]
 async fn a_substitute_that_is_not_available_needs_a_confirmation() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     OATS.sell(&admin, 19).await;
