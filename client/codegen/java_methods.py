@@ -15,15 +15,15 @@ def query_type(models: Models, name: str, operation: Operation) -> str | None:
     return models.use({"properties": fields}, True, capital(name.removeprefix("get")) + "Query")[0] if fields else None
 
 
-def request(models: Models, method: Method) -> tuple[list[str], list[str], str]:
+def request(models: Models, method: Method, is_flattened: bool) -> tuple[list[str], list[str], str]:
     """Returns the required parameters, the optional ones, and the expression that builds the call."""
     operation = method.operation
     verb, path, ids = operation.verb, operation.path, operation.path_parameters
     required = [f"{'long' if it == 'seq' else 'String'} {it}" for it in ids]
     optional: list[str] = []
     target, body = f'Call.path("{path}", {", ".join(ids)})' if ids else f'"{path}"', "null"
-    if operation.is_flattened:
-        fields = operation.body_fields
+    if is_flattened:
+        fields = operation.arguments
         required += [f"{models.use(spec)[0].replace('Long', 'long')} {it}" for it, spec in fields.items()]
         body = "Call.fields(" + ", ".join(f'"{it}", {it}' for it in fields) + ")"
     elif operation.body:
@@ -31,21 +31,21 @@ def request(models: Models, method: Method) -> tuple[list[str], list[str], str]:
         (required if operation.is_body_required else optional).append(f"{models.use(operation.body, True)[0]} body")
     if verb == "GET":
         call = f"Call.read({target})"
-        if query := query_type(models, method.name, operation):
-            optional.append(f"{query} query")
-            call += ".with(query)"
     elif method.takes_key:
         optional.append("String idempotencyKey")
         generated = "".join(f', "{it}"' for it in method.ids)
         call = f'Call.write("{verb}", {target}, {body}, idempotencyKey{generated})'
     else:
         call = f'Call.unkeyed("{verb}", {target}, {body})'
+    if query := query_type(models, method.name, operation):
+        optional.append(f"{query} query")
+        call += ".with(query)"
     return required, optional, f"caller.consistent({call})" if operation.takes_consistency else call
 
 
-def overloads(models: Models, method: Method, is_async: bool) -> Iterator[str]:
+def overloads(models: Models, method: Method, is_async: bool, is_flattened: bool) -> Iterator[str]:
     name, operation = method.name, method.operation
-    required, optional, call = request(models, method)
+    required, optional, call = request(models, method, is_flattened)
     if page := operation.page:
         java, decoder = models.use({"$ref": method.item} if method.item else page.item)
         size = method.page_size or PAGE_SIZE
@@ -69,7 +69,9 @@ def files(models: Models, document: Json) -> dict[str, str]:
     for name, is_async in (("BlockingMethods", False), ("AsyncMethods", True)):
         members = ["protected final Caller caller;", f"protected {name}(Caller caller) {{ this.caller = caller; }}"]
         for method in methods(document, "java"):
-            members += overloads(models, method, is_async)
+            members += overloads(models, method, is_async, method.operation.is_flattened)
+            if method.operation.options:
+                members += overloads(models, method, is_async, is_flattened=False)
         body = block(f"/** The methods that map to one route each. */\npublic abstract class {name}", members)
         result[f"generated/{name}.java"] = source("generated", body, "io.holdfast.model.*")
     return result

@@ -4,7 +4,7 @@ import html
 import re
 import textwrap
 
-from table import Json, capital
+from table import Json, capital, without_null
 
 HEADER = "// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.\n"
 # java.lang has a Record.
@@ -16,10 +16,16 @@ SCALARS = {
     "boolean": ("Boolean", "JsonNode::asBoolean"),
 }
 PRIMITIVES = ("Long", "Double", "Boolean")
+# The field that tells a union's variants apart, and the result for an unknown value.
+TAGS = {
+    "BatchCommand": ("op", 'throw new IllegalArgumentException("unknown op of a batch command: " + json.get("op"))'),
+    "WebhookMessage": ("type", "new OtherMessage(json)"),
+}
 IMPORTS = [
+    "com.fasterxml.jackson.annotation.JsonCreator",
     "com.fasterxml.jackson.databind.JsonNode",
-    *(f"io.holdfast.internal.{name}" for name in ("Call", "Caller")),
-    *(f"io.holdfast.json.{name}" for name in ("JsonBuilder", "JsonModel", "JsonValue")),
+    *(f"io.holdfast.internal.{name}" for name in ("Call", "Caller", "OtherMessage")),
+    *(f"io.holdfast.json.{name}" for name in ("Json", "JsonBuilder", "JsonModel", "JsonValue")),
     *(f"io.holdfast.stream.{name}" for name in ("AsyncPages", "Pages")),
     "java.time.Instant",
     *(f"java.util.{name}" for name in ("Arrays", "List", "Map", "concurrent.CompletableFuture")),
@@ -43,6 +49,14 @@ def source(package: str, body: str, *imports: str) -> str:
     return f"{HEADER}package io.holdfast.{package};\n\n{lines}\n{body}\n"
 
 
+def creator(name: str, factory: str) -> str:
+    """It takes a map, because Jackson 3 honours the annotation but has its own JsonNode."""
+    return (
+        "@JsonCreator(mode = JsonCreator.Mode.DELEGATING)\n"
+        f"private static {name} fromPlain(Map<String, Object> fields) {{ return {factory}(Json.tree(fields)); }}"
+    )
+
+
 class Models:
     def __init__(self, schemas: Json) -> None:
         self.schemas = schemas
@@ -57,8 +71,7 @@ class Models:
         if schema.get("anyOf", [])[1:] == [{"type": "null"}]:
             return *self.resolve(schema["anyOf"][0])[:2], True
         if isinstance(schema.get("type"), list):
-            (kind,) = set(schema["type"]) - {"null"}
-            return "", {**schema, "type": kind}, True
+            return "", without_null(schema), True
         return "", schema, False
 
     def use(self, schema: Json, is_request: bool = False, name: str = "") -> tuple[str, str]:
@@ -133,12 +146,19 @@ class Models:
             block("public static final class Builder extends JsonBuilder", members),
         ]
 
+    def choice(self, union: str, variants: list[str]) -> str:
+        """Returns the expression that decodes `json` as the right variant."""
+        if union == "LedgerRecord":
+            return 'json.has("itemId") ? new Movement(json) : new OrderEvent(json)'
+        tag, default = TAGS[union]
+        cases = [f'case "{self.classes[it][0]["properties"][tag]["const"]}" -> new {it}(json);' for it in variants]
+        return block(f'switch (json.path("{tag}").asText())', ["\n".join([*cases, f"default -> {default};"])])
+
     def union(self, name: str, variants: list[str]) -> str:
         first, *others = (self.accessors(it) for it in variants)
         members = [f"{it};" for it in first if all(it in other for other in others)]
-        if name == "LedgerRecord":
-            choice = 'json.has("itemId") ? new Movement(json) : new OrderEvent(json)'
-            members.append(f"static {name} of(JsonNode json) {{ return {choice}; }}")
+        members.append(block(f"static {name} of(JsonNode json)", [f"return {self.choice(name, variants)};"]))
+        members.append(creator(name, "of"))
         doc = javadoc("One of " + ", ".join(f"{{@link {it}}}" for it in variants) + ".")
         return block(f"{doc}public interface {name} extends JsonValue", members)
 
@@ -147,6 +167,7 @@ class Models:
         for name, (schema, is_request) in self.classes.items():
             head = f"{javadoc(schema.get('description'))}public final class {name} extends JsonModel"
             head += "".join(f" implements {it}" for it, variants in self.unions.items() if name in variants)
-            members = [f"public {name}(JsonNode json) {{ super(json); }}", *self.accessors(name).values()]
+            members = [f"public {name}(JsonNode json) {{ super(json); }}", creator(name, f"new {name}")]
+            members += self.accessors(name).values()
             bodies[name] = block(head, members + (self.builder(name, schema) if is_request else []))
         return {f"model/{name}.java": source("model", body) for name, body in bodies.items()}

@@ -39,7 +39,7 @@ from typing import Literal
 from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
-from holdfast._core.calls import Call, Id, as_list, encode, route, write
+from holdfast._core.calls import Call, Id, as_list, encode, route, with_query, write
 
 class AsyncMethods(AsyncBase):
 '''
@@ -99,24 +99,32 @@ def read(method: Method, target: str) -> tuple[list[str], str]:
 def write(method: Method, target: str, inputs: Container[str]) -> tuple[list[str], str]:
     """Returns a write's parameters after those of the path, and its call."""
     operation = method.operation
-    if method.is_read or operation.query:
-        raise SystemExit(f"methods.toml: {method.name}: only a GET can read or have a query; mark it handwritten")
+    if method.is_read:
+        raise SystemExit(f"methods.toml: {method.name}: only a GET can read; mark it handwritten")
+    options = {name: query_filter(name, it) for name, it in (operation.options | operation.query).items()}
+    keywords = [parameter for parameter, _ in options.values()]
+    if operation.query:
+        target = f"with_query({target}, {dictionary({name: options[name][1] for name in operation.query})})"
     parameters, body = [], "None"
     if operation.is_flattened:
-        fields = operation.body_fields.items()
+        fields = operation.arguments.items()
         parameters = [f"{snake(name)}: {value_type(it)}" for name, it in fields]
         values = {name: f"as_list({snake(name)})" if "items" in it else snake(name) for name, it in fields}
         body = dictionary(values) if values else "None"
+        # An older node refuses an unknown field, even if it is null.
+        for name in operation.options:
+            body += f" | ({{}} if {snake(name)} is None else {dictionary({name: snake(name)})})"
     elif operation.body:
         name = schema_name(operation.body)
         default = "" if operation.is_body_required or method.requires_body else " | None = None"
         parameters, body = [f"body: {'inputs' if name in inputs else 'types'}.{name}{default}"], "body"
     if not method.takes_key:
         repeatable = ", is_repeatable=True" if method.retry == "repeatable" else ""
+        parameters += ["*", *keywords] if keywords else []
         return parameters, f"Call({operation.verb!r}, {target}, encode({body}), is_write=True{repeatable})"
     prefixes = ", " + repr({it: ID_PREFIXES[it] for it in method.ids}) if method.ids else ""
     call = f"write({operation.verb!r}, {target}, {body}, idempotency_key{prefixes})"
-    return [*parameters, "*", "idempotency_key: Id | None = None"], call
+    return [*parameters, "*", *keywords, "idempotency_key: Id | None = None"], call
 
 
 def definition(method: Method, inputs: Container[str]) -> str:

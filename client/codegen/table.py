@@ -11,8 +11,8 @@ Json = dict[str, Any]
 
 SOURCE = "client/codegen/methods.toml and the OpenAPI documents"
 RETRY = re.compile(r"key|read|repeatable|unkeyed|idempotent( with(out)? \w+)?")
-# The fields of these bodies are passed as arguments.
-FLATTENED = ("Extend", "GroupStores", "Redemption", "Retire")
+# The fields of these bodies are passed as arguments, and their optional fields as options.
+FLATTENED = ("Extend", "ExtendOrder", "GroupStores", "Redemption", "Retire")
 # A call's options set `consistency`, `rowAt` sets `atSeq`, and only browsers need a `ticket`.
 HIDDEN_PARAMETERS = ("consistency", "atSeq", "ticket")
 
@@ -28,6 +28,13 @@ def schema_name(schema: Json) -> str:
 
 def json_schema(message: Json) -> Json:
     return dict(message["content"]["application/json"]["schema"])
+
+
+def without_null(schema: Json) -> Json:
+    if not isinstance(schema.get("type"), list):
+        return schema
+    (kind,) = set(schema["type"]) - {"null"}
+    return {**schema, "type": kind}
 
 
 @dataclass(frozen=True)
@@ -61,6 +68,10 @@ class Operation:
         self.is_body_required = bool(spec.get("requestBody", {}).get("required"))
         self.is_flattened = schema_name(self.body) in FLATTENED
         self.body_fields: Json = schemas.get(schema_name(self.body), {}).get("properties", {})
+        required = schemas.get(schema_name(self.body), {}).get("required", [])
+        flattened = self.body_fields if self.is_flattened else {}
+        self.arguments: Json = {name: it for name, it in flattened.items() if name in required}
+        self.options: Json = {name: without_null(it) for name, it in flattened.items() if name not in required}
         self._success: Json = next(it for status, it in spec["responses"].items() if status.startswith("2"))
         self._schemas: Json = schemas
 

@@ -48,6 +48,10 @@ def idempotency(method: Method) -> str:
             return '"inherent"'
 
 
+def from_options(fields: Json) -> list[str]:
+    return [f"...(options?.{name} != null && {{ {name}: options.{name} }})" for name in fields]
+
+
 def request(method: Method, route: str) -> tuple[list[str], str]:
     """Returns the parameters before the options, and the route's arguments."""
     operation = method.operation
@@ -55,15 +59,18 @@ def request(method: Method, route: str) -> tuple[list[str], str]:
     arguments = [f"path: {braces(operation.path_parameters)}"] if parameters else []
     if operation.is_flattened:
         fields = []
-        for name, schema in operation.body_fields.items():
+        for name, schema in operation.arguments.items():
             parameters.append(f"{name}: {'readonly ' if 'items' in schema else ''}{value_type(schema)}")
             fields.append(f"{name}: {name} as {value_type(schema)}" if "items" in schema else name)
+        fields += from_options(operation.options)
         arguments += [f"body: {braces(fields)}"] if fields else []
     elif operation.body:
         default = "" if operation.is_body_required or method.requires_body else " = {}"
         parameters.append(f"body: {model(operation.body)}{default}")
         arguments.append("body")
-    if operation.query:
+    if operation.query and not method.is_read:
+        arguments.append(f"query: {braces(from_options(operation.query))}")
+    elif operation.query:
         filters = (f"{name}?: {value_type(it)}" for name, it in operation.query.items())
         query = f"ListQuery<{route}>" if operation.page else braces(list(filters), "; ")
         parameters.append(f"query: {query} = {{}}")
@@ -87,6 +94,9 @@ def definition(method: Method) -> str:
         call = f"read({route}, {arguments}, options)" + (f" as {result}" if operation.responses[1:] else "")
     else:
         options = "CallOptions" if method.retry == "unkeyed" else "WriteOptions"
+        if extra := operation.options | operation.query:
+            members = [f"{name}?: {value_type(it)} | null | undefined" for name, it in extra.items()]
+            options += " & " + braces(members, "; ")
         call = f"write({route}, {arguments}, {idempotency(method)}, options)"
     lines = textwrap.wrap(method.doc_for("typescript"), 111, break_on_hyphens=False)
     doc = "\n * ".join(["/**", *lines]) + "\n */" if lines[1:] else f"/** {lines[0]} */"

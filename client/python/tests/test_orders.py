@@ -171,3 +171,21 @@ def test_a_stores_feed_has_its_order_events_that_kinds_names(connect: Any, store
         records = takewhile(lambda it: it["seq"] < last_seq, (it.record for it in feed if it.record))
         seen = [(it["kind"], it["orderId"], it["storeIds"]) for it in records]
     assert seen == [(kind, order_id, [store]) for kind in kinds]
+
+
+def test_if_version_refuses_a_stale_write(connect: Any, store: str) -> None:
+    client = connect()
+    order = client.place_order({"lines": lines(store, 1), "ttlSeconds": 60})
+    extended = client.extend_order(order["orderId"], 600, if_version=order["version"])
+    with pytest.raises(holdfast.VersionConflictError) as caught:
+        client.extend_order(order["orderId"], 900, if_version=order["version"])
+    assert caught.value.current_version == extended["version"]
+
+
+def test_a_chargeback_withdraws_a_requested_refund(connect: Any, store: str) -> None:
+    client = connect()
+    order_id = deferred_order(client, store, 1)
+    assert client.pay_order(order_id, payment(order_id, 500))["withdrawnRefunds"] == []
+    client.request_refund(order_id, {"refundId": "dent", "amountMinor": 100, "currency": "gbp"})
+    order = client.record_chargeback(order_id, {"paymentId": order_id})
+    assert (order["refunds"], order["withdrawnRefunds"][0]["amountMinor"]) == ([], 100)

@@ -191,6 +191,11 @@ for (const entry of [...schemas]) {
   if (entry.name === "AnyEvents") schemas.push({ name: "Events", schema: JSON.parse(json.replaceAll("/AnyStoreEvent", "/StoreEvent")) });
   if (entry.name === "Routes") entry.schema = JSON.parse(json.replaceAll(`${any}`, `{"oneOf":[${released},${any}]}`));
 }
+// The route that extends an order was released with the body of the one that extends a hold, and takes either.
+for (const entry of schemas.filter(({ name }) => name === "Routes")) {
+  const [released, own] = ["Extend", "ExtendOrder"].map((name) => JSON.stringify({ $ref: `#/components/schemas/${name}` }));
+  entry.schema = JSON.parse(JSON.stringify(entry.schema).replaceAll(`${own}`, `{"oneOf":[${released},${own}]}`));
+}
 schemas.sort((a, b) => (a.name < b.name ? -1 : 1));
 
 const reduced = {

@@ -101,8 +101,10 @@ export class BaseClient {
       if (id !== undefined) ids[name as keyof RequestIds] = id;
     }
     const body = given.body === undefined || Array.isArray(given.body) ? given.body : { ...given.body, ...ids };
+    // A write raises the order's version, so its retry must be replayed and not checked against `ifVersion` again.
+    const needsKey = idempotency !== "inherent" || (body as { ifVersion?: unknown } | undefined)?.ifVersion != null;
     // An id is stored only if the write succeeds. The key stores a refusal too, so a delayed copy cannot succeed after it.
-    const idempotencyKey = options.idempotencyKey ?? (idempotency === "inherent" ? undefined : randomUUID());
+    const idempotencyKey = options.idempotencyKey ?? (needsKey ? randomUUID() : undefined);
     return (await this.#send(route, { ...given, body }, "idempotent", { ...options, idempotencyKey }, ids)).body;
   }
 

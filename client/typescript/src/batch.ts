@@ -9,7 +9,7 @@ type OrderVerb = "place" | "commit" | "pay" | "pick" | "cancel" | "refund" | "ex
 type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<HoldOp, api.Hold> &
   Record<"transfer" | `${"receive" | "change" | "close" | "cancel"}Transfer`, api.Transfer> &
-  Record<"replaceOrderLines" | `${OrderVerb}Order`, api.Order> &
+  Record<"replaceOrderLines" | "requestRefund" | "recordChargeback" | `${OrderVerb}Order`, api.Order> &
   Record<"heartbeat" | "stopMonitoring", api.StoreStatus> &
   Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
   Record<"deadLetter" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {

@@ -28,6 +28,8 @@ export interface components {
       reason: Reason;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+      /** The import that this request belongs to. A retry may name another. */
+      runId?: RunId | null;
     };
     AnyEvents: AnyStoreEvent | AnyStoreEvent[] | { events: AnyStoreEvent[]; };
     /** An event reported by a store. */
@@ -35,12 +37,16 @@ export interface components {
       asOfSeq?: number | null;
       /** The block that has the units of a `WASTE`. */
       blockId?: HoldId | null;
+      /** Whether a `COUNT` only restates the books. */
+      bookEntry?: boolean | null;
       /** A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity. */
       code?: Code | null;
       counted?: number | null;
       eventId: EventId;
       /** The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`. */
       itemId?: ItemId | null;
+      /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
+      lastSeenSeq?: number | null;
       /** The units that left in a `FULFILLMENT`. */
       lines?: EventLine[] | null;
       occurredAt: string;
@@ -49,6 +55,8 @@ export interface components {
       qty?: Quantity | null;
       reason?: Reason | null;
       reference?: Reference | null;
+      /** The import that a `COUNT` or a `RECEIPT` belongs to. */
+      runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID";
@@ -145,7 +153,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; storeId: StoreId; } | { asOfSeq?: number | null; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt: string | null; idempotencyKey?: string | null; op: "changeTransfer"; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; name?: ItemName | null; op: "putCatalogItem"; } | { correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -181,6 +189,8 @@ export interface components {
       ifHoldId?: HoldId | null;
       /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
       ifOpenQty?: number | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units. */
       lines?: LineBody[] | null;
       /** A free-text reason. */
@@ -210,6 +220,8 @@ export interface components {
       codes?: ItemCode[];
       /** The contents of a kit. A kit has no rows, and cannot be a component. */
       components?: Component[];
+      /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
+      correction?: boolean;
       /** The name that people know the item by. */
       name?: ItemName | null;
     };
@@ -264,6 +276,8 @@ export interface components {
     CommitOrder: {
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
     };
     /** A part of a kit. */
     Component: {
@@ -301,16 +315,22 @@ export interface components {
     Count: {
       /** The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are treated as happening after the count. */
       asOfSeq?: number | null;
+      /** Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf. */
+      bookEntry?: boolean;
       /** The quantity that was counted. */
       counted: number;
       /** The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
       eventId?: EventId | null;
+      /** In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf. */
+      lastSeenSeq?: number | null;
       /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
       occurredAt?: string | null;
       /** A free-text reason. */
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+      /** The import that this request belongs to. A retry may name another. */
+      runId?: RunId | null;
     };
     /** A currency's code (ISO 4217), in either case. Responses have capitals. */
     Currency: string;
@@ -426,8 +446,8 @@ export interface components {
     };
     /** Identifies one history of a cluster. Sequence numbers from different epochs are not comparable. */
     Epoch: string;
-    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. */
-    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment";
+    /** A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the request may have taken effect. - `malformed`: The request could not be parsed, or one of its values is invalid. - `idempotency_key_required`: A partial confirm, release or transfer receipt was sent without an idempotency key. - `unauthenticated`: The request has no valid credentials. - `forbidden`: The caller lacks the required role or has no access to the store. - `unknown_route`: No route matches the path. - `unknown_item`: The store has no stock row for the item. - `unknown_hold`: No hold has this id. - `unknown_transfer`: No transfer has this id. - `unknown_member`: No cluster member has this id. - `unknown_order`: No order has this id. - `unknown_payment`: The order has no payment with this id. - `unknown_subscription`: No subscription has this id. - `unknown_dead_letter`: No dead letter has this id. - `unknown_api_key`: No API key has this name. - `not_acceptable`: The route cannot respond in any media type that the client accepts. - `method_not_allowed`: The path exists but does not support the HTTP method. - `request_timeout`: The request body did not arrive before the timeout. - `sku_exists`: The stock row already exists. - `item_retired`: The row is retired and accepts no new holds. - `insufficient_stock`: At least one row has too little stock for the request. - `hold_exists`: A hold with this id was created with different parameters. - `hold_expired`: The hold's deadline has passed. - `hold_released`: The hold has already been released. - `hold_confirmed`: The hold has already been confirmed. - `exceeds_hold`: The request confirms or releases more than the hold still reserves. - `hold_of_order`: The hold belongs to an order and can only be ended through that order. - `order_exists`: An order with this id was placed with different parameters. - `order_conflict`: The operation is not valid in the order's current state. - `payment_exists`: The payment was already reported with a different outcome or amount. - `refund_not_due`: The payment is not awaiting a refund. - `too_many_payments`: The order has reached its limit of recorded payments. - `subscription_exists`: A subscription with this id was created with different parameters. - `api_key_exists`: Another API key has the same name or secret. - `security_off`: The operation requires authentication to be enabled. - `dead_letter_exists`: A dead letter with this id has a different store or body. - `below_zero`: The adjustment would make available stock negative. - `version_conflict`: The row's version differs from `expectedVersion`. - `transfer_exists`: A transfer with this id was created with different parameters. - `over_receipt`: The receipt is for more units than are still in transit. - `transfer_conflict`: The operation is not valid in the transfer's current state. - `not_empty`: The row still has stock on hand, reserved or in transit. - `event_exists`: The store already sent an event with this id and different content. - `event_too_old`: The event is too old to be checked for duplicates. - `membership_busy`: Another membership change has not finished yet. - `cursor_ahead`: The cursor is past the last committed record. - `cursor_other_epoch`: The cursor comes from a different epoch of the cluster's history. - `cursor_compacted`: The ledger no longer contains the records that the request needs. - `too_large`: The request exceeds a size limit. - `dead_letter_too_large`: The dead letter's body exceeds the size limit. - `unsupported_media_type`: The route does not support the request's `Content-Type`. - `idempotency_key_reused`: The idempotency key was already used for a different request. - `no_lines`: The request's list of lines is empty. - `too_many_lines`: The request has more lines than the limit allows. - `too_many_stores`: The API key's list of stores exceeds the limit. - `ttl_out_of_range`: The time to live is outside the allowed range. - `quantity_out_of_range`: A quantity, or a total that it would produce, is outside the allowed range. - `seq_ahead`: The sequence number is past the last committed record. - `same_store`: The transfer's source and destination are the same store. - `setting_out_of_range`: A setting's value is outside the allowed range. - `model_version`: The request needs a newer model version than the cluster runs, or the cluster cannot switch to the requested one. - `rate_limited`: The caller has exceeded its rate limit. - `invalid_membership`: The change is not valid for the cluster's current membership. - `ledger_damaged`: The node's ledger is corrupt or unreadable. - `overloaded`: The node is shedding load. Retry with backoff. - `slow_reader`: The server closed a stream because the client stopped reading it for too long. - `no_leader`: The node knows of no leader that could handle the request. - `outcome_unknown`: The request may or may not have been applied. Retry with the same id or idempotency key. - `stopped`: The node has stopped and no longer takes part in the cluster. - `key_table_full`: The table of idempotency keys has reached its size limit. - `event_table_full`: The table that deduplicates store events has reached its size limit. - `delivery_failed`: The webhook receiver did not accept the message. - `view_rebuilding`: The sync service is still building its view. - `no_sync`: The node was started without the address of a sync service. - `sync_unavailable`: The sync service did not respond. - `subscriptions_full`: The cluster has reached its limit of subscriptions. - `dead_letters_full`: The dead letters have reached their limit in number or total size, or the store has used its share of it. - `backup_base`: The node cannot produce an incremental backup on top of the base backup that the request named. - `backup_failed`: The node cannot produce a backup or a snapshot at the moment. - `storage_low`: Free disk space is below the required minimum. - `api_keys_full`: The cluster has reached its limit of API keys. - `ledger_rebuilding`: The node is fetching its ledger from other members, or cannot look up an id in its archive. In that case `archive` is `CATCHING_UP`, `UNREADABLE` or `LOST`. Nothing was applied. - `unknown_group`: The group does not exist. - `unknown_refund`: The order has no refund with this `refundId`. - `hold_is_block`: The hold is blocked stock. Release it or write it off under `/blocks`. - `not_a_block`: The hold is a reservation. Confirm or release it under `/holds`. - `exceeds_order`: A fulfillment or cancellation names more units than the order has open. `lines` lists each with the open quantity. - `over_return`: A return names more units than have left with the order and not come back. `lines` lists each with what can still come back. - `totals_changed`: The new lines of a paid order do not add up to its open units. `items` lists each item that differs. - `fulfillment_exists`: The order has a fulfillment with this id and different lines. - `refund_exists`: The order has a refund with this id and different lines or a different amount. - `return_exists`: The order has a return with this id and different content. - `refund_exceeds_payment`: The refund is in another currency than the payment, or the order's refunds could add up to more than the payment. - `order_history_full`: The order has 10,000 lines in its fulfillments, its refunds or its returns. All open units can still be fulfilled or cancelled. - `groups_full`: There are already 10,000 groups. Delete one first. - `batch_aborted`: A command of an atomic batch was refused, so none had an effect. `failures` lists each refused command with its `index`. - `group_size`: A group must have 1 to 1,000 stores. - `too_many_pairs`: An availability read, or the group lines of one request, cover more than 10,000 item and store pairs. - `no_archive_loss`: The node knows of no archived records that every member has lost. - `stock_blocked`: A confirm or a fulfillment would take blocked units. `lines` gives the units that are not blocked. - `record_changed`: The order, block or transfer does not match `ifHoldId` or `ifOpenQty`. Read it again. - `not_reversible`: The ledger record cannot be reversed. The detail says what to do instead. - `already_reversed`: The movement was already reversed, for another reason. - `edit_exists`: The order has an edit with this `editId` and other content. - `unknown_code`: No item in the catalog has the code. - `code_in_use`: The code belongs to another item, which `itemId` names. - `kit_conflict`: A kit would have a row, or would be a component. - `invalid_catalog_item`: A catalog entry repeats a code or a component, or exceeds a limit. - `catalog_full`: The catalog has reached its limit of 10 million items. - `store_silent`: The request has `liveOnly`, and needs stock of a store that is silent. - `monitoring_full`: The limit of 100,000 stores that send heartbeats has been reached. - `outbox_unavailable`: A store's agent cannot store events, because its outbox is corrupt or unreadable. Keep them and send them again. - `unknown_stocktake`: No stocktake has this id. One that has ended is kept for seven days. - `stocktake_exists`: A stocktake with this id was opened with another store, scope or reference. - `stocktake_closed`: The stocktake is posted or cancelled, so it cannot change. `state` has its status. - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value. - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored. - `invalid_enrolment`: The enrolment code is unknown, used or expired. - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it. */
+    ErrorCode: "malformed" | "idempotency_key_required" | "unauthenticated" | "forbidden" | "unknown_route" | "unknown_item" | "unknown_hold" | "unknown_transfer" | "unknown_member" | "unknown_order" | "unknown_payment" | "unknown_subscription" | "unknown_dead_letter" | "unknown_api_key" | "not_acceptable" | "method_not_allowed" | "request_timeout" | "sku_exists" | "item_retired" | "insufficient_stock" | "hold_exists" | "hold_expired" | "hold_released" | "hold_confirmed" | "exceeds_hold" | "hold_of_order" | "order_exists" | "order_conflict" | "payment_exists" | "refund_not_due" | "too_many_payments" | "subscription_exists" | "api_key_exists" | "security_off" | "dead_letter_exists" | "below_zero" | "version_conflict" | "transfer_exists" | "over_receipt" | "transfer_conflict" | "not_empty" | "event_exists" | "event_too_old" | "membership_busy" | "cursor_ahead" | "cursor_other_epoch" | "cursor_compacted" | "too_large" | "dead_letter_too_large" | "unsupported_media_type" | "idempotency_key_reused" | "no_lines" | "too_many_lines" | "too_many_stores" | "ttl_out_of_range" | "quantity_out_of_range" | "seq_ahead" | "same_store" | "setting_out_of_range" | "model_version" | "rate_limited" | "invalid_membership" | "ledger_damaged" | "overloaded" | "slow_reader" | "no_leader" | "outcome_unknown" | "stopped" | "key_table_full" | "event_table_full" | "delivery_failed" | "view_rebuilding" | "no_sync" | "sync_unavailable" | "subscriptions_full" | "dead_letters_full" | "backup_base" | "backup_failed" | "storage_low" | "api_keys_full" | "ledger_rebuilding" | "unknown_group" | "unknown_refund" | "hold_is_block" | "not_a_block" | "exceeds_order" | "over_return" | "totals_changed" | "fulfillment_exists" | "refund_exists" | "return_exists" | "refund_exceeds_payment" | "order_history_full" | "groups_full" | "batch_aborted" | "group_size" | "too_many_pairs" | "no_archive_loss" | "stock_blocked" | "record_changed" | "not_reversible" | "already_reversed" | "edit_exists" | "unknown_code" | "code_in_use" | "kit_conflict" | "invalid_catalog_item" | "catalog_full" | "store_silent" | "monitoring_full" | "outbox_unavailable" | "unknown_stocktake" | "stocktake_exists" | "stocktake_closed" | "stocktake_limit" | "invalid_tally" | "invalid_enrolment" | "unknown_run";
     /** The id that a store assigned to an event. Unique within the store. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     EventId: string;
     /** Units of one item that the store handed over. */
@@ -482,6 +502,13 @@ export interface components {
     Events: StoreEvent | StoreEvent[] | { events: StoreEvent[]; };
     /** Extends a hold's deadline. */
     Extend: {
+      /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
+      ttlSeconds: number;
+    };
+    /** Extends an unpaid order's deadline. */
+    ExtendOrder: {
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The new deadline, in seconds from now. It has no effect if the current deadline is later. */
       ttlSeconds: number;
     };
@@ -733,10 +760,18 @@ export interface components {
       backorderLimit?: number | null;
       /** The row's blocked quantity after the movement. Absent if it is 0. */
       blocked?: number | null;
+      /** For a count: true if it only restates the books, and nobody has looked at the shelf. */
+      bookEntry?: boolean;
       /** The row's committed quantity after the movement. Absent if it is 0. */
       committed?: number | null;
+      /** The sequence number of the movement that this one reverses or cancels. */
+      corrects?: number | null;
+      /** For a count: the units that were counted. Absent before model version 8. */
+      counted?: number | null;
       /** The id that the store assigned to the event that caused the movement. */
       eventId?: string | null;
+      /** The first record of the same command. Absent on that record, and on movements that only reserve or release. */
+      firstSeq?: number | null;
       /** The hold that caused the movement. */
       holdId?: string | null;
       /** For a movement of a transfer, what is still in transit, and to which store. */
@@ -761,6 +796,8 @@ export interface components {
       qty: number;
       /** A free-text reason. */
       reason?: string | null;
+      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes. */
+      reasonCode?: string | null;
       /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
       receiptKind?: string | null;
       /** An external reference, such as a document number. */
@@ -771,6 +808,8 @@ export interface components {
       reversedKind?: string | null;
       /** For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand. */
       reversesSeq?: number | null;
+      /** The import or the stocktake that booked the movement. */
+      runId?: string | null;
       /** The safety stock that a policy change set. */
       safetyStock?: number | null;
       /** The record's sequence number in the ledger. */
@@ -781,6 +820,8 @@ export interface components {
       signals?: string[];
       /** The store of the row that changed. */
       storeId: string;
+      /** For a count: true if the row had a later count already, so that this one changed nothing. */
+      superseded?: boolean;
       /** The transfer that caused the movement. */
       transferId?: string | null;
       /** The row's version after the movement. */
@@ -833,6 +874,13 @@ export interface components {
       /** The business document behind the block, such as a recall notice. */
       reference?: Reference | null;
     };
+    /** Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn. */
+    NewChargeback: {
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
+      /** The payment provider's id for the payment. */
+      paymentId: PaymentId;
+    };
     /** A request to set where a sink continues. */
     NewCursor: {
       /** Publishing continues after this cursor: `EPOCH.SEQ`, `SEQ` in the current epoch, `oldest` or `latest`. */
@@ -875,6 +923,8 @@ export interface components {
       ifHoldId?: HoldId | null;
       /** If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all. */
       ifOpenQty?: number | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The units that left. Without it, all open units. */
       lines?: LineBody[] | null;
       /** When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units. */
@@ -910,10 +960,27 @@ export interface components {
       /** Whether to take no stock from a store that is silent. */
       liveOnly?: boolean;
     };
+    /** Makes a refund due, in any state of the order. */
+    NewRefund: {
+      /** The amount to refund, in minor units. */
+      amountMinor: number;
+      /** The currency of the amount. */
+      currency: Currency;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
+      /** The payment to refund. Without it, the order's payments share the amount. */
+      paymentId?: PaymentId | null;
+      /** A free-text reason. */
+      reason?: Reason | null;
+      /** The refund's id, unique within the order, which makes retries idempotent. */
+      refundId: RefundId;
+    };
     /** Takes back units that have left with an order. */
     NewReturn: {
       /** Whether the units are not sellable. They then arrive in a new block. */
       blocked?: boolean;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The returned units, each under the store that it left from. */
       lines: LineBody[];
       /** When the units came back, in RFC 3339. */
@@ -938,6 +1005,8 @@ export interface components {
       available: number;
       /** The item that the new row counts. */
       itemId: ItemId;
+      /** The import that this request belongs to. A retry may name another. */
+      runId?: RunId | null;
       /** The store in which to create the row. */
       storeId: StoreId;
     };
@@ -1071,7 +1140,7 @@ export interface components {
       reference: string | null;
       /** Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`. */
       refundDue: boolean;
-      /** The refunds for units that were cancelled after payment, oldest first. Absent if there are none. */
+      /** The refunds that are due or paid, oldest first. Absent if there are none. */
       refunds?: Refund[];
       /** The group within which its lines move if their rows become oversold. Absent if they never do. */
       rerouteGroupId?: string | null;
@@ -1079,6 +1148,12 @@ export interface components {
       returns?: Return[];
       /** `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes `COMMITTED` or `FULFILLED`. */
       status: string;
+      /** A number that rises with every change of the order, for `ifVersion`. Absent before model version 8. */
+      version?: number | null;
+      /** The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Absent if there are none. */
+      withdrawnPayments?: string[];
+      /** The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none. */
+      withdrawnRefunds?: Refund[];
     };
     /** Committed units that were cancelled without a refund. */
     OrderCancellation: {
@@ -1118,7 +1193,7 @@ export interface components {
       fulfillmentId?: string | null;
       /** The id of the order's hold after the event. */
       holdId: string;
-      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`. */
+      /** `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`, `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`, `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`, `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`. */
       kind: string;
       /** The units of that fulfillment, refund or return. An edit has the open units after it, `ORDER_PICKED` all picked units, and `ORDER_READY` those of the store that is ready. */
       lines?: OrderUnits[];
@@ -1154,6 +1229,8 @@ export interface components {
     OrderPicks: {
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
       lines?: PickLine[] | null;
     };
@@ -1185,6 +1262,8 @@ export interface components {
       currency?: Currency | null;
       /** The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`. */
       holdId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** `SUCCEEDED` or `FAILED`. */
       outcome: "SUCCEEDED" | "FAILED";
       /** Whether this is a deposit or a gift card that covers only part of the price. It sells nothing, and is due for a refund if the order ends unpaid. */
@@ -1198,7 +1277,7 @@ export interface components {
     Payment: {
       /** The amount in the currency's minor units. */
       amountMinor?: number | null;
-      /** Whether a cancellation has named it as taken back by the buyer's bank. Absent if not. */
+      /** Whether the buyer's bank has taken it back. Absent if not. */
       chargedBack?: boolean;
       /** The ISO 4217 code of the payment's currency, such as `EUR`. */
       currency?: string | null;
@@ -1418,6 +1497,8 @@ export interface components {
       reason?: Reason | null;
       /** An external reference, such as a document number. */
       reference?: Reference | null;
+      /** The import that this request belongs to. A retry may name another. */
+      runId?: RunId | null;
     };
     /** Records the receipt of a transfer at its destination. */
     ReceiveTransfer: {
@@ -1439,32 +1520,40 @@ export interface components {
     };
     /** A reference to the business document behind a change. */
     Reference: string;
-    /** The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`. */
+    /** The money that is owed for cancelled units, for an edit or on request. The payment itself stays `ACCEPTED`. */
     Refund: {
-      /** The amount in minor units. Without it, the recipient of the refund prices the lines. */
+      /** The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines either, it refunds the rest of the payment. */
       amountMinor?: number | null;
-      /** The currency of the amount. */
+      /** The currency of `amountMinor` or `maxAmountMinor`. */
       currency?: string | null;
       /** The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`. */
       idempotencyKey?: string | null;
       /** The cancelled units. */
       lines: OrderUnits[];
+      /** For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units. */
+      maxAmountMinor?: number | null;
       /** The payment from which the money is refunded. */
       paymentId: string;
       /** The refund's id, which is unique within its order. */
       refundId: string;
       /** The sequence number of the order event that recorded the cancellation. */
       seq: number;
-      /** `REFUND_DUE` or `REFUNDED`. */
+      /** `REFUND_DUE` or `REFUNDED`, and in `withdrawnRefunds`, `WITHDRAWN`. */
       status: string;
     };
     /** The id of a refund for cancelled units. It is the refund's idempotency key. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     RefundId: string;
     /** Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required. */
     RefundOrder: {
+      /** What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later. */
+      amountMinor?: number | null;
+      /** The currency of the amount. */
+      currency?: Currency | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** A payment that is `REFUND_DUE` as a whole. */
       paymentId?: PaymentId | null;
-      /** A refund for cancelled units. */
+      /** One of the order's `refunds` or `withdrawnRefunds`. */
       refundId?: RefundId | null;
     };
     /** Counts of refused commands. */
@@ -1522,6 +1611,8 @@ export interface components {
       holdId?: HoldId | null;
       /** If given, the request is refused unless this is still the order's `holdId`, which every move changes. */
       ifHoldId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
       /** The lines that the order reserves afterwards. */
       lines: SourcedLineBody[];
       /** Whether to take no stock from a store that is silent. */
@@ -1634,6 +1725,8 @@ export interface components {
     RerouteOrder: {
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
+      /** If given, the request is refused unless this is still the order's `version`. */
+      ifVersion?: number | null;
     };
     /** Creates a single-line hold. The store and item are in the path. */
     Reserve: {
@@ -1730,6 +1823,7 @@ export interface components {
       };
       "DELETE /catalog/{itemId}": {
         path: { itemId: ItemId; };
+        query?: { correction?: boolean; };
         response: CatalogItemRef;
       };
       "GET /catalog/{itemId}": {
@@ -1939,7 +2033,7 @@ export interface components {
       "POST /ledger/trim": { body: TrimLedger; response: LedgerStart; };
       "GET /livez": { response: Live; };
       "GET /movements": {
-        query?: { after?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; limit?: number; consistency?: Consistency; };
+        query?: { after?: number; storeId?: StoreId; itemId?: ItemId; reference?: Reference; runId?: RunId; limit?: number; consistency?: Consistency; };
         response: MovementPage;
       };
       "POST /movements/{seq}/reverse": {
@@ -1963,6 +2057,11 @@ export interface components {
         body?: CancelOrder;
         response: Order;
       };
+      "POST /orders/{orderId}/chargebacks": {
+        path: { orderId: OrderId; };
+        body: NewChargeback;
+        response: Order;
+      };
       "POST /orders/{orderId}/commit": {
         path: { orderId: OrderId; };
         body?: CommitOrder;
@@ -1970,7 +2069,7 @@ export interface components {
       };
       "POST /orders/{orderId}/extend": {
         path: { orderId: OrderId; };
-        body: Extend;
+        body: Extend | ExtendOrder;
         response: Order;
       };
       "POST /orders/{orderId}/fulfillments": {
@@ -1998,6 +2097,11 @@ export interface components {
         body: RefundOrder;
         response: Order;
       };
+      "POST /orders/{orderId}/refunds": {
+        path: { orderId: OrderId; };
+        body: NewRefund;
+        response: Order;
+      };
       "POST /orders/{orderId}/reroute": {
         path: { orderId: OrderId; };
         body?: RerouteOrder;
@@ -2023,6 +2127,11 @@ export interface components {
       "GET /report": {
         query?: { storeId?: StoreId; from?: string; to?: string; consistency?: Consistency; };
         response: Report;
+      };
+      "GET /runs/{runId}": {
+        path: { runId: RunId; };
+        query?: { consistency?: Consistency; };
+        response: Run;
       };
       "GET /stocktakes": {
         query?: { storeId?: StoreId; status?: "OPEN" | "POSTING" | "POSTED" | "CANCELLED"; after?: StocktakeId; limit?: number; consistency?: Consistency; };
@@ -2290,6 +2399,17 @@ export interface components {
       /** The row's store. */
       storeId: string;
     };
+    /** The part of the ledger that has a run's movements. Other records can lie between them. */
+    Run: {
+      /** The sequence number of its first movement. */
+      firstSeq: number;
+      /** The sequence number of its latest movement. */
+      lastSeq: number;
+      /** The run. */
+      runId: RunId;
+    };
+    /** An import or a posted stocktake. */
+    RunId: string;
     /** Records a sale that has already happened. */
     Sale: {
       /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires `occurredAt`. */
@@ -2524,6 +2644,8 @@ export interface components {
       prefix?: string | null;
       /** Its label. */
       reference?: Reference | null;
+      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8. */
+      runId?: RunId | null;
       /** The number of items that it covers, if it lists them. */
       scopeItems?: number | null;
       /** Its progress. */
@@ -2600,6 +2722,8 @@ export interface components {
       prefix?: string | null;
       /** Its label. */
       reference?: Reference | null;
+      /** The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8. */
+      runId?: RunId | null;
       /** The number of items that it covers, if it lists them. */
       scopeItems?: number | null;
       /** Its progress. */
@@ -2638,15 +2762,21 @@ export interface components {
     /** A sale, receipt, return or count reported by a store. `AnyStoreEvent` has every type of event. */
     StoreEvent: {
       asOfSeq?: number | null;
+      /** Whether a `COUNT` only restates the books. */
+      bookEntry?: boolean | null;
       counted?: number | null;
       eventId: EventId;
       itemId: ItemId;
+      /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
+      lastSeenSeq?: number | null;
       occurredAt: string;
       /** The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
       qty?: Quantity | null;
       reason?: Reason | null;
       reference?: Reference | null;
+      /** The import that a `COUNT` or a `RECEIPT` belongs to. */
+      runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
       type: "SALE" | "RECEIPT" | "RETURN" | "COUNT";
@@ -2787,7 +2917,7 @@ export interface components {
       qty: number;
       /** The quantity received so far. */
       received: number;
-      /** The reference with which it was created. Present only in a list with `withReference`, while the ledger has it. */
+      /** The reference with which it was created. If that was before model version 8, it is present only in a list with `withReference`, while the ledger has it. */
       reference?: string | null;
       /** The quantity returned to the source store. */
       returned: number;
@@ -2802,10 +2932,12 @@ export interface components {
       /** The id that identifies this transfer when it is received, closed or cancelled. */
       transferId: string;
     };
-    /** Changes an open transfer or delivery. */
+    /** Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required. */
     TransferChange: {
       /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
-      expectedAt: string | null;
+      expectedAt?: string | null;
+      /** The new total of a supplier's delivery, which includes the units that have arrived. */
+      qty?: Quantity | null;
     };
     /** A transfer between two stores. */
     TransferId: string;
@@ -2935,6 +3067,7 @@ export type EventStatus = components['schemas']['EventStatus'];
 export type EventWarning = components['schemas']['EventWarning'];
 export type Events = components['schemas']['Events'];
 export type Extend = components['schemas']['Extend'];
+export type ExtendOrder = components['schemas']['ExtendOrder'];
 export type FeedLine = components['schemas']['FeedLine'];
 export type FeedTicket = components['schemas']['FeedTicket'];
 export type Fulfillment = components['schemas']['Fulfillment'];
@@ -2971,6 +3104,7 @@ export type MovementsBody = components['schemas']['MovementsBody'];
 export type MovementsMessage = components['schemas']['MovementsMessage'];
 export type NewApiKey = components['schemas']['NewApiKey'];
 export type NewBlock = components['schemas']['NewBlock'];
+export type NewChargeback = components['schemas']['NewChargeback'];
 export type NewCursor = components['schemas']['NewCursor'];
 export type NewDeadLetter = components['schemas']['NewDeadLetter'];
 export type NewEnrolment = components['schemas']['NewEnrolment'];
@@ -2978,6 +3112,7 @@ export type NewFeedTicket = components['schemas']['NewFeedTicket'];
 export type NewFulfillment = components['schemas']['NewFulfillment'];
 export type NewHold = components['schemas']['NewHold'];
 export type NewHoldLines = components['schemas']['NewHoldLines'];
+export type NewRefund = components['schemas']['NewRefund'];
 export type NewReturn = components['schemas']['NewReturn'];
 export type NewReversal = components['schemas']['NewReversal'];
 export type NewSku = components['schemas']['NewSku'];
@@ -3044,6 +3179,8 @@ export type RowAt = components['schemas']['RowAt'];
 export type RowBody = components['schemas']['RowBody'];
 export type RowPage = components['schemas']['RowPage'];
 export type RowRef = components['schemas']['RowRef'];
+export type Run = components['schemas']['Run'];
+export type RunId = components['schemas']['RunId'];
 export type Sale = components['schemas']['Sale'];
 export type Secret = components['schemas']['Secret'];
 export type ShortLine = components['schemas']['ShortLine'];

@@ -107,9 +107,12 @@ export class Methods extends BaseClient {
     return this.read("GET /catalog/{itemId}", { path: { itemId } }, options);
   }
 
-  /** Deletes an item's catalog entry, and keeps its rows. */
-  deleteCatalogItem(itemId: string, options?: WriteOptions): Promise<api.CatalogItemRef> {
-    return this.write("DELETE /catalog/{itemId}", { path: { itemId } }, "key", options);
+  /**
+   * Deletes an item's catalog entry, and keeps its rows. With `correction`, late events do not use the entry
+   * either.
+   */
+  deleteCatalogItem(itemId: string, options?: WriteOptions & { correction?: boolean | null | undefined }): Promise<api.CatalogItemRef> {
+    return this.write("DELETE /catalog/{itemId}", { path: { itemId }, query: { ...(options?.correction != null && { correction: options.correction }) } }, "key", options);
   }
 
   /** Reserves all lines or none. A line names a store or a group. Without `ttlSeconds` the hold never expires. */
@@ -207,8 +210,8 @@ export class Methods extends BaseClient {
   }
 
   /** Moves an unpaid order's deadline to `ttlSeconds` from now, unless it is later already. */
-  extendOrder(orderId: string, ttlSeconds: number, options?: WriteOptions): Promise<api.Order> {
-    return this.write("POST /orders/{orderId}/extend", { path: { orderId }, body: { ttlSeconds } }, "key", options);
+  extendOrder(orderId: string, ttlSeconds: number, options?: WriteOptions & { ifVersion?: number | null | undefined }): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/extend", { path: { orderId }, body: { ttlSeconds, ...(options?.ifVersion != null && { ifVersion: options.ifVersion }) } }, "key", options);
   }
 
   /** Reports a payment's result. Check its status in the response: `REFUND_DUE` means that nothing was sold for it. */
@@ -231,9 +234,22 @@ export class Methods extends BaseClient {
     return this.write("POST /orders/{orderId}/picks", { path: { orderId }, body }, "key", options);
   }
 
-  /** Records that a due refund has been paid. */
+  /** Makes a refund of `amountMinor` due, in any state of the order. No goods move. */
+  requestRefund(orderId: string, body: api.NewRefund, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/refunds", { path: { orderId }, body }, "key", options);
+  }
+
+  /**
+   * Records that a due refund has been paid. For one without an amount, `amountMinor` says how much, up to its
+   * `maxAmountMinor`.
+   */
   refundOrder(orderId: string, body: api.RefundOrder, options?: WriteOptions): Promise<api.Order> {
     return this.write("POST /orders/{orderId}/refund", { path: { orderId }, body }, "inherent", options);
+  }
+
+  /** Records that the buyer's bank has taken a payment back, and withdraws the refunds that are due from it. */
+  recordChargeback(orderId: string, body: api.NewChargeback, options?: WriteOptions): Promise<api.Order> {
+    return this.write("POST /orders/{orderId}/chargebacks", { path: { orderId }, body }, "key", options);
   }
 
   /** Records that all open units of a paid or committed deferred order have left, or only `lines`. */
@@ -266,8 +282,8 @@ export class Methods extends BaseClient {
   }
 
   /**
-   * Changes when an open transfer or delivery is expected. A null time makes it undated, so it cannot be
-   * pre-ordered.
+   * Changes when an open transfer or delivery is expected, or a delivery's `qty`. A null time makes it undated, so
+   * it cannot be pre-ordered.
    */
   changeTransfer(transferId: string, body: api.TransferChange, options?: WriteOptions): Promise<api.Transfer> {
     return this.write("PATCH /transfers/{transferId}", { path: { transferId }, body }, "key", options);
@@ -372,6 +388,11 @@ export class Methods extends BaseClient {
    */
   reverseMovement(seq: number, body: api.NewReversal, options?: WriteOptions): Promise<api.Row> {
     return this.write("POST /movements/{seq}/reverse", { path: { seq }, body }, "key", options);
+  }
+
+  /** Returns the first and the last `seq` of an import or a posted stocktake. */
+  getRun(runId: string, options?: ReadOptions): Promise<api.Run> {
+    return this.read("GET /runs/{runId}", { path: { runId } }, options);
   }
 
   /** Reports promises, counts and losses by store and day. Repeat the call until the report is `complete`. */

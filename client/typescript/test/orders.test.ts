@@ -176,3 +176,15 @@ test("a store's feed has the order events that its kinds name, and no other stor
     kinds.map((kind) => [kind, orderId, [storeId]]),
   );
 });
+
+test("ifVersion refuses a stale write, and a chargeback withdraws a requested refund", async (t) => {
+  const client = clientOf(t);
+  const { orderId, version } = await client.placeOrder({ lines: lines(await newStore(client), 1), ttlSeconds: 60 });
+  const extend = (ttlSeconds: number) => client.extendOrder(orderId, ttlSeconds, { ifVersion: version });
+  await extend(600);
+  assert.equal((await failure(extend(900), ConflictError)).code, "version_conflict");
+  await client.payOrder(orderId, payment(orderId, 500));
+  await client.requestRefund(orderId, { refundId: "dent", amountMinor: 100, currency: "gbp" });
+  const order = await client.recordChargeback(orderId, { paymentId: orderId });
+  assert.deepEqual([order.refundDue, order.withdrawnRefunds?.[0]?.amountMinor], [false, 100]);
+});

@@ -131,7 +131,7 @@ class HoldExpiredError(ConflictError):
 
 
 class VersionConflictError(ConflictError):
-    """`version_conflict`: the row has changed since `expectedVersion`."""
+    """`version_conflict`: the row has changed since `expectedVersion`, or the order since `ifVersion`."""
 
     @property
     def current_version(self) -> int:

@@ -39,6 +39,7 @@ from holdfast.types import (
     RefundId,
     ReturnId,
     Role,
+    RunId,
     Secret,
     SignalBasis,
     StocktakeId,
@@ -63,6 +64,8 @@ class Adjust(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
 
 
 class AvailabilityQuery(TypedDict):
@@ -102,6 +105,8 @@ class BatchCommandCreateSku(TypedDict):
     itemId: ReadOnly[ItemId | UUID]
     """The item that the new row counts."""
     op: ReadOnly[Literal["createSku"]]
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
     """The store in which to create the row."""
 
@@ -122,6 +127,8 @@ class BatchCommandAdjust(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -133,12 +140,19 @@ class BatchCommandCount(TypedDict):
     The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
     treated as happening after the count.
     """
+    bookEntry: ReadOnly[NotRequired[bool]]
+    """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: ReadOnly[int]
     """The quantity that was counted."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
+    lastSeenSeq: ReadOnly[NotRequired[int | None]]
+    """
+    In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
+    and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
+    """
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: ReadOnly[Literal["count"]]
@@ -146,6 +160,8 @@ class BatchCommandCount(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -186,6 +202,8 @@ class BatchCommandReceive(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
 
 
@@ -265,6 +283,8 @@ class BatchCommandPayOrder(TypedDict):
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["payOrder"]]
     orderId: ReadOnly[OrderId | UUID]
     outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
@@ -283,19 +303,27 @@ class BatchCommandPayOrder(TypedDict):
 class BatchCommandRefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["refundOrder"]]
     orderId: ReadOnly[OrderId | UUID]
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
-    """A refund for cancelled units."""
+    """One of the order's `refunds` or `withdrawnRefunds`."""
 
 
 class BatchCommandExtendOrder(TypedDict):
-    """Extends a hold's deadline."""
+    """Extends an unpaid order's deadline."""
 
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["extendOrder"]]
     orderId: ReadOnly[OrderId | UUID]
     ttlSeconds: ReadOnly[int]
@@ -308,6 +336,8 @@ class BatchCommandCommitOrder(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["commitOrder"]]
     orderId: ReadOnly[OrderId | UUID]
 
@@ -318,8 +348,42 @@ class BatchCommandRerouteOrder(TypedDict):
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: ReadOnly[Literal["rerouteOrder"]]
     orderId: ReadOnly[OrderId | UUID]
+
+
+class BatchCommandRequestRefund(TypedDict):
+    """Makes a refund due, in any state of the order."""
+
+    amountMinor: ReadOnly[int]
+    """The amount to refund, in minor units."""
+    currency: ReadOnly[Currency]
+    """The currency of the amount."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: ReadOnly[Literal["requestRefund"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """The payment to refund. Without it, the order's payments share the amount."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    refundId: ReadOnly[RefundId | UUID]
+    """The refund's id, unique within the order, which makes retries idempotent."""
+
+
+class BatchCommandRecordChargeback(TypedDict):
+    """Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn."""
+
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: ReadOnly[Literal["recordChargeback"]]
+    orderId: ReadOnly[OrderId | UUID]
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment provider's id for the payment."""
 
 
 class BatchCommandTransfer(TypedDict):
@@ -373,12 +437,14 @@ class BatchCommandReceiveTransfer(TypedDict):
 
 
 class BatchCommandChangeTransfer(TypedDict):
-    """Changes an open transfer or delivery."""
+    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
 
-    expectedAt: ReadOnly[str | datetime | None]
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     op: ReadOnly[Literal["changeTransfer"]]
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
     transferId: ReadOnly[TransferId | UUID]
 
 
@@ -469,8 +535,10 @@ class BatchCommandRemoveDeadLetter(TypedDict):
 
 
 class BatchCommandDeleteCatalogItem(TypedDict):
-    """The empty body of a request without parameters, such as retiring a row."""
+    """Deletes an item's catalog entry."""
 
+    correction: ReadOnly[NotRequired[bool]]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
     op: ReadOnly[Literal["deleteCatalogItem"]]
@@ -514,6 +582,8 @@ class CommitOrder(TypedDict):
 
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
 
 
 class Component(TypedDict):
@@ -548,16 +618,25 @@ class Count(TypedDict):
     The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
     treated as happening after the count.
     """
+    bookEntry: ReadOnly[NotRequired[bool]]
+    """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: ReadOnly[int]
     """The quantity that was counted."""
     eventId: ReadOnly[NotRequired[EventId | UUID | None]]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    lastSeenSeq: ReadOnly[NotRequired[int | None]]
+    """
+    In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
+    and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
+    """
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: ReadOnly[NotRequired[Reason | None]]
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
 
 
 class GroupStores(TypedDict):
@@ -620,6 +699,15 @@ class NewBlock(TypedDict):
     """The business document behind the block, such as a recall notice."""
 
 
+class NewChargeback(TypedDict):
+    """Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn."""
+
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: ReadOnly[PaymentId | UUID]
+    """The payment provider's id for the payment."""
+
+
 class NewDeadLetter(TypedDict):
     """Stores an undeliverable message as a dead letter."""
 
@@ -664,10 +752,29 @@ class NewFulfillment(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units that left. Without it, all open units."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+
+
+class NewRefund(TypedDict):
+    """Makes a refund due, in any state of the order."""
+
+    amountMinor: ReadOnly[int]
+    """The amount to refund, in minor units."""
+    currency: ReadOnly[Currency]
+    """The currency of the amount."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
+    """The payment to refund. Without it, the order's payments share the amount."""
+    reason: ReadOnly[NotRequired[Reason | None]]
+    """A free-text reason."""
+    refundId: ReadOnly[RefundId | UUID]
+    """The refund's id, unique within the order, which makes retries idempotent."""
 
 
 class NewReturn(TypedDict):
@@ -675,6 +782,8 @@ class NewReturn(TypedDict):
 
     blocked: ReadOnly[NotRequired[bool]]
     """Whether the units are not sellable. They then arrive in a new block."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[LineBody]]
     """The returned units, each under the store that it left from."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -694,6 +803,8 @@ class NewSku(TypedDict):
     """The opening quantity on hand, 0 or more."""
     itemId: ReadOnly[ItemId | UUID]
     """The item that the new row counts."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
     storeId: ReadOnly[StoreId | UUID]
     """The store in which to create the row."""
 
@@ -794,6 +905,8 @@ class PayOrder(TypedDict):
     """The currency of the amount."""
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     outcome: ReadOnly[Literal["SUCCEEDED", "FAILED"]]
     """`SUCCEEDED` or `FAILED`."""
     partial: ReadOnly[NotRequired[bool]]
@@ -835,6 +948,8 @@ class Receive(TypedDict):
     """A free-text reason."""
     reference: ReadOnly[NotRequired[Reference | UUID | None]]
     """An external reference, such as a document number."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that this request belongs to. A retry may name another."""
 
 
 class ReceiveTransfer(TypedDict):
@@ -853,10 +968,16 @@ class ReceiveTransfer(TypedDict):
 class RefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
+    amountMinor: ReadOnly[NotRequired[int | None]]
+    """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
+    currency: ReadOnly[NotRequired[Currency | None]]
+    """The currency of the amount."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     paymentId: ReadOnly[NotRequired[PaymentId | UUID | None]]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: ReadOnly[NotRequired[RefundId | UUID | None]]
-    """A refund for cancelled units."""
+    """One of the order's `refunds` or `withdrawnRefunds`."""
 
 
 class Release(TypedDict):
@@ -884,6 +1005,8 @@ class RerouteOrder(TypedDict):
 
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
 
 
 class Reserve(TypedDict):
@@ -943,10 +1066,12 @@ class SourcedLineBody(TypedDict):
 
 
 class TransferChange(TypedDict):
-    """Changes an open transfer or delivery."""
+    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
 
-    expectedAt: ReadOnly[str | datetime | None]
+    expectedAt: ReadOnly[NotRequired[str | datetime | None]]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
 
 
 class BatchCommandReserve(TypedDict):
@@ -1133,6 +1258,8 @@ class BatchCommandReplaceOrderLines(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[SourcedLineBody]]
     """The lines that the order reserves afterwards."""
     liveOnly: ReadOnly[NotRequired[bool]]
@@ -1160,6 +1287,8 @@ class BatchCommandCancelOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     op: ReadOnly[Literal["cancelOrder"]]
@@ -1184,6 +1313,8 @@ class BatchCommandFulfilOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units that left. Without it, all open units."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -1198,6 +1329,8 @@ class BatchCommandReturnOrder(TypedDict):
     blocked: ReadOnly[NotRequired[bool]]
     """Whether the units are not sellable. They then arrive in a new block."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[LineBody]]
     """The returned units, each under the store that it left from."""
     occurredAt: ReadOnly[NotRequired[str | datetime | None]]
@@ -1218,6 +1351,8 @@ class BatchCommandPickOrder(TypedDict):
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[PickLine] | None]]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
     op: ReadOnly[Literal["pickOrder"]]
@@ -1231,6 +1366,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
+    correction: ReadOnly[NotRequired[bool]]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
     name: ReadOnly[NotRequired[ItemName | None]]
@@ -1269,6 +1406,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandCommitOrder
     | BatchCommandRerouteOrder
     | BatchCommandPickOrder
+    | BatchCommandRequestRefund
+    | BatchCommandRecordChargeback
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer
@@ -1303,6 +1442,8 @@ class CancelOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: ReadOnly[NotRequired[int | None]]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[LineBody] | None]]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     reason: ReadOnly[NotRequired[Reason | None]]
@@ -1320,6 +1461,8 @@ class CatalogEntry(TypedDict):
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: ReadOnly[NotRequired[Sequence[Component]]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
+    correction: ReadOnly[NotRequired[bool]]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
 
@@ -1394,6 +1537,8 @@ class OrderPicks(TypedDict):
 
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[NotRequired[Sequence[PickLine] | None]]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
 
@@ -1455,6 +1600,8 @@ class ReplaceOrderLines(TypedDict):
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     ifHoldId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: ReadOnly[NotRequired[int | None]]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: ReadOnly[Sequence[SourcedLineBody]]
     """The lines that the order reserves afterwards."""
     liveOnly: ReadOnly[NotRequired[bool]]

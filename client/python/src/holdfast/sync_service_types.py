@@ -160,6 +160,7 @@ ErrorCode: TypeAlias = Literal[
     "stocktake_limit",
     "invalid_tally",
     "invalid_enrolment",
+    "unknown_run",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -282,6 +283,7 @@ request may have taken effect.
 - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value.
 - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
+- `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
 """
 
 
@@ -406,10 +408,18 @@ class Movement(TypedDict):
     """The backorder limit that a policy change set."""
     blocked: NotRequired[int | None]
     """The row's blocked quantity after the movement. Absent if it is 0."""
+    bookEntry: NotRequired[bool]
+    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
     committed: NotRequired[int | None]
     """The row's committed quantity after the movement. Absent if it is 0."""
+    corrects: NotRequired[int | None]
+    """The sequence number of the movement that this one reverses or cancels."""
+    counted: NotRequired[int | None]
+    """For a count: the units that were counted. Absent before model version 8."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
+    firstSeq: NotRequired[int | None]
+    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
     holdId: NotRequired[str | None]
     """The hold that caused the movement."""
     incoming: NotRequired[IncomingTransfer | None]
@@ -441,6 +451,11 @@ class Movement(TypedDict):
     """The number of units that the movement concerns. Its meaning depends on `kind`."""
     reason: NotRequired[str | None]
     """A free-text reason."""
+    reasonCode: NotRequired[str | None]
+    """
+    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
+    `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+    """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
     reference: NotRequired[str | None]
@@ -451,6 +466,8 @@ class Movement(TypedDict):
     """For `REVERSED`: the kind of that movement."""
     reversesSeq: NotRequired[int | None]
     """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
+    runId: NotRequired[str | None]
+    """The import or the stocktake that booked the movement."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     seq: int
@@ -464,6 +481,8 @@ class Movement(TypedDict):
     """
     storeId: str
     """The store of the row that changed."""
+    superseded: NotRequired[bool]
+    """For a count: true if the row had a later count already, so that this one changed nothing."""
     transferId: NotRequired[str | None]
     """The transfer that caused the movement."""
     version: int
@@ -586,6 +605,10 @@ class RowRef(TypedDict):
     """The row's item."""
     storeId: str
     """The row's store."""
+
+
+RunId: TypeAlias = str
+"""An import or a posted stocktake."""
 
 
 Secret: TypeAlias = str
@@ -1124,15 +1147,24 @@ class StoreEvent(TypedDict):
     """A sale, receipt, return or count. `AnyStoreEvent` has every type of event."""
 
     asOfSeq: NotRequired[int | None]
+    bookEntry: NotRequired[bool | None]
+    """Whether a `COUNT` only restates the books."""
     counted: NotRequired[int | None]
     eventId: EventId
     itemId: ItemId
+    lastSeenSeq: NotRequired[int | None]
+    """
+    In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
+    record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
+    """
     occurredAt: str
     orderId: NotRequired[OrderId | None]
     """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
+    runId: NotRequired[RunId | None]
+    """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT"]
@@ -1196,12 +1228,19 @@ class AnyStoreEvent(TypedDict):
     asOfSeq: NotRequired[int | None]
     blockId: NotRequired[HoldId | None]
     """The block that has the units of a `WASTE`."""
+    bookEntry: NotRequired[bool | None]
+    """Whether a `COUNT` only restates the books."""
     code: NotRequired[Code | None]
     """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
     counted: NotRequired[int | None]
     eventId: EventId
     itemId: NotRequired[ItemId | None]
     """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
+    lastSeenSeq: NotRequired[int | None]
+    """
+    In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
+    record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
+    """
     lines: NotRequired[list[EventLine] | None]
     """The units that left in a `FULFILLMENT`."""
     occurredAt: str
@@ -1210,6 +1249,8 @@ class AnyStoreEvent(TypedDict):
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
+    runId: NotRequired[RunId | None]
+    """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
     type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID"]

@@ -312,6 +312,7 @@ ErrorCode: TypeAlias = Literal[
     "stocktake_limit",
     "invalid_tally",
     "invalid_enrolment",
+    "unknown_run",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -434,6 +435,7 @@ request may have taken effect.
 - `stocktake_limit`: The request would exceed a limit on open stocktakes or on tallies. `limit` has its value.
 - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
+- `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
 """
 
 
@@ -445,6 +447,16 @@ EventId: TypeAlias = str
 class Extend(TypedDict):
     """Extends a hold's deadline."""
 
+    ttlSeconds: int
+    """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
+
+
+@final
+class ExtendOrder(TypedDict):
+    """Extends an unpaid order's deadline."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     ttlSeconds: int
     """The new deadline, in seconds from now. It has no effect if the current deadline is later."""
 
@@ -617,10 +629,18 @@ class Movement(TypedDict):
     """The backorder limit that a policy change set."""
     blocked: NotRequired[int | None]
     """The row's blocked quantity after the movement. Absent if it is 0."""
+    bookEntry: NotRequired[bool]
+    """For a count: true if it only restates the books, and nobody has looked at the shelf."""
     committed: NotRequired[int | None]
     """The row's committed quantity after the movement. Absent if it is 0."""
+    corrects: NotRequired[int | None]
+    """The sequence number of the movement that this one reverses or cancels."""
+    counted: NotRequired[int | None]
+    """For a count: the units that were counted. Absent before model version 8."""
     eventId: NotRequired[str | None]
     """The id that the store assigned to the event that caused the movement."""
+    firstSeq: NotRequired[int | None]
+    """The first record of the same command. Absent on that record, and on movements that only reserve or release."""
     holdId: NotRequired[str | None]
     """The hold that caused the movement."""
     incoming: NotRequired[IncomingTransfer | None]
@@ -652,6 +672,11 @@ class Movement(TypedDict):
     """The number of units that the movement concerns. Its meaning depends on `kind`."""
     reason: NotRequired[str | None]
     """A free-text reason."""
+    reasonCode: NotRequired[str | None]
+    """
+    Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
+    `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+    """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
     reference: NotRequired[str | None]
@@ -662,6 +687,8 @@ class Movement(TypedDict):
     """For `REVERSED`: the kind of that movement."""
     reversesSeq: NotRequired[int | None]
     """For `REVERSED`: the sequence number of the movement that never happened. `qty` is the change to on hand."""
+    runId: NotRequired[str | None]
+    """The import or the stocktake that booked the movement."""
     safetyStock: NotRequired[int | None]
     """The safety stock that a policy change set."""
     seq: int
@@ -675,6 +702,8 @@ class Movement(TypedDict):
     """
     storeId: str
     """The store of the row that changed."""
+    superseded: NotRequired[bool]
+    """For a count: true if the row had a later count already, so that this one changed nothing."""
     transferId: NotRequired[str | None]
     """The transfer that caused the movement."""
     version: int
@@ -708,7 +737,7 @@ class Payment(TypedDict):
     amountMinor: NotRequired[int | None]
     """The amount in the currency's minor units."""
     chargedBack: NotRequired[bool]
-    """Whether a cancellation has named it as taken back by the buyer's bank. Absent if not."""
+    """Whether the buyer's bank has taken it back. Absent if not."""
     currency: NotRequired[str | None]
     """The ISO 4217 code of the payment's currency, such as `EUR`."""
     idempotencyKey: NotRequired[str | None]
@@ -798,16 +827,21 @@ Reference: TypeAlias = str
 
 @final
 class Refund(TypedDict):
-    """The money that is owed for units that were cancelled after payment. The payment itself stays `ACCEPTED`."""
+    """The money that is owed for cancelled units, for an edit or on request. The payment itself stays `ACCEPTED`."""
 
     amountMinor: NotRequired[int | None]
-    """The amount in minor units. Without it, the recipient of the refund prices the lines."""
+    """
+    The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines
+    either, it refunds the rest of the payment.
+    """
     currency: NotRequired[str | None]
-    """The currency of the amount."""
+    """The currency of `amountMinor` or `maxAmountMinor`."""
     idempotencyKey: NotRequired[str | None]
     """The key by which the payment provider must deduplicate the refund. Absent if that is the `refundId`."""
     lines: list[OrderUnits]
     """The cancelled units."""
+    maxAmountMinor: NotRequired[int | None]
+    """For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units."""
     paymentId: str
     """The payment from which the money is refunded."""
     refundId: str
@@ -815,7 +849,7 @@ class Refund(TypedDict):
     seq: int
     """The sequence number of the order event that recorded the cancellation."""
     status: str
-    """`REFUND_DUE` or `REFUNDED`."""
+    """`REFUND_DUE` or `REFUNDED`, and in `withdrawnRefunds`, `WITHDRAWN`."""
 
 
 RefundId: TypeAlias = str
@@ -826,10 +860,16 @@ RefundId: TypeAlias = str
 class RefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
+    amountMinor: NotRequired[int | None]
+    """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     paymentId: NotRequired[PaymentId | None]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: NotRequired[RefundId | None]
-    """A refund for cancelled units."""
+    """One of the order's `refunds` or `withdrawnRefunds`."""
 
 
 @final
@@ -952,6 +992,8 @@ class RerouteOrder(TypedDict):
 
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
 
 
 @final
@@ -1090,6 +1132,10 @@ class RowRef(TypedDict):
     """The row's item."""
     storeId: str
     """The row's store."""
+
+
+RunId: TypeAlias = str
+"""An import or a posted stocktake."""
 
 
 @final
@@ -1354,7 +1400,10 @@ class Transfer(TypedDict):
     received: int
     """The quantity received so far."""
     reference: NotRequired[str | None]
-    """The reference with which it was created. Present only in a list with `withReference`, while the ledger has it."""
+    """
+    The reference with which it was created. If that was before model version 8, it is present only in a list
+    with `withReference`, while the ledger has it.
+    """
     returned: int
     """The quantity returned to the source store."""
     shortfall: int
@@ -1371,10 +1420,12 @@ class Transfer(TypedDict):
 
 @final
 class TransferChange(TypedDict):
-    """Changes an open transfer or delivery."""
+    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
 
-    expectedAt: str | None
+    expectedAt: NotRequired[str | None]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
+    qty: NotRequired[Quantity | None]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
 
 
 TransferId: TypeAlias = str
@@ -1471,6 +1522,8 @@ class Adjust(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
 
 
 @final
@@ -1569,6 +1622,8 @@ class BatchCommandCreateSku(TypedDict):
     itemId: ItemId
     """The item that the new row counts."""
     op: Literal["createSku"]
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
     """The store in which to create the row."""
 
@@ -1590,6 +1645,8 @@ class BatchCommandAdjust(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
 
 
@@ -1602,12 +1659,19 @@ class BatchCommandCount(TypedDict):
     The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
     treated as happening after the count.
     """
+    bookEntry: NotRequired[bool]
+    """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: int
     """The quantity that was counted."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
+    lastSeenSeq: NotRequired[int | None]
+    """
+    In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
+    and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
+    """
     occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     op: Literal["count"]
@@ -1615,6 +1679,8 @@ class BatchCommandCount(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
 
 
@@ -1657,6 +1723,8 @@ class BatchCommandReceive(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
 
 
@@ -1743,6 +1811,8 @@ class BatchCommandPayOrder(TypedDict):
     holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["payOrder"]
     orderId: OrderId
     outcome: Literal["SUCCEEDED", "FAILED"]
@@ -1762,20 +1832,28 @@ class BatchCommandPayOrder(TypedDict):
 class BatchCommandRefundOrder(TypedDict):
     """Records that a refund has been paid. Exactly one of `paymentId` and `refundId` is required."""
 
+    amountMinor: NotRequired[int | None]
+    """What was paid for a refund without an amount, in minor units. It requires `refundId` and `currency`, and may follow later."""
+    currency: NotRequired[Currency | None]
+    """The currency of the amount."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["refundOrder"]
     orderId: OrderId
     paymentId: NotRequired[PaymentId | None]
     """A payment that is `REFUND_DUE` as a whole."""
     refundId: NotRequired[RefundId | None]
-    """A refund for cancelled units."""
+    """One of the order's `refunds` or `withdrawnRefunds`."""
 
 
 @final
 class BatchCommandExtendOrder(TypedDict):
-    """Extends a hold's deadline."""
+    """Extends an unpaid order's deadline."""
 
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["extendOrder"]
     orderId: OrderId
     ttlSeconds: int
@@ -1789,6 +1867,8 @@ class BatchCommandCommitOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["commitOrder"]
     orderId: OrderId
 
@@ -1800,8 +1880,44 @@ class BatchCommandRerouteOrder(TypedDict):
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     op: Literal["rerouteOrder"]
     orderId: OrderId
+
+
+@final
+class BatchCommandRequestRefund(TypedDict):
+    """Makes a refund due, in any state of the order."""
+
+    amountMinor: int
+    """The amount to refund, in minor units."""
+    currency: Currency
+    """The currency of the amount."""
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: Literal["requestRefund"]
+    orderId: OrderId
+    paymentId: NotRequired[PaymentId | None]
+    """The payment to refund. Without it, the order's payments share the amount."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    refundId: RefundId
+    """The refund's id, unique within the order, which makes retries idempotent."""
+
+
+@final
+class BatchCommandRecordChargeback(TypedDict):
+    """Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn."""
+
+    idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    op: Literal["recordChargeback"]
+    orderId: OrderId
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
 
 
 @final
@@ -1858,12 +1974,14 @@ class BatchCommandReceiveTransfer(TypedDict):
 
 @final
 class BatchCommandChangeTransfer(TypedDict):
-    """Changes an open transfer or delivery."""
+    """Changes an open transfer or delivery. At least one of `expectedAt` and `qty` is required."""
 
-    expectedAt: str | None
+    expectedAt: NotRequired[str | None]
     """When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered."""
     idempotencyKey: NotRequired[str | None]
     op: Literal["changeTransfer"]
+    qty: NotRequired[Quantity | None]
+    """The new total of a supplier's delivery, which includes the units that have arrived."""
     transferId: TransferId
 
 
@@ -1973,8 +2091,10 @@ class BatchCommandRemoveDeadLetter(TypedDict):
 
 @final
 class BatchCommandDeleteCatalogItem(TypedDict):
-    """The empty body of a request without parameters, such as retiring a row."""
+    """Deletes an item's catalog entry."""
 
+    correction: NotRequired[bool]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
     op: Literal["deleteCatalogItem"]
@@ -2102,6 +2222,8 @@ class CommitOrder(TypedDict):
 
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
 
 
 @final
@@ -2139,16 +2261,25 @@ class Count(TypedDict):
     The sequence number of the last movement that the count reflects. Later movements without their own `occurredAt` are
     treated as happening after the count.
     """
+    bookEntry: NotRequired[bool]
+    """Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf."""
     counted: int
     """The quantity that was counted."""
     eventId: NotRequired[EventId | None]
     """The id that the store assigned to this count. A retry must reuse it to be deduplicated. It requires `occurredAt`."""
+    lastSeenSeq: NotRequired[int | None]
+    """
+    In place of `asOfSeq`: how far the sender had read the ledger. The count also includes goods that moved after that record
+    and before `occurredAt`, but not confirms and `IMMEDIATE` payments, whose goods may still be on the shelf.
+    """
     occurredAt: NotRequired[str | None]
     """When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used."""
     reason: NotRequired[Reason | None]
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
 
 
 @final
@@ -2341,6 +2472,16 @@ class NewBlock(TypedDict):
 
 
 @final
+class NewChargeback(TypedDict):
+    """Records that the buyer's bank has taken a payment back. The refunds that are due from it are withdrawn."""
+
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: PaymentId
+    """The payment provider's id for the payment."""
+
+
+@final
 class NewDeadLetter(TypedDict):
     """Stores an undeliverable message as a dead letter."""
 
@@ -2388,10 +2529,30 @@ class NewFulfillment(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
     occurredAt: NotRequired[str | None]
     """When the units left, in RFC 3339. With it, the fulfillment is booked even if it takes blocked units."""
+
+
+@final
+class NewRefund(TypedDict):
+    """Makes a refund due, in any state of the order."""
+
+    amountMinor: int
+    """The amount to refund, in minor units."""
+    currency: Currency
+    """The currency of the amount."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
+    paymentId: NotRequired[PaymentId | None]
+    """The payment to refund. Without it, the order's payments share the amount."""
+    reason: NotRequired[Reason | None]
+    """A free-text reason."""
+    refundId: RefundId
+    """The refund's id, unique within the order, which makes retries idempotent."""
 
 
 @final
@@ -2400,6 +2561,8 @@ class NewReturn(TypedDict):
 
     blocked: NotRequired[bool]
     """Whether the units are not sellable. They then arrive in a new block."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
     occurredAt: NotRequired[str | None]
@@ -2430,6 +2593,8 @@ class NewSku(TypedDict):
     """The opening quantity on hand, 0 or more."""
     itemId: ItemId
     """The item that the new row counts."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
     storeId: StoreId
     """The store in which to create the row."""
 
@@ -2597,7 +2762,8 @@ class OrderEvent(TypedDict):
     """
     `ORDER_PLACED`, `ORDER_LINES_REPLACED`, `ORDER_PAID`, `ORDER_PAYMENT_FAILED`, `ORDER_CANCELLED`, `ORDER_EXPIRED`,
     `ORDER_REFUND_DUE`, `ORDER_REFUNDED`, `ORDER_FULFILLED`, `ORDER_LINES_CANCELLED`, `ORDER_LINES_REFUNDED`,
-    `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED` or `ORDER_READY`.
+    `ORDER_RETURNED`, `ORDER_REVERSED`, `ORDER_COMMITTED`, `ORDER_PARTLY_PAID`, `ORDER_EDITED`, `ORDER_PICKED`, `ORDER_READY`,
+    `ORDER_CHARGED_BACK` or `ORDER_REFUND_WITHDRAWN`.
     """
     lines: NotRequired[list[OrderUnits]]
     """
@@ -2634,6 +2800,8 @@ class PayOrder(TypedDict):
     """The currency of the amount."""
     holdId: NotRequired[HoldId | None]
     """The order's `holdId` when the buyer agreed to pay. If the lines were replaced since, the payment is `REFUND_DUE`."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     outcome: Literal["SUCCEEDED", "FAILED"]
     """`SUCCEEDED` or `FAILED`."""
     partial: NotRequired[bool]
@@ -2809,6 +2977,8 @@ class Receive(TypedDict):
     """A free-text reason."""
     reference: NotRequired[Reference | None]
     """An external reference, such as a document number."""
+    runId: NotRequired[RunId | None]
+    """The import that this request belongs to. A retry may name another."""
 
 
 Record: TypeAlias = Movement | OrderEvent
@@ -2871,6 +3041,18 @@ class RowAt(TypedDict):
     """The store that the row belongs to."""
     version: int
     """The row's version as of `atSeq`. It increases with every change."""
+
+
+@final
+class Run(TypedDict):
+    """The part of the ledger that has a run's movements. Other records can lie between them."""
+
+    firstSeq: int
+    """The sequence number of its first movement."""
+    lastSeq: int
+    """The sequence number of its latest movement."""
+    runId: RunId
+    """The run."""
 
 
 @final
@@ -2937,6 +3119,8 @@ class Stocktake(TypedDict):
     """The prefix of the items that it covers, if it has one."""
     reference: NotRequired[Reference | None]
     """Its label."""
+    runId: NotRequired[RunId | None]
+    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8."""
     scopeItems: NotRequired[int | None]
     """The number of items that it covers, if it lists them."""
     status: StocktakeStatus
@@ -3247,6 +3431,8 @@ class BatchCommandReplaceOrderLines(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]
@@ -3275,6 +3461,8 @@ class BatchCommandCancelOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     op: Literal["cancelOrder"]
@@ -3300,6 +3488,8 @@ class BatchCommandFulfilOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
     """The units that left. Without it, all open units."""
     occurredAt: NotRequired[str | None]
@@ -3315,6 +3505,8 @@ class BatchCommandReturnOrder(TypedDict):
     blocked: NotRequired[bool]
     """Whether the units are not sellable. They then arrive in a new block."""
     idempotencyKey: NotRequired[str | None]
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: list[LineBody]
     """The returned units, each under the store that it left from."""
     occurredAt: NotRequired[str | None]
@@ -3336,6 +3528,8 @@ class BatchCommandPickOrder(TypedDict):
     idempotencyKey: NotRequired[str | None]
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
     op: Literal["pickOrder"]
@@ -3350,6 +3544,8 @@ class BatchCommandPutCatalogItem(TypedDict):
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
+    correction: NotRequired[bool]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
     name: NotRequired[ItemName | None]
@@ -3388,6 +3584,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandCommitOrder
     | BatchCommandRerouteOrder
     | BatchCommandPickOrder
+    | BatchCommandRequestRefund
+    | BatchCommandRecordChargeback
     | BatchCommandTransfer
     | BatchCommandReceiveTransfer
     | BatchCommandChangeTransfer
@@ -3423,6 +3621,8 @@ class CancelOrder(TypedDict):
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
     ifOpenQty: NotRequired[int | None]
     """If given, the request is refused unless this many units are open: on the rows of `lines`, or else in all."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[LineBody] | None]
     """The units to cancel after payment, which requires a `refundId` or an `Idempotency-Key`. Without it, all open units."""
     reason: NotRequired[Reason | None]
@@ -3441,6 +3641,8 @@ class CatalogEntry(TypedDict):
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
     components: NotRequired[list[Component]]
     """The contents of a kit. A kit has no rows, and cannot be a component."""
+    correction: NotRequired[bool]
+    """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
 
@@ -3595,7 +3797,7 @@ class Order(TypedDict):
     refundDue: bool
     """Whether the buyer is owed a refund, that is, whether any payment or refund has the status `REFUND_DUE`."""
     refunds: NotRequired[list[Refund]]
-    """The refunds for units that were cancelled after payment, oldest first. Empty if there are none."""
+    """The refunds that are due or paid, oldest first. Empty if there are none."""
     rerouteGroupId: NotRequired[str | None]
     """The group within which its lines move if their rows become oversold. Absent if they never do."""
     returns: NotRequired[list[Return]]
@@ -3605,6 +3807,12 @@ class Order(TypedDict):
     `PLACED`, `COMMITTED`, `PAID`, `FULFILLED`, `CANCELLED` or `EXPIRED`. Only an order with deferred fulfillment becomes
     `COMMITTED` or `FULFILLED`.
     """
+    version: NotRequired[int | None]
+    """A number that rises with every change of the order, for `ifVersion`. Absent before model version 8."""
+    withdrawnPayments: NotRequired[list[str]]
+    """The `paymentId`s that were `REFUND_DUE` as a whole until they were charged back. Empty if there are none."""
+    withdrawnRefunds: NotRequired[list[Refund]]
+    """The refunds that a chargeback has withdrawn, which must not be paid. Empty if there are none."""
 
 
 @final
@@ -3623,6 +3831,8 @@ class OrderPicks(TypedDict):
 
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: NotRequired[list[PickLine] | None]
     """The rows whose picks change. The others keep theirs. Without it, all open units are picked."""
 
@@ -3698,6 +3908,8 @@ class ReplaceOrderLines(TypedDict):
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
     ifHoldId: NotRequired[HoldId | None]
     """If given, the request is refused unless this is still the order's `holdId`, which every move changes."""
+    ifVersion: NotRequired[int | None]
+    """If given, the request is refused unless this is still the order's `version`."""
     lines: list[SourcedLineBody]
     """The lines that the order reserves afterwards."""
     liveOnly: NotRequired[bool]
@@ -3760,6 +3972,8 @@ class StocktakeReport(TypedDict):
     """The prefix of the items that it covers, if it has one."""
     reference: NotRequired[Reference | None]
     """Its label."""
+    runId: NotRequired[RunId | None]
+    """The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8."""
     scopeItems: NotRequired[int | None]
     """The number of items that it covers, if it lists them."""
     status: StocktakeStatus

@@ -19,11 +19,18 @@ class AsyncLedger(AsyncMethods):
         store_id: Id | None = None,
         item_id: Id | None = None,
         reference: Id | None = None,
+        run_id: Id | None = None,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncPages[types.Record]:
         """Iterates over the ledger records after the sequence number `after`, and stops at the last."""
-        query = {"after": after, "storeId": store_id, "itemId": item_id, "reference": reference}
+        query = {
+            "after": after,
+            "storeId": store_id,
+            "itemId": item_id,
+            "reference": reference,
+            "runId": run_id,
+        }
         return self._pages(types.Record, "/movements", "movements", query, page_size, cursor)
 
     def subscribe(

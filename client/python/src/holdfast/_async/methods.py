@@ -9,7 +9,7 @@ from typing import Literal
 from holdfast import inputs, types
 from holdfast._async.base import PAGE_SIZE, AsyncBase
 from holdfast._async.pages import AsyncPages
-from holdfast._core.calls import Call, Id, as_list, encode, route, write
+from holdfast._core.calls import Call, Id, as_list, encode, route, with_query, write
 
 
 class AsyncMethods(AsyncBase):
@@ -146,10 +146,18 @@ class AsyncMethods(AsyncBase):
         return await self._send(types.CatalogItem, call)
 
     async def delete_catalog_item(
-        self, item_id: Id, *, idempotency_key: Id | None = None
+        self, item_id: Id, *, correction: bool = False, idempotency_key: Id | None = None
     ) -> types.CatalogItemRef:
-        """Deletes an item's catalog entry, and keeps its rows."""
-        call = write("DELETE", route("/catalog/{}", item_id), None, idempotency_key)
+        """Deletes an item's catalog entry, and keeps its rows.
+
+        With `correction`, late events do not use the entry either.
+        """
+        call = write(
+            "DELETE",
+            with_query(route("/catalog/{}", item_id), {"correction": correction or None}),
+            None,
+            idempotency_key,
+        )
         return await self._send(types.CatalogItemRef, call)
 
     async def hold(self, body: inputs.NewHold, *, idempotency_key: Id | None = None) -> types.Hold:
@@ -326,11 +334,19 @@ class AsyncMethods(AsyncBase):
         return await self._send(types.Order, call)
 
     async def extend_order(
-        self, order_id: Id, ttl_seconds: int, *, idempotency_key: Id | None = None
+        self,
+        order_id: Id,
+        ttl_seconds: int,
+        *,
+        if_version: int | None = None,
+        idempotency_key: Id | None = None,
     ) -> types.Order:
         """Moves an unpaid order's deadline to `ttl_seconds` from now, unless it is later already."""
         call = write(
-            "POST", route("/orders/{}/extend", order_id), {"ttlSeconds": ttl_seconds}, idempotency_key
+            "POST",
+            route("/orders/{}/extend", order_id),
+            {"ttlSeconds": ttl_seconds} | ({} if if_version is None else {"ifVersion": if_version}),
+            idempotency_key,
         )
         return await self._send(types.Order, call)
 
@@ -377,11 +393,30 @@ class AsyncMethods(AsyncBase):
         call = write("POST", route("/orders/{}/cancel", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
+    async def request_refund(
+        self, order_id: Id, body: inputs.NewRefund, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Makes a refund of `amountMinor` due, in any state of the order. No goods move."""
+        call = write("POST", route("/orders/{}/refunds", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
     async def refund_order(
         self, order_id: Id, body: inputs.RefundOrder, *, idempotency_key: Id | None = None
     ) -> types.Order:
-        """Records that a due refund has been paid."""
+        """Records that a due refund has been paid.
+
+        For one without an amount, `amountMinor` says how much, up to its `maxAmountMinor`.
+        """
         call = write("POST", route("/orders/{}/refund", order_id), body, idempotency_key)
+        return await self._send(types.Order, call)
+
+    async def record_chargeback(
+        self, order_id: Id, body: inputs.NewChargeback, *, idempotency_key: Id | None = None
+    ) -> types.Order:
+        """Records that the buyer's bank has taken a payment back, and withdraws the refunds that are due
+        from it.
+        """
+        call = write("POST", route("/orders/{}/chargebacks", order_id), body, idempotency_key)
         return await self._send(types.Order, call)
 
     async def fulfil_order(
@@ -450,7 +485,7 @@ class AsyncMethods(AsyncBase):
     async def change_transfer(
         self, transfer_id: Id, body: inputs.TransferChange, *, idempotency_key: Id | None = None
     ) -> types.Transfer:
-        """Changes when an open transfer or delivery is expected.
+        """Changes when an open transfer or delivery is expected, or a delivery's `qty`.
 
         A null time makes it undated, so it cannot be pre-ordered.
         """
@@ -624,6 +659,11 @@ class AsyncMethods(AsyncBase):
         """
         call = write("POST", route("/movements/{}/reverse", str(seq)), body, idempotency_key)
         return await self._send(types.Row, call)
+
+    async def get_run(self, run_id: Id) -> types.Run:
+        """Returns the first and the last `seq` of an import or a posted stocktake."""
+        call = self._read(route("/runs/{}", run_id))
+        return await self._send(types.Run, call)
 
     async def report(
         self,

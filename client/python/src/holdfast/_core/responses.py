@@ -9,7 +9,16 @@ from holdfast import types
 
 EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.Movement: ("signals",),
-    types.Order: ("cancellations", "edits", "fulfillments", "ready", "refunds", "returns"),
+    types.Order: (
+        "cancellations",
+        "edits",
+        "fulfillments",
+        "ready",
+        "refunds",
+        "returns",
+        "withdrawnPayments",
+        "withdrawnRefunds",
+    ),
     types.OrderEvent: ("lines",),
     types.StoreAvailability: ("incoming",),
     types.StoreStatus: ("agents", "silences"),

@@ -1,15 +1,23 @@
 package io.holdfast;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.error.RefusedException;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import io.holdfast.model.Problem;
+import java.util.Map;
 import java.util.function.Function;
 
 /** The result of one command of a batch. */
 public final class BatchOutcome extends JsonModel {
   public BatchOutcome(JsonNode json) {
     super(json);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static BatchOutcome fromPlain(Map<String, Object> fields) {
+    return new BatchOutcome(Json.tree(fields));
   }
 
   public int status() {

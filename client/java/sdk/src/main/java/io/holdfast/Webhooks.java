@@ -7,8 +7,6 @@ import io.holdfast.error.InvalidRequestException;
 import io.holdfast.error.WebhookVerificationException;
 import io.holdfast.internal.Keys;
 import io.holdfast.json.Json;
-import io.holdfast.model.MovementsMessage;
-import io.holdfast.model.ResetMessage;
 import io.holdfast.model.WebhookMessage;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -56,16 +54,11 @@ public final class Webhooks {
       throw new WebhookVerificationException("no signature matches; check the secret, and pass the raw request body");
     }
     JsonNode json = Json.parse(body);
-    return switch (json.path("type").asText()) {
-      case "stock.movements" -> new MovementsMessage(json);
-      case "stock.reset" -> new ResetMessage(json);
-      case "" -> throw new WebhookVerificationException("the webhook's body is not a message");
-      default -> new OtherMessage(json.path("type").asText(), json.path("timestamp").asText(), json);
-    };
+    if (json.path("type").asText().isEmpty()) {
+      throw new WebhookVerificationException("the webhook's body is not a message");
+    }
+    return WebhookMessage.of(json);
   }
-
-  /** A type that a newer server has added. */
-  private record OtherMessage(String type, String timestamp, JsonNode json) implements WebhookMessage {}
 
   private static Mac mac(String secret) {
     try {

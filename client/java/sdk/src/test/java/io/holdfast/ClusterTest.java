@@ -13,10 +13,12 @@ import io.holdfast.error.CursorAheadException;
 import io.holdfast.error.ForbiddenException;
 import io.holdfast.error.NotFoundException;
 import io.holdfast.error.TlsException;
+import io.holdfast.error.VersionConflictException;
 import io.holdfast.error.WebhookVerificationException;
 import io.holdfast.model.AvailabilityQuery;
 import io.holdfast.model.CatalogEntry;
 import io.holdfast.model.ConfirmCommand;
+import io.holdfast.model.ExtendOrder;
 import io.holdfast.model.Heartbeat;
 import io.holdfast.model.HistoryQuery;
 import io.holdfast.model.Hold;
@@ -68,6 +70,14 @@ class ClusterTest {
   @AfterAll
   static void close() {
     CLIENT.close();
+  }
+
+  @Test
+  void ifVersionRefusesAStaleWrite() {
+    Order order = CLIENT.placeOrder(PlaceOrder.builder().lines(two.lines()).ttlSeconds(60).build());
+    var extension = ExtendOrder.builder().ifVersion(order.version());
+    CLIENT.extendOrder(order.orderId(), extension.ttlSeconds(600).build());
+    assertThrows(VersionConflictException.class, () -> CLIENT.extendOrder(order.orderId(), extension.ttlSeconds(900).build()));
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.holdfast.error;
 
 import io.holdfast.model.Problem;
 
-/** The row has changed since {@code expectedVersion}. */
+/** The row has changed since {@code expectedVersion}, or the order since {@code ifVersion}. */
 public class VersionConflictException extends ConflictException {
   private static final long serialVersionUID = 1;
 

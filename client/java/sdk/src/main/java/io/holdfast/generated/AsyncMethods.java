@@ -216,7 +216,12 @@ public abstract class AsyncMethods {
 
   /** Delete an item's catalog entry, and keep its rows: <code>DELETE /catalog/{itemId}</code>. */
   public CompletableFuture<CatalogItemRef> deleteCatalogItem(String itemId, String idempotencyKey) {
-    return caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}", itemId), null, idempotencyKey), CatalogItemRef::new);
+    return deleteCatalogItem(itemId, idempotencyKey, null);
+  }
+
+  /** Delete an item's catalog entry, and keep its rows: <code>DELETE /catalog/{itemId}</code>. */
+  public CompletableFuture<CatalogItemRef> deleteCatalogItem(String itemId, String idempotencyKey, DeleteCatalogItemQuery query) {
+    return caller.send(() -> Call.write("DELETE", Call.path("/catalog/{itemId}", itemId), null, idempotencyKey).with(query), CatalogItemRef::new);
   }
 
   /** Create a multi-line hold atomically: <code>POST /holds</code>. */
@@ -419,6 +424,16 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/extend", orderId), Call.fields("ttlSeconds", ttlSeconds), idempotencyKey), Order::new);
   }
 
+  /** Extend an unpaid order's deadline: <code>POST /orders/{orderId}/extend</code>. */
+  public CompletableFuture<Order> extendOrder(String orderId, ExtendOrder body) {
+    return extendOrder(orderId, body, null);
+  }
+
+  /** Extend an unpaid order's deadline: <code>POST /orders/{orderId}/extend</code>. */
+  public CompletableFuture<Order> extendOrder(String orderId, ExtendOrder body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/extend", orderId), body, idempotencyKey), Order::new);
+  }
+
   /** Record the outcome of a payment: <code>POST /orders/{orderId}/payment</code>. */
   public CompletableFuture<Order> payOrder(String orderId, PayOrder body) {
     return payOrder(orderId, body, null);
@@ -489,6 +504,16 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/cancel", orderId), body, idempotencyKey), Order::new);
   }
 
+  /** Make a refund due, in any state of the order: <code>POST /orders/{orderId}/refunds</code>. */
+  public CompletableFuture<Order> requestRefund(String orderId, NewRefund body) {
+    return requestRefund(orderId, body, null);
+  }
+
+  /** Make a refund due, in any state of the order: <code>POST /orders/{orderId}/refunds</code>. */
+  public CompletableFuture<Order> requestRefund(String orderId, NewRefund body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/refunds", orderId), body, idempotencyKey), Order::new);
+  }
+
   /** Record that a refund was paid: <code>POST /orders/{orderId}/refund</code>. */
   public CompletableFuture<Order> refundOrder(String orderId, RefundOrder body) {
     return refundOrder(orderId, body, null);
@@ -497,6 +522,16 @@ public abstract class AsyncMethods {
   /** Record that a refund was paid: <code>POST /orders/{orderId}/refund</code>. */
   public CompletableFuture<Order> refundOrder(String orderId, RefundOrder body, String idempotencyKey) {
     return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/refund", orderId), body, idempotencyKey), Order::new);
+  }
+
+  /** Record that a payment was charged back: <code>POST /orders/{orderId}/chargebacks</code>. */
+  public CompletableFuture<Order> recordChargeback(String orderId, NewChargeback body) {
+    return recordChargeback(orderId, body, null);
+  }
+
+  /** Record that a payment was charged back: <code>POST /orders/{orderId}/chargebacks</code>. */
+  public CompletableFuture<Order> recordChargeback(String orderId, NewChargeback body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/orders/{orderId}/chargebacks", orderId), body, idempotencyKey), Order::new);
   }
 
   /** Record that units of a paid order left their stores: <code>POST /orders/{orderId}/fulfillments</code>. */
@@ -544,12 +579,12 @@ public abstract class AsyncMethods {
     return new AsyncPages<>(caller, caller.consistent(Call.read("/transfers").with(query)), "transfers", "after", 1000, Transfer::new);
   }
 
-  /** Change when a transfer or delivery is expected: <code>PATCH /transfers/{transferId}</code>. */
+  /** Change when goods are expected, or a delivery's quantity: <code>PATCH /transfers/{transferId}</code>. */
   public CompletableFuture<Transfer> changeTransfer(String transferId, TransferChange body) {
     return changeTransfer(transferId, body, null);
   }
 
-  /** Change when a transfer or delivery is expected: <code>PATCH /transfers/{transferId}</code>. */
+  /** Change when goods are expected, or a delivery's quantity: <code>PATCH /transfers/{transferId}</code>. */
   public CompletableFuture<Transfer> changeTransfer(String transferId, TransferChange body, String idempotencyKey) {
     return caller.send(() -> Call.write("PATCH", Call.path("/transfers/{transferId}", transferId), body, idempotencyKey), Transfer::new);
   }
@@ -737,6 +772,11 @@ public abstract class AsyncMethods {
   /** Reverse a movement, a fulfillment or a return that never happened: <code>POST /movements/{seq}/reverse</code>. */
   public CompletableFuture<Row> reverseMovement(long seq, NewReversal body, String idempotencyKey) {
     return caller.send(() -> Call.write("POST", Call.path("/movements/{seq}/reverse", seq), body, idempotencyKey), Row::new);
+  }
+
+  /** Find the movements of an import or a posted stocktake: <code>GET /runs/{runId}</code>. */
+  public CompletableFuture<Run> getRun(String runId) {
+    return caller.send(() -> caller.consistent(Call.read(Call.path("/runs/{runId}", runId))), Run::new);
   }
 
   /** Report promises kept and broken, count accuracy and losses: <code>GET /report</code>. */

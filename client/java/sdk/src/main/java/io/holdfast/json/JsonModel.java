@@ -2,6 +2,7 @@ package io.holdfast.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,12 +52,17 @@ public abstract class JsonModel implements JsonValue {
 
   @Override
   public final boolean equals(Object other) {
-    return other != null && getClass() == other.getClass() && json.equals(((JsonModel) other).json);
+    return other != null && getClass() == other.getClass() && reparsed().equals(((JsonModel) other).reparsed());
   }
 
   @Override
   public final int hashCode() {
-    return json.hashCode();
+    return reparsed().hashCode();
+  }
+
+  /** A builder stores 2 as a long and a parser as an int, and Jackson's nodes for the two are not equal. */
+  private JsonNode reparsed() {
+    return Json.parse(json.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   /** The JSON without its secrets, for logs. */

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Adjusts a row's available stock. */
 public final class Adjust extends JsonModel {
   public Adjust(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Adjust fromPlain(Map<String, Object> fields) { return new Adjust(Json.tree(fields)); }
 
   /** The number of units to add, or to remove if negative. It must not be 0. */
   public long delta() { return at("delta").asLong(); }
@@ -24,6 +30,9 @@ public final class Adjust extends JsonModel {
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -47,6 +56,9 @@ public final class Adjust extends JsonModel {
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Adjust build() { return new Adjust(finish("Adjust", "delta", "reason")); }
   }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Adjusts a row's available stock. */
 public final class AdjustCommand extends JsonModel implements BatchCommand {
   public AdjustCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static AdjustCommand fromPlain(Map<String, Object> fields) { return new AdjustCommand(Json.tree(fields)); }
 
   /** The number of units to add, or to remove if negative. It must not be 0. */
   public long delta() { return at("delta").asLong(); }
@@ -31,6 +37,9 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
@@ -60,6 +69,9 @@ public final class AdjustCommand extends JsonModel implements BatchCommand {
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
 

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** The availability of items in stores, all at one sequence number. */
 public final class Availability extends JsonModel {
   public Availability(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Availability fromPlain(Map<String, Object> fields) { return new Availability(Json.tree(fields)); }
 
   /** The items, in request order. */
   public List<ItemAvailability> items() { return readList("items", ItemAvailability::new); }

@@ -1,18 +1,24 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Asks for the availability of every listed item in every listed store, up to 10,000 pairs. Exactly one of
  * <code>storeIds</code> and <code>groupId</code> is required. A repeated id counts once, and a kit once for each
  * component. */
 public final class AvailabilityQuery extends JsonModel {
   public AvailabilityQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static AvailabilityQuery fromPlain(Map<String, Object> fields) { return new AvailabilityQuery(Json.tree(fields)); }
 
   /** If given, <code>sellable</code> and <code>total</code> include the incoming units that are due between now and this
    * time, in RFC 3339. May be null. */

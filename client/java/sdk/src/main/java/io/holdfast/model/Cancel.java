@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Cancels a transfer. */
 public final class Cancel extends JsonModel {
   public Cancel(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Cancel fromPlain(Map<String, Object> fields) { return new Cancel(Json.tree(fields)); }
 
   /** When the goods were back in the source store, in RFC 3339. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }

@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Cancels an unpaid order, or open units of a paid order with deferred fulfillment. */
 public final class CancelOrderCommand extends JsonModel implements BatchCommand {
   public CancelOrderCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CancelOrderCommand fromPlain(Map<String, Object> fields) { return new CancelOrderCommand(Json.tree(fields)); }
 
   /** The amount to refund, in minor units. It requires <code>currency</code>. Cancelling a whole order defaults to the
    * payment's amount. May be null. */
@@ -32,6 +38,9 @@ public final class CancelOrderCommand extends JsonModel implements BatchCommand 
   /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
    * be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The units to cancel after payment, which requires a <code>refundId</code> or an <code>Idempotency-Key</code>. Without
    * it, all open units. */
@@ -84,6 +93,12 @@ public final class CancelOrderCommand extends JsonModel implements BatchCommand 
 
     /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The units to cancel after payment, which requires a <code>refundId</code> or an <code>Idempotency-Key</code>. Without
      * it, all open units. */

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** An item's catalog entry. */
 public final class CatalogItem extends JsonModel {
   public CatalogItem(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CatalogItem fromPlain(Map<String, Object> fields) { return new CatalogItem(Json.tree(fields)); }
 
   /** The barcodes, as they were put. */
   public List<CatalogCode> codes() { return readList("codes", CatalogCode::new); }

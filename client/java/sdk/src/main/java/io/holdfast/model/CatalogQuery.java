@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class CatalogQuery extends JsonModel {
   public CatalogQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CatalogQuery fromPlain(Map<String, Object> fields) { return new CatalogQuery(Json.tree(fields)); }
 
   /** Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link. May be null. */
   public String code() { return read("code", JsonNode::asText); }

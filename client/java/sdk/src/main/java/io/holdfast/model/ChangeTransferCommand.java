@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
-/** Changes an open transfer or delivery. */
+/** Changes an open transfer or delivery. At least one of <code>expectedAt</code> and <code>qty</code> is required. */
 public final class ChangeTransferCommand extends JsonModel implements BatchCommand {
   public ChangeTransferCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ChangeTransferCommand fromPlain(Map<String, Object> fields) { return new ChangeTransferCommand(Json.tree(fields)); }
 
   /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
@@ -17,6 +23,9 @@ public final class ChangeTransferCommand extends JsonModel implements BatchComma
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The new total of a supplier's delivery, which includes the units that have arrived. May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
 
   public String transferId() { return read("transferId", JsonNode::asText); }
 
@@ -30,8 +39,14 @@ public final class ChangeTransferCommand extends JsonModel implements BatchComma
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 
+    /** The new total of a supplier's delivery, which includes the units that have arrived. */
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    /** The new total of a supplier's delivery, which includes the units that have arrived. */
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
     public Builder transferId(String value) { set("transferId", value, false); return this; }
 
-    public ChangeTransferCommand build() { return new ChangeTransferCommand(finish("ChangeTransferCommand", "expectedAt", "op", "transferId")); }
+    public ChangeTransferCommand build() { return new ChangeTransferCommand(finish("ChangeTransferCommand", "op", "transferId")); }
   }
 }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Closes a transfer whose remaining units will not arrive. */
 public final class Close extends JsonModel {
   public Close(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Close fromPlain(Map<String, Object> fields) { return new Close(Json.tree(fields)); }
 
   /** If given, the request is refused unless this many units are in transit. May be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }

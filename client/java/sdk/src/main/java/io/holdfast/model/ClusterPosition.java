@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** What a store needs to know of the cluster to keep its clock and its copies current. */
 public final class ClusterPosition extends JsonModel {
   public ClusterPosition(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ClusterPosition fromPlain(Map<String, Object> fields) { return new ClusterPosition(Json.tree(fields)); }
 
   /** An opaque value that changes whenever the catalog does. */
   public String catalogDigest() { return read("catalogDigest", JsonNode::asText); }

@@ -1,17 +1,26 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Commits a deferred order without a payment, as for cash on delivery or an invoice. */
 public final class CommitOrder extends JsonModel {
   public CommitOrder(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CommitOrder fromPlain(Map<String, Object> fields) { return new CommitOrder(Json.tree(fields)); }
+
   /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -20,6 +29,12 @@ public final class CommitOrder extends JsonModel {
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public CommitOrder build() { return new CommitOrder(finish("CommitOrder")); }
   }

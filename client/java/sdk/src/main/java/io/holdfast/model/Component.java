@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A part of a kit. */
 public final class Component extends JsonModel {
   public Component(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Component fromPlain(Map<String, Object> fields) { return new Component(Json.tree(fields)); }
 
   /** The item that is stocked. */
   public String itemId() { return read("itemId", JsonNode::asText); }

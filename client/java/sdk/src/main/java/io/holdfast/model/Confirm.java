@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Confirms a hold's line as sold. The store and item are in the path. */
 public final class Confirm extends JsonModel {
   public Confirm(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Confirm fromPlain(Map<String, Object> fields) { return new Confirm(Json.tree(fields)); }
 
   /** Whether the sale may take blocked units. */
   public boolean force() { return at("force").asBoolean(false); }

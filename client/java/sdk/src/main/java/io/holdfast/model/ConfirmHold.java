@@ -1,16 +1,22 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Confirms all or part of a hold as sold. */
 public final class ConfirmHold extends JsonModel {
   public ConfirmHold(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ConfirmHold fromPlain(Map<String, Object> fields) { return new ConfirmHold(Json.tree(fields)); }
 
   /** Whether the sale may take blocked units. */
   public boolean force() { return at("force").asBoolean(false); }

@@ -1,18 +1,27 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Records a physical stock count. */
 public final class CountCommand extends JsonModel implements BatchCommand {
   public CountCommand(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CountCommand fromPlain(Map<String, Object> fields) { return new CountCommand(Json.tree(fields)); }
+
   /** The sequence number of the last movement that the count reflects. Later movements without their own
    * <code>occurredAt</code> are treated as happening after the count. May be null. */
   public Long asOfSeq() { return read("asOfSeq", JsonNode::asLong); }
+
+  /** Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf. */
+  public boolean bookEntry() { return at("bookEntry").asBoolean(false); }
 
   /** The quantity that was counted. */
   public long counted() { return at("counted").asLong(); }
@@ -26,6 +35,11 @@ public final class CountCommand extends JsonModel implements BatchCommand {
 
   public String itemId() { return read("itemId", JsonNode::asText); }
 
+  /** In place of <code>asOfSeq</code>: how far the sender had read the ledger. The count also includes goods that moved after
+   * that record and before <code>occurredAt</code>, but not confirms and <code>IMMEDIATE</code> payments, whose goods may
+   * still be on the shelf. May be null. */
+  public Long lastSeenSeq() { return read("lastSeenSeq", JsonNode::asLong); }
+
   /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. May be null. */
   public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
 
@@ -36,6 +50,9 @@ public final class CountCommand extends JsonModel implements BatchCommand {
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
@@ -52,6 +69,9 @@ public final class CountCommand extends JsonModel implements BatchCommand {
      * <code>occurredAt</code> are treated as happening after the count. */
     public Builder asOfSeq(Long value) { set("asOfSeq", value, true); return this; }
 
+    /** Whether the count only restates the books. Reports and planning do not take it for an observation of the shelf. */
+    public Builder bookEntry(boolean value) { set("bookEntry", value, false); return this; }
+
     /** The quantity that was counted. */
     public Builder counted(long value) { set("counted", value, false); return this; }
 
@@ -63,6 +83,16 @@ public final class CountCommand extends JsonModel implements BatchCommand {
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 
+    /** In place of <code>asOfSeq</code>: how far the sender had read the ledger. The count also includes goods that moved after
+     * that record and before <code>occurredAt</code>, but not confirms and <code>IMMEDIATE</code> payments, whose goods may
+     * still be on the shelf. */
+    public Builder lastSeenSeq(long value) { set("lastSeenSeq", value, true); return this; }
+
+    /** In place of <code>asOfSeq</code>: how far the sender had read the ledger. The count also includes goods that moved after
+     * that record and before <code>occurredAt</code>, but not confirms and <code>IMMEDIATE</code> payments, whose goods may
+     * still be on the shelf. */
+    public Builder lastSeenSeq(Long value) { set("lastSeenSeq", value, true); return this; }
+
     /** When the count was taken, in RFC 3339 with any offset. If absent or in the future, the commit time is used. */
     public Builder occurredAt(Instant value) { set("occurredAt", value, true); return this; }
 
@@ -71,6 +101,9 @@ public final class CountCommand extends JsonModel implements BatchCommand {
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
 

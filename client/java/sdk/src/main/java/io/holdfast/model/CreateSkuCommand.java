@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Creates a stock row. */
 public final class CreateSkuCommand extends JsonModel implements BatchCommand {
   public CreateSkuCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static CreateSkuCommand fromPlain(Map<String, Object> fields) { return new CreateSkuCommand(Json.tree(fields)); }
 
   /** The opening quantity on hand, 0 or more. */
   public long available() { return at("available").asLong(); }
@@ -19,6 +25,9 @@ public final class CreateSkuCommand extends JsonModel implements BatchCommand {
   public String itemId() { return read("itemId", JsonNode::asText); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   /** The store in which to create the row. */
   public String storeId() { return read("storeId", JsonNode::asText); }
@@ -35,6 +44,9 @@ public final class CreateSkuCommand extends JsonModel implements BatchCommand {
 
     /** The item that the new row counts. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     /** The store in which to create the row. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }

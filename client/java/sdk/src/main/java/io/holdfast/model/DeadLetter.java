@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A message that could not be delivered. */
 public final class DeadLetter extends JsonModel {
   public DeadLetter(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static DeadLetter fromPlain(Map<String, Object> fields) { return new DeadLetter(Json.tree(fields)); }
 
   /** When the dead letter was first stored, in RFC 3339. */
   public String at() { return read("at", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The dead letter that was stored, requeued or deleted. */
 public final class DeadLetterRef extends JsonModel {
   public DeadLetterRef(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static DeadLetterRef fromPlain(Map<String, Object> fields) { return new DeadLetterRef(Json.tree(fields)); }
 
   /** The dead letter's id. */
   public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }

@@ -1,13 +1,22 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
-/** The empty body of a request without parameters, such as retiring a row. */
+/** Deletes an item's catalog entry. */
 public final class DeleteCatalogItemCommand extends JsonModel implements BatchCommand {
   public DeleteCatalogItemCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static DeleteCatalogItemCommand fromPlain(Map<String, Object> fields) { return new DeleteCatalogItemCommand(Json.tree(fields)); }
+
+  /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
+  public boolean correction() { return at("correction").asBoolean(false); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
@@ -20,6 +29,9 @@ public final class DeleteCatalogItemCommand extends JsonModel implements BatchCo
 
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "deleteCatalogItem", false); }
+
+    /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
+    public Builder correction(boolean value) { set("correction", value, false); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
 

@@ -1,16 +1,22 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Releases or writes off blocked units. */
 public final class EndBlock extends JsonModel {
   public EndBlock(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static EndBlock fromPlain(Map<String, Object> fields) { return new EndBlock(Json.tree(fields)); }
 
   /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
    * be null. */

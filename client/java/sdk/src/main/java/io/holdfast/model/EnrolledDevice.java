@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A device that has redeemed its enrolment. */
 public final class EnrolledDevice extends JsonModel {
   public EnrolledDevice(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static EnrolledDevice fromPlain(Map<String, Object> fields) { return new EnrolledDevice(Json.tree(fields)); }
 
   /** The name of its key. */
   public String name() { return read("name", JsonNode::asText); }

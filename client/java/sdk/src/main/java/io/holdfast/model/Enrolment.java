@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** An enrolment that is not yet redeemed. */
 public final class Enrolment extends JsonModel {
   public Enrolment(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Enrolment fromPlain(Map<String, Object> fields) { return new Enrolment(Json.tree(fields)); }
 
   /** Whether that time has passed. */
   public boolean expired() { return at("expired").asBoolean(false); }

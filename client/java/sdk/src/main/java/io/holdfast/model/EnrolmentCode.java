@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The response to creating an enrolment. */
 public final class EnrolmentCode extends JsonModel {
   public EnrolmentCode(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static EnrolmentCode fromPlain(Map<String, Object> fields) { return new EnrolmentCode(Json.tree(fields)); }
 
   /** The code, which works once. It is never returned again. */
   public String code() { return read("code", JsonNode::asText); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Extends a hold's deadline. */
 public final class ExtendCommand extends JsonModel implements BatchCommand {
   public ExtendCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ExtendCommand fromPlain(Map<String, Object> fields) { return new ExtendCommand(Json.tree(fields)); }
 
   public String holdId() { return read("holdId", JsonNode::asText); }
 

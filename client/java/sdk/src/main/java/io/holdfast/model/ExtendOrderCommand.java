@@ -1,16 +1,25 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
-/** Extends a hold's deadline. */
+/** Extends an unpaid order's deadline. */
 public final class ExtendOrderCommand extends JsonModel implements BatchCommand {
   public ExtendOrderCommand(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ExtendOrderCommand fromPlain(Map<String, Object> fields) { return new ExtendOrderCommand(Json.tree(fields)); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
@@ -25,6 +34,12 @@ public final class ExtendOrderCommand extends JsonModel implements BatchCommand 
     private Builder() { set("op", "extendOrder", false); }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 public final class FeedQuery extends JsonModel {
   public FeedQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static FeedQuery fromPlain(Map<String, Object> fields) { return new FeedQuery(Json.tree(fields)); }
 
   /** Resume after this cursor. By default only new records are sent. May be null. */
   public String after() { return read("after", JsonNode::asText); }

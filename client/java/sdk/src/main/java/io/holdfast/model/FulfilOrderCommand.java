@@ -1,16 +1,22 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Records that units of a paid order have left their stores. */
 public final class FulfilOrderCommand extends JsonModel implements BatchCommand {
   public FulfilOrderCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static FulfilOrderCommand fromPlain(Map<String, Object> fields) { return new FulfilOrderCommand(Json.tree(fields)); }
 
   /** Whether the fulfillment may take blocked units. */
   public boolean force() { return at("force").asBoolean(false); }
@@ -28,6 +34,9 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
   /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. May
    * be null. */
   public Long ifOpenQty() { return read("ifOpenQty", JsonNode::asLong); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The units that left. Without it, all open units. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
@@ -60,6 +69,12 @@ public final class FulfilOrderCommand extends JsonModel implements BatchCommand 
 
     /** If given, the request is refused unless this many units are open: on the rows of <code>lines</code>, or else in all. */
     public Builder ifOpenQty(Long value) { set("ifOpenQty", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The units that left. Without it, all open units. */
     public Builder lines(List<LineBody> value) { set("lines", value, true); return this; }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** Units of an order that left their stores together. */
 public final class Fulfillment extends JsonModel {
   public Fulfillment(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Fulfillment fromPlain(Map<String, Object> fields) { return new Fulfillment(Json.tree(fields)); }
 
   /** The caller's id for the fulfillment. */
   public String fulfillmentId() { return read("fulfillmentId", JsonNode::asText); }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Says that a store has delivered all of its events up to some time. */
 public final class Heartbeat extends JsonModel {
   public Heartbeat(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Heartbeat fromPlain(Map<String, Object> fields) { return new Heartbeat(Json.tree(fields)); }
 
   /** An id of the sending process, by which the cluster notices two agents for one store. May be null. */
   public String agentId() { return read("agentId", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class HistoryQuery extends JsonModel {
   public HistoryQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static HistoryQuery fromPlain(Map<String, Object> fields) { return new HistoryQuery(Json.tree(fields)); }
 
   /** Start before this sequence number. May be null. */
   public Long before() { return read("before", JsonNode::asLong); }

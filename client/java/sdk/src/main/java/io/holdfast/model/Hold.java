@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A reservation of stock on one or more rows, which lasts until it is confirmed, released or expires. */
 public final class Hold extends JsonModel {
   public Hold(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Hold fromPlain(Map<String, Object> fields) { return new Hold(Json.tree(fields)); }
 
   /** The deadline in RFC 3339, or null if the hold never expires. May be null. */
   public String expiresAt() { return read("expiresAt", JsonNode::asText); }

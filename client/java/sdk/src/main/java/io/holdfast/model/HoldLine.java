@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The part of a hold that concerns one stock row. reserved + confirmed + released + expired = granted. */
 public final class HoldLine extends JsonModel {
   public HoldLine(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static HoldLine fromPlain(Map<String, Object> fields) { return new HoldLine(Json.tree(fields)); }
 
   /** For an order, the part of <code>reserved</code> for which there are no goods yet. Absent if there are goods for all of
    * it. May be null. */

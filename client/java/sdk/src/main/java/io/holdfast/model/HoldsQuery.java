@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class HoldsQuery extends JsonModel {
   public HoldsQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static HoldsQuery fromPlain(Map<String, Object> fields) { return new HoldsQuery(Json.tree(fields)); }
 
   /** Only holds with a line in this store. May be null. */
   public String storeId() { return read("storeId", JsonNode::asText); }

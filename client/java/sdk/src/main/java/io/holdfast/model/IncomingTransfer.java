@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The units of one transfer or expected delivery that are in transit. */
 public final class IncomingTransfer extends JsonModel {
   public IncomingTransfer(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static IncomingTransfer fromPlain(Map<String, Object> fields) { return new IncomingTransfer(Json.tree(fields)); }
 
   /** When the goods are expected, in RFC 3339. May be null. */
   public String expectedAt() { return read("expectedAt", JsonNode::asText); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** The availability of one item. */
 public final class ItemAvailability extends JsonModel {
   public ItemAvailability(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ItemAvailability fromPlain(Map<String, Object> fields) { return new ItemAvailability(Json.tree(fields)); }
 
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }

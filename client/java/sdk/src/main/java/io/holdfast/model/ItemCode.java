@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A barcode of an item. */
 public final class ItemCode extends JsonModel {
   public ItemCode(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ItemCode fromPlain(Map<String, Object> fields) { return new ItemCode(Json.tree(fields)); }
 
   /** The code. The forms of one GTIN, such as UPC-A and EAN-13, are the same code. */
   public String code() { return read("code", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** An item whose total in the new lines differs from the order's. */
 public final class ItemTotal extends JsonModel {
   public ItemTotal(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ItemTotal fromPlain(Map<String, Object> fields) { return new ItemTotal(Json.tree(fields)); }
 
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }

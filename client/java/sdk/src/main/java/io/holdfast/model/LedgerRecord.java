@@ -1,8 +1,11 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonValue;
+import java.util.Map;
 
 /** One of {@link Movement}, {@link OrderEvent}. */
 public interface LedgerRecord extends JsonValue {
@@ -22,5 +25,10 @@ public interface LedgerRecord extends JsonValue {
 
   long seq();
 
-  static LedgerRecord of(JsonNode json) { return json.has("itemId") ? new Movement(json) : new OrderEvent(json); }
+  static LedgerRecord of(JsonNode json) {
+    return json.has("itemId") ? new Movement(json) : new OrderEvent(json);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static LedgerRecord fromPlain(Map<String, Object> fields) { return of(Json.tree(fields)); }
 }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A quantity of one item in one store. */
 public final class LineBody extends JsonModel {
   public LineBody(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static LineBody fromPlain(Map<String, Object> fields) { return new LineBody(Json.tree(fields)); }
 
   /** The item that this line refers to. */
   public String itemId() { return read("itemId", JsonNode::asText); }

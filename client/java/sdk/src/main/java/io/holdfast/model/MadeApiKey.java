@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The response to creating an API key. */
 public final class MadeApiKey extends JsonModel {
   public MadeApiKey(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static MadeApiKey fromPlain(Map<String, Object> fields) { return new MadeApiKey(Json.tree(fields)); }
 
   /** The name of the key that the request concerned. */
   public String name() { return read("name", JsonNode::asText); }

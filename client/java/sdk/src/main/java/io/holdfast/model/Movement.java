@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A ledger record of one change to one stock row. */
 public final class Movement extends JsonModel implements LedgerRecord {
   public Movement(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Movement fromPlain(Map<String, Object> fields) { return new Movement(Json.tree(fields)); }
 
   /** The actor that sent the command. May be null. */
   public String actor() { return read("actor", JsonNode::asText); }
@@ -27,11 +33,23 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The row's blocked quantity after the movement. Absent if it is 0. May be null. */
   public Long blocked() { return read("blocked", JsonNode::asLong); }
 
+  /** For a count: true if it only restates the books, and nobody has looked at the shelf. */
+  public boolean bookEntry() { return at("bookEntry").asBoolean(false); }
+
   /** The row's committed quantity after the movement. Absent if it is 0. May be null. */
   public Long committed() { return read("committed", JsonNode::asLong); }
 
+  /** The sequence number of the movement that this one reverses or cancels. May be null. */
+  public Long corrects() { return read("corrects", JsonNode::asLong); }
+
+  /** For a count: the units that were counted. Absent before model version 8. May be null. */
+  public Long counted() { return read("counted", JsonNode::asLong); }
+
   /** The id that the store assigned to the event that caused the movement. May be null. */
   public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** The first record of the same command. Absent on that record, and on movements that only reserve or release. May be null. */
+  public Long firstSeq() { return read("firstSeq", JsonNode::asLong); }
 
   /** The hold that caused the movement. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
@@ -74,6 +92,11 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** A free-text reason. May be null. */
   public String reason() { return read("reason", JsonNode::asText); }
 
+  /** Why Holdfast booked the movement: <code>ALREADY_COUNTED</code>, <code>HAND_OVER</code>, <code>MATCHED</code>,
+   * <code>VOIDED</code>, <code>WASTE</code>, <code>STOCKTAKE</code>, <code>LINES_REPLACED</code>, <code>REROUTED</code> or
+   * <code>REPAIR</code>. Later releases can add codes. May be null. */
+  public String reasonCode() { return read("reasonCode", JsonNode::asText); }
+
   /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version
    * 3. May be null. */
   public String receiptKind() { return read("receiptKind", JsonNode::asText); }
@@ -91,6 +114,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
    * hand. May be null. */
   public Long reversesSeq() { return read("reversesSeq", JsonNode::asLong); }
 
+  /** The import or the stocktake that booked the movement. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
+
   /** The safety stock that a policy change set. May be null. */
   public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
 
@@ -106,6 +132,9 @@ public final class Movement extends JsonModel implements LedgerRecord {
 
   /** The store of the row that changed. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** For a count: true if the row had a later count already, so that this one changed nothing. */
+  public boolean superseded() { return at("superseded").asBoolean(false); }
 
   /** The transfer that caused the movement. May be null. */
   public String transferId() { return read("transferId", JsonNode::asText); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A store's next movements. */
 public final class MovementsBody extends JsonModel {
   public MovementsBody(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static MovementsBody fromPlain(Map<String, Object> fields) { return new MovementsBody(Json.tree(fields)); }
 
   /** The <code>cursor</code> of the previous message. Any other value means a gap. */
   public String after() { return read("after", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The <code>stock.movements</code> webhook message. */
 public final class MovementsMessage extends JsonModel implements WebhookMessage {
   public MovementsMessage(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static MovementsMessage fromPlain(Map<String, Object> fields) { return new MovementsMessage(Json.tree(fields)); }
 
   public MovementsBody data() { return read("data", MovementsBody::new); }
 

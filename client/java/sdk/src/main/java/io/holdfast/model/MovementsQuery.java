@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class MovementsQuery extends JsonModel {
   public MovementsQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static MovementsQuery fromPlain(Map<String, Object> fields) { return new MovementsQuery(Json.tree(fields)); }
 
   /** Start after this sequence number. Defaults to 0. May be null. */
   public Long after() { return read("after", JsonNode::asLong); }
@@ -19,6 +25,9 @@ public final class MovementsQuery extends JsonModel {
 
   /** Only records with exactly this reference. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** Only the movements of this import or stocktake. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   /** The maximum page size. Defaults to 100. May be null. */
   public Long limit() { return read("limit", JsonNode::asLong); }
@@ -39,6 +48,9 @@ public final class MovementsQuery extends JsonModel {
 
     /** Only records with exactly this reference. */
     public Builder reference(String value) { set("reference", value, false); return this; }
+
+    /** Only the movements of this import or stocktake. */
+    public Builder runId(String value) { set("runId", value, false); return this; }
 
     /** The maximum page size. Defaults to 100. */
     public Builder limit(long value) { set("limit", value, false); return this; }

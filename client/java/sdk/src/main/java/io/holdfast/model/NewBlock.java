@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Takes units off sale until they are released or written off. It is never refused for lack of stock. */
 public final class NewBlock extends JsonModel {
   public NewBlock(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewBlock fromPlain(Map<String, Object> fields) { return new NewBlock(Json.tree(fields)); }
 
   /** The caller's id for the block, which makes retries idempotent. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Stores an undeliverable message as a dead letter. */
 public final class NewDeadLetter extends JsonModel {
   public NewDeadLetter(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewDeadLetter fromPlain(Map<String, Object> fields) { return new NewDeadLetter(Json.tree(fields)); }
 
   /** The message as base64. It may contain arbitrary bytes. */
   public String bodyBase64() { return read("bodyBase64", JsonNode::asText); }

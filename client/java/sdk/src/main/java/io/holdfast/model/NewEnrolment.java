@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Creates a code with which one device gets an API key that has the <code>stock</code> role in one store. */
 public final class NewEnrolment extends JsonModel {
   public NewEnrolment(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewEnrolment fromPlain(Map<String, Object> fields) { return new NewEnrolment(Json.tree(fields)); }
 
   /** The name of the device's key, which is recorded as the actor of its commands. */
   public String name() { return read("name", JsonNode::asText); }

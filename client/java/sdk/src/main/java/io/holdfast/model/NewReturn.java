@@ -1,19 +1,28 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Takes back units that have left with an order. */
 public final class NewReturn extends JsonModel {
   public NewReturn(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewReturn fromPlain(Map<String, Object> fields) { return new NewReturn(Json.tree(fields)); }
+
   /** Whether the units are not sellable. They then arrive in a new block. */
   public boolean blocked() { return at("blocked").asBoolean(false); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The returned units, each under the store that it left from. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }
@@ -37,6 +46,12 @@ public final class NewReturn extends JsonModel {
 
     /** Whether the units are not sellable. They then arrive in a new block. */
     public Builder blocked(boolean value) { set("blocked", value, false); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The returned units, each under the store that it left from. */
     public Builder lines(List<LineBody> value) { set("lines", value, false); return this; }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Says that a movement never happened. */
 public final class NewReversal extends JsonModel {
   public NewReversal(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewReversal fromPlain(Map<String, Object> fields) { return new NewReversal(Json.tree(fields)); }
 
   /** Why the movement is reversed. A request that repeats the reason is a retry. */
   public String reason() { return read("reason", JsonNode::asText); }

@@ -1,19 +1,28 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Creates a stock row. */
 public final class NewSku extends JsonModel {
   public NewSku(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewSku fromPlain(Map<String, Object> fields) { return new NewSku(Json.tree(fields)); }
 
   /** The opening quantity on hand, 0 or more. */
   public long available() { return at("available").asLong(); }
 
   /** The item that the new row counts. */
   public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   /** The store in which to create the row. */
   public String storeId() { return read("storeId", JsonNode::asText); }
@@ -28,6 +37,9 @@ public final class NewSku extends JsonModel {
 
     /** The item that the new row counts. */
     public Builder itemId(String value) { set("itemId", value, false); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     /** The store in which to create the row. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }

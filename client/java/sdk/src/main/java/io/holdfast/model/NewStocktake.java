@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Opens a stocktake. Without <code>itemIds</code> or <code>prefix</code> it covers the whole store. */
 public final class NewStocktake extends JsonModel {
   public NewStocktake(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewStocktake fromPlain(Map<String, Object> fields) { return new NewStocktake(Json.tree(fields)); }
 
   /** Covers only these items. */
   public List<String> itemIds() { return readList("itemIds", JsonNode::asText); }

@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Creates a webhook subscription. If the id exists and all other fields match, the request rotates its secret. */
 public final class NewSubscription extends JsonModel {
   public NewSubscription(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewSubscription fromPlain(Map<String, Object> fields) { return new NewSubscription(Json.tree(fields)); }
 
   /** A human-readable description. May be null. */
   public String description() { return read("description", JsonNode::asText); }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** The units of one item that were found in one place. It names the item by <code>itemId</code> or by <code>code</code>. */
 public final class NewTally extends JsonModel {
   public NewTally(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewTally fromPlain(Map<String, Object> fields) { return new NewTally(Json.tree(fields)); }
 
   /** A barcode of the item. May be null. */
   public String code() { return read("code", JsonNode::asText); }

@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Ships goods between two stores, or announces a supplier's delivery. A delivery has no <code>fromStoreId</code>, and
  * needs an <code>expectedAt</code> or a <code>supplier</code>. */
 public final class NewTransfer extends JsonModel {
   public NewTransfer(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewTransfer fromPlain(Map<String, Object> fields) { return new NewTransfer(Json.tree(fields)); }
 
   /** Whether the goods of a transfer between stores arrive in the same step. */
   public boolean atOnce() { return at("atOnce").asBoolean(false); }

@@ -1,7 +1,9 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +11,9 @@ import java.util.Map;
 /** An order as the API returns it, with its lines and payments. */
 public final class Order extends JsonModel {
   public Order(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Order fromPlain(Map<String, Object> fields) { return new Order(Json.tree(fields)); }
 
   /** The cancellations of committed units for which nothing is owed, oldest first. Absent if there are none. */
   public List<OrderCancellation> cancellations() { return readList("cancellations", OrderCancellation::new); }
@@ -65,7 +70,7 @@ public final class Order extends JsonModel {
   /** Whether the buyer is owed a refund, that is, whether any payment or refund has the status <code>REFUND_DUE</code>. */
   public boolean refundDue() { return at("refundDue").asBoolean(false); }
 
-  /** The refunds for units that were cancelled after payment, oldest first. Absent if there are none. */
+  /** The refunds that are due or paid, oldest first. Absent if there are none. */
   public List<Refund> refunds() { return readList("refunds", Refund::new); }
 
   /** The group within which its lines move if their rows become oversold. Absent if they never do. May be null. */
@@ -77,4 +82,15 @@ public final class Order extends JsonModel {
   /** <code>PLACED</code>, <code>COMMITTED</code>, <code>PAID</code>, <code>FULFILLED</code>, <code>CANCELLED</code> or
    * <code>EXPIRED</code>. Only an order with deferred fulfillment becomes <code>COMMITTED</code> or <code>FULFILLED</code>. */
   public String status() { return read("status", JsonNode::asText); }
+
+  /** A number that rises with every change of the order, for <code>ifVersion</code>. Absent before model version 8. May be
+   * null. */
+  public Long version() { return read("version", JsonNode::asLong); }
+
+  /** The <code>paymentId</code>s that were <code>REFUND_DUE</code> as a whole until they were charged back. Absent if there
+   * are none. */
+  public List<String> withdrawnPayments() { return readList("withdrawnPayments", JsonNode::asText); }
+
+  /** The refunds that a chargeback has withdrawn, which must not be paid. Absent if there are none. */
+  public List<Refund> withdrawnRefunds() { return readList("withdrawnRefunds", Refund::new); }
 }

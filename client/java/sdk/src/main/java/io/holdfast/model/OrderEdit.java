@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A change to the open units of an order. */
 public final class OrderEdit extends JsonModel {
   public OrderEdit(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OrderEdit fromPlain(Map<String, Object> fields) { return new OrderEdit(Json.tree(fields)); }
 
   /** The open units that the order gained. */
   public List<OrderUnits> added() { return readList("added", OrderUnits::new); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A ledger record of one change to one order. */
 public final class OrderEvent extends JsonModel implements LedgerRecord {
   public OrderEvent(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OrderEvent fromPlain(Map<String, Object> fields) { return new OrderEvent(Json.tree(fields)); }
 
   /** The actor that sent the command. May be null. */
   public String actor() { return read("actor", JsonNode::asText); }
@@ -35,7 +41,8 @@ public final class OrderEvent extends JsonModel implements LedgerRecord {
    * <code>ORDER_REFUND_DUE</code>, <code>ORDER_REFUNDED</code>, <code>ORDER_FULFILLED</code>,
    * <code>ORDER_LINES_CANCELLED</code>, <code>ORDER_LINES_REFUNDED</code>, <code>ORDER_RETURNED</code>,
    * <code>ORDER_REVERSED</code>, <code>ORDER_COMMITTED</code>, <code>ORDER_PARTLY_PAID</code>, <code>ORDER_EDITED</code>,
-   * <code>ORDER_PICKED</code> or <code>ORDER_READY</code>. */
+   * <code>ORDER_PICKED</code>, <code>ORDER_READY</code>, <code>ORDER_CHARGED_BACK</code> or
+   * <code>ORDER_REFUND_WITHDRAWN</code>. */
   public String kind() { return read("kind", JsonNode::asText); }
 
   /** The units of that fulfillment, refund or return. An edit has the open units after it, <code>ORDER_PICKED</code> all

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A quantity of an item in a store, in a fulfillment, refund or return. */
 public final class OrderUnits extends JsonModel {
   public OrderUnits(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OrderUnits fromPlain(Map<String, Object> fields) { return new OrderUnits(Json.tree(fields)); }
 
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }

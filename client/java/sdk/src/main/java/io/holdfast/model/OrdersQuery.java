@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 public final class OrdersQuery extends JsonModel {
   public OrdersQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OrdersQuery fromPlain(Map<String, Object> fields) { return new OrdersQuery(Json.tree(fields)); }
 
   /** Filter by status. <code>REFUND_DUE</code> selects orders with an outstanding refund, <code>AWAITING_FULFILLMENT</code>
    * paid or committed orders with open units, and <code>OPEN</code> all that reserve stock. <code>READY_TO_PICK</code>

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class OversoldRowsQuery extends JsonModel {
   public OversoldRowsQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static OversoldRowsQuery fromPlain(Map<String, Object> fields) { return new OversoldRowsQuery(Json.tree(fields)); }
 
   /** The <code>next</code> value of the previous page. May be null. */
   public Long after() { return read("after", JsonNode::asLong); }

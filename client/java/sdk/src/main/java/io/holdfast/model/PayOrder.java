@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Reports the result of a payment attempt. */
 public final class PayOrder extends JsonModel {
   public PayOrder(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PayOrder fromPlain(Map<String, Object> fields) { return new PayOrder(Json.tree(fields)); }
 
   /** The amount in the currency's minor units. It requires <code>currency</code>. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
@@ -18,6 +24,9 @@ public final class PayOrder extends JsonModel {
   /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
    * <code>REFUND_DUE</code>. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** <code>SUCCEEDED</code> or <code>FAILED</code>. */
   public String outcome() { return read("outcome", JsonNode::asText); }
@@ -51,6 +60,12 @@ public final class PayOrder extends JsonModel {
     /** The order's <code>holdId</code> when the buyer agreed to pay. If the lines were replaced since, the payment is
      * <code>REFUND_DUE</code>. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** <code>SUCCEEDED</code> or <code>FAILED</code>. */
     public Builder outcome(Outcome value) { set("outcome", value, false); return this; }

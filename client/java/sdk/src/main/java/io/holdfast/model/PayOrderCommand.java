@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Reports the result of a payment attempt. */
 public final class PayOrderCommand extends JsonModel implements BatchCommand {
   public PayOrderCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PayOrderCommand fromPlain(Map<String, Object> fields) { return new PayOrderCommand(Json.tree(fields)); }
 
   /** The amount in the currency's minor units. It requires <code>currency</code>. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
@@ -21,6 +27,9 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
@@ -60,6 +69,12 @@ public final class PayOrderCommand extends JsonModel implements BatchCommand {
     public Builder holdId(String value) { set("holdId", value, true); return this; }
 
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 

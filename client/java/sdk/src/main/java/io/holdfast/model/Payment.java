@@ -1,17 +1,23 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A payment of an order. */
 public final class Payment extends JsonModel {
   public Payment(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Payment fromPlain(Map<String, Object> fields) { return new Payment(Json.tree(fields)); }
+
   /** The amount in the currency's minor units. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
 
-  /** Whether a cancellation has named it as taken back by the buyer's bank. Absent if not. */
+  /** Whether the buyer's bank has taken it back. Absent if not. */
   public boolean chargedBack() { return at("chargedBack").asBoolean(false); }
 
   /** The ISO 4217 code of the payment's currency, such as <code>EUR</code>. May be null. */

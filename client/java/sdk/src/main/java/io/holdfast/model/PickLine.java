@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The picked units of one row. */
 public final class PickLine extends JsonModel {
   public PickLine(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PickLine fromPlain(Map<String, Object> fields) { return new PickLine(Json.tree(fields)); }
 
   /** If given, the request is refused unless this many units of the row are picked so far. May be null. */
   public Long ifPicked() { return read("ifPicked", JsonNode::asLong); }

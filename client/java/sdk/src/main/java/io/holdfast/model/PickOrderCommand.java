@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Says how many open units of a committed or paid order are set aside. No balance changes. */
 public final class PickOrderCommand extends JsonModel implements BatchCommand {
   public PickOrderCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PickOrderCommand fromPlain(Map<String, Object> fields) { return new PickOrderCommand(Json.tree(fields)); }
 
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
@@ -17,6 +23,9 @@ public final class PickOrderCommand extends JsonModel implements BatchCommand {
   /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
   public List<PickLine> lines() { return readList("lines", PickLine::new); }
@@ -34,6 +43,12 @@ public final class PickOrderCommand extends JsonModel implements BatchCommand {
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The rows whose picks change. The others keep theirs. Without it, all open units are picked. */
     public Builder lines(List<PickLine> value) { set("lines", value, true); return this; }

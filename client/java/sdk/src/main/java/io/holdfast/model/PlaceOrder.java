@@ -1,7 +1,9 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
@@ -12,6 +14,9 @@ import java.util.Map;
 /** Places an order. Exactly one of <code>lines</code> and <code>fromHoldId</code> is required. */
 public final class PlaceOrder extends JsonModel {
   public PlaceOrder(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static PlaceOrder fromPlain(Map<String, Object> fields) { return new PlaceOrder(Json.tree(fields)); }
 
   /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. May be null. */
   public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }

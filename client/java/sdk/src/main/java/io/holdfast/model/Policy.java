@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Changes a row's policy. An absent member stays unchanged. */
 public final class Policy extends JsonModel {
   public Policy(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Policy fromPlain(Map<String, Object> fields) { return new Policy(Json.tree(fields)); }
 
   /** The number of units that may be sold before they are in stock. May be null. */
   public Long backorderLimit() { return read("backorderLimit", JsonNode::asLong); }

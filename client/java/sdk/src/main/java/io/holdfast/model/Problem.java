@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** An error response, with the data that a client needs to handle it. */
 public final class Problem extends JsonModel {
   public Problem(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Problem fromPlain(Map<String, Object> fields) { return new Problem(Json.tree(fields)); }
 
   /** Why the archive cannot be read: <code>CATCHING_UP</code>, <code>UNREADABLE</code> or <code>LOST</code>. May be null. */
   public String archive() { return read("archive", JsonNode::asText); }

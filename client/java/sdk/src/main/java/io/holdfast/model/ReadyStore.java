@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A store that has picked all of its open units of an order. */
 public final class ReadyStore extends JsonModel {
   public ReadyStore(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReadyStore fromPlain(Map<String, Object> fields) { return new ReadyStore(Json.tree(fields)); }
 
   /** Since when, in RFC 3339. */
   public String readyAt() { return read("readyAt", JsonNode::asText); }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Records a receipt of goods. */
 public final class ReceiveCommand extends JsonModel implements BatchCommand {
   public ReceiveCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReceiveCommand fromPlain(Map<String, Object> fields) { return new ReceiveCommand(Json.tree(fields)); }
 
   /** The id that the store assigned to this receipt. A retry must reuse it to be deduplicated. It requires
    * <code>occurredAt</code>. May be null. */
@@ -35,6 +41,9 @@ public final class ReceiveCommand extends JsonModel implements BatchCommand {
 
   /** An external reference, such as a document number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The import that this request belongs to. A retry may name another. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
@@ -67,6 +76,9 @@ public final class ReceiveCommand extends JsonModel implements BatchCommand {
 
     /** An external reference, such as a document number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The import that this request belongs to. A retry may name another. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
 

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Records the receipt of a transfer at its destination. */
 public final class ReceiveTransferCommand extends JsonModel implements BatchCommand {
   public ReceiveTransferCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReceiveTransferCommand fromPlain(Map<String, Object> fields) { return new ReceiveTransferCommand(Json.tree(fields)); }
 
   /** Whether <code>qty</code> may exceed what is in transit. All of it is booked. */
   public boolean allowExcess() { return at("allowExcess").asBoolean(false); }

@@ -1,18 +1,25 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
-/** The money that is owed for units that were cancelled after payment. The payment itself stays <code>ACCEPTED</code>. */
+/** The money that is owed for cancelled units, for an edit or on request. The payment itself stays <code>ACCEPTED</code>. */
 public final class Refund extends JsonModel {
   public Refund(JsonNode json) { super(json); }
 
-  /** The amount in minor units. Without it, the recipient of the refund prices the lines. May be null. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Refund fromPlain(Map<String, Object> fields) { return new Refund(Json.tree(fields)); }
+
+  /** The amount in minor units. Without it, the recipient of the refund prices the lines. If there are no lines either, it
+   * refunds the rest of the payment. May be null. */
   public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
 
-  /** The currency of the amount. May be null. */
+  /** The currency of <code>amountMinor</code> or <code>maxAmountMinor</code>. May be null. */
   public String currency() { return read("currency", JsonNode::asText); }
 
   /** The key by which the payment provider must deduplicate the refund. Absent if that is the <code>refundId</code>. May be
@@ -21,6 +28,10 @@ public final class Refund extends JsonModel {
 
   /** The cancelled units. */
   public List<OrderUnits> lines() { return readList("lines", OrderUnits::new); }
+
+  /** For a refund without an amount, the most that all such refunds of its payment may add up to, in minor units. May be
+   * null. */
+  public Long maxAmountMinor() { return read("maxAmountMinor", JsonNode::asLong); }
 
   /** The payment from which the money is refunded. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
@@ -31,6 +42,6 @@ public final class Refund extends JsonModel {
   /** The sequence number of the order event that recorded the cancellation. */
   public long seq() { return at("seq").asLong(); }
 
-  /** <code>REFUND_DUE</code> or <code>REFUNDED</code>. */
+  /** <code>REFUND_DUE</code> or <code>REFUNDED</code>, and in <code>withdrawnRefunds</code>, <code>WITHDRAWN</code>. */
   public String status() { return read("status", JsonNode::asText); }
 }

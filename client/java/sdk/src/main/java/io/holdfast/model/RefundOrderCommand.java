@@ -1,16 +1,32 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Records that a refund has been paid. Exactly one of <code>paymentId</code> and <code>refundId</code> is required. */
 public final class RefundOrderCommand extends JsonModel implements BatchCommand {
   public RefundOrderCommand(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RefundOrderCommand fromPlain(Map<String, Object> fields) { return new RefundOrderCommand(Json.tree(fields)); }
+
+  /** What was paid for a refund without an amount, in minor units. It requires <code>refundId</code> and
+   * <code>currency</code>, and may follow later. May be null. */
+  public Long amountMinor() { return read("amountMinor", JsonNode::asLong); }
+
+  /** The currency of the amount. May be null. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
   /** May be null. */
   public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
 
@@ -19,7 +35,7 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
   /** A payment that is <code>REFUND_DUE</code> as a whole. May be null. */
   public String paymentId() { return read("paymentId", JsonNode::asText); }
 
-  /** A refund for cancelled units. May be null. */
+  /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. May be null. */
   public String refundId() { return read("refundId", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
@@ -27,14 +43,31 @@ public final class RefundOrderCommand extends JsonModel implements BatchCommand 
   public static final class Builder extends JsonBuilder {
     private Builder() { set("op", "refundOrder", false); }
 
+    /** What was paid for a refund without an amount, in minor units. It requires <code>refundId</code> and
+     * <code>currency</code>, and may follow later. */
+    public Builder amountMinor(long value) { set("amountMinor", value, true); return this; }
+
+    /** What was paid for a refund without an amount, in minor units. It requires <code>refundId</code> and
+     * <code>currency</code>, and may follow later. */
+    public Builder amountMinor(Long value) { set("amountMinor", value, true); return this; }
+
+    /** The currency of the amount. */
+    public Builder currency(String value) { set("currency", value, true); return this; }
+
     public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public Builder orderId(String value) { set("orderId", value, false); return this; }
 
     /** A payment that is <code>REFUND_DUE</code> as a whole. */
     public Builder paymentId(String value) { set("paymentId", value, true); return this; }
 
-    /** A refund for cancelled units. */
+    /** One of the order's <code>refunds</code> or <code>withdrawnRefunds</code>. */
     public Builder refundId(String value) { set("refundId", value, true); return this; }
 
     public RefundOrderCommand build() { return new RefundOrderCommand(finish("RefundOrderCommand", "op", "orderId")); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Releases a hold's line. The store and item are in the path. */
 public final class Release extends JsonModel {
   public Release(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Release fromPlain(Map<String, Object> fields) { return new Release(Json.tree(fields)); }
 
   /** The hold to release. */
   public String holdId() { return read("holdId", JsonNode::asText); }

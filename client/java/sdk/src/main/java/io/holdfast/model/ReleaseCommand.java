@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Releases all or part of a hold. */
 public final class ReleaseCommand extends JsonModel implements BatchCommand {
   public ReleaseCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReleaseCommand fromPlain(Map<String, Object> fields) { return new ReleaseCommand(Json.tree(fields)); }
 
   public String holdId() { return read("holdId", JsonNode::asText); }
 

@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Releases all or part of a hold. */
 public final class ReleaseHold extends JsonModel {
   public ReleaseHold(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReleaseHold fromPlain(Map<String, Object> fields) { return new ReleaseHold(Json.tree(fields)); }
 
   /** The lines to release. If absent, everything still reserved is released. */
   public List<LineBody> lines() { return readList("lines", LineBody::new); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The empty body of a request without parameters, such as retiring a row. */
 public final class RemoveDeadLetterCommand extends JsonModel implements BatchCommand {
   public RemoveDeadLetterCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RemoveDeadLetterCommand fromPlain(Map<String, Object> fields) { return new RemoveDeadLetterCommand(Json.tree(fields)); }
 
   public String deadLetterId() { return read("deadLetterId", JsonNode::asText); }
 

@@ -1,17 +1,23 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Replaces an order's lines, all or nothing. After payment, the lines restate the open units, with the same item totals
  * unless there is an <code>editId</code>. */
 public final class ReplaceOrderLinesCommand extends JsonModel implements BatchCommand {
   public ReplaceOrderLinesCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReplaceOrderLinesCommand fromPlain(Map<String, Object> fields) { return new ReplaceOrderLinesCommand(Json.tree(fields)); }
 
   /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. May be null. */
   public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }
@@ -38,6 +44,9 @@ public final class ReplaceOrderLinesCommand extends JsonModel implements BatchCo
   /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. May be
    * null. */
   public String ifHoldId() { return read("ifHoldId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   /** The lines that the order reserves afterwards. */
   public List<SourcedLineBody> lines() { return readList("lines", SourcedLineBody::new); }
@@ -82,6 +91,12 @@ public final class ReplaceOrderLinesCommand extends JsonModel implements BatchCo
 
     /** If given, the request is refused unless this is still the order's <code>holdId</code>, which every move changes. */
     public Builder ifHoldId(String value) { set("ifHoldId", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     /** The lines that the order reserves afterwards. */
     public Builder lines(List<SourcedLineBody> value) { set("lines", value, false); return this; }

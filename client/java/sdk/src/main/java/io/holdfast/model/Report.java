@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** Promises, counts and losses over a range of days. */
 public final class Report extends JsonModel {
   public Report(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Report fromPlain(Map<String, Object> fields) { return new Report(Json.tree(fields)); }
 
   /** Whether the node has read its whole ledger. If not, the figures are partial: repeat the request. */
   public boolean complete() { return at("complete").asBoolean(false); }

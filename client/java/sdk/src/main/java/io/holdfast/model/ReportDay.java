@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** One day of a report. */
 public final class ReportDay extends JsonModel {
   public ReportDay(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReportDay fromPlain(Map<String, Object> fields) { return new ReportDay(Json.tree(fields)); }
 
   /** The lines of which units were cancelled or substituted for lack of goods. */
   public long broken() { return at("broken").asLong(); }

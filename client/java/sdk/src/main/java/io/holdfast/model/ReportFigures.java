@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The promises, counts and losses of some stores on some days. A promise is a line of a paid or committed deferred order. */
 public final class ReportFigures extends JsonModel {
   public ReportFigures(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReportFigures fromPlain(Map<String, Object> fields) { return new ReportFigures(Json.tree(fields)); }
 
   /** The lines of which units were cancelled or substituted for lack of goods. */
   public long broken() { return at("broken").asLong(); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The units that were lost for one reason. */
 public final class ReportLoss extends JsonModel {
   public ReportLoss(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReportLoss fromPlain(Map<String, Object> fields) { return new ReportLoss(Json.tree(fields)); }
 
   /** The reason as it was entered, or <code>missing at a count</code>, <code>lost in transit</code> or <code>other</code>. */
   public String reason() { return read("reason", JsonNode::asText); }

@@ -1,17 +1,26 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** Moves the lines of an order with a <code>rerouteGroupId</code> off oversold rows. If none may or can move, the order
  * stays as it is. */
 public final class RerouteOrder extends JsonModel {
   public RerouteOrder(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RerouteOrder fromPlain(Map<String, Object> fields) { return new RerouteOrder(Json.tree(fields)); }
+
   /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. May be null. */
   public String holdId() { return read("holdId", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -20,6 +29,12 @@ public final class RerouteOrder extends JsonModel {
 
     /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
     public Builder holdId(String value) { set("holdId", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
 
     public RerouteOrder build() { return new RerouteOrder(finish("RerouteOrder")); }
   }

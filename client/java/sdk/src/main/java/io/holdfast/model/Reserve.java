@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Creates a single-line hold. The store and item are in the path. */
 public final class Reserve extends JsonModel {
   public Reserve(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Reserve fromPlain(Map<String, Object> fields) { return new Reserve(Json.tree(fields)); }
 
   /** If given, the hold may also take incoming units that are due by this time, in RFC 3339. May be null. */
   public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }

@@ -1,16 +1,22 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Reserves stock in a new hold. Each line names a store or a group of stores. */
 public final class ReserveCommand extends JsonModel implements BatchCommand {
   public ReserveCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ReserveCommand fromPlain(Map<String, Object> fields) { return new ReserveCommand(Json.tree(fields)); }
 
   /** If given, the lines may also take incoming units that are due by this time, in RFC 3339. May be null. */
   public Instant acceptUntil() { return read("acceptUntil", node -> Instant.parse(node.asText())); }

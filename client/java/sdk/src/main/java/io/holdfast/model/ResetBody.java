@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** One part of a reset. A reset sends all current balances to a store that has missed movements, and replaces the store's
  * copy. */
 public final class ResetBody extends JsonModel {
   public ResetBody(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ResetBody fromPlain(Map<String, Object> fields) { return new ResetBody(Json.tree(fields)); }
 
   /** The feed cursor after which movements resume once the reset is complete. The store should skip any movement that is not
    * newer than its row's <code>lastSeq</code>. */

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The <code>stock.reset</code> webhook message. */
 public final class ResetMessage extends JsonModel implements WebhookMessage {
   public ResetMessage(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ResetMessage fromPlain(Map<String, Object> fields) { return new ResetMessage(Json.tree(fields)); }
 
   public ResetBody data() { return read("data", ResetBody::new); }
 

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** Units of an order that came back together. */
 public final class Return extends JsonModel {
   public Return(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Return fromPlain(Map<String, Object> fields) { return new Return(Json.tree(fields)); }
 
   /** The <code>holdId</code> of the block that has the units, if they came back blocked. May be null. */
   public String blockId() { return read("blockId", JsonNode::asText); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** The stock of one item in one store. */
 public final class Row extends JsonModel {
   public Row(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Row fromPlain(Map<String, Object> fields) { return new Row(Json.tree(fields)); }
 
   /** The sum of all adjustments. */
   public long adjusted() { return at("adjusted").asLong(); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A row as of a past sequence number. */
 public final class RowAt extends JsonModel {
   public RowAt(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RowAt fromPlain(Map<String, Object> fields) { return new RowAt(Json.tree(fields)); }
 
   /** The requested sequence number. */
   public long atSeq() { return at("atSeq").asLong(); }

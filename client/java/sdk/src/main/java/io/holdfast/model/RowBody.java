@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A stock row in the view. */
 public final class RowBody extends JsonModel {
   public RowBody(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RowBody fromPlain(Map<String, Object> fields) { return new RowBody(Json.tree(fields)); }
 
   /** Units on hand minus units reserved. May be negative. */
   public long available() { return at("available").asLong(); }

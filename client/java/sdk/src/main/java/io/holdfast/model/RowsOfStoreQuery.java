@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class RowsOfStoreQuery extends JsonModel {
   public RowsOfStoreQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static RowsOfStoreQuery fromPlain(Map<String, Object> fields) { return new RowsOfStoreQuery(Json.tree(fields)); }
 
   /** Only items whose id starts with this text. May be null. */
   public String prefix() { return read("prefix", JsonNode::asText); }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 /** Records a sale that has already happened. */
 public final class SaleCommand extends JsonModel implements BatchCommand {
   public SaleCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SaleCommand fromPlain(Map<String, Object> fields) { return new SaleCommand(Json.tree(fields)); }
 
   /** The id that the store assigned to this sale. A retry must reuse it to be deduplicated. It requires
    * <code>occurredAt</code>. May be null. */

@@ -1,15 +1,21 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** Creates or replaces a group. */
 public final class SetGroupCommand extends JsonModel implements BatchCommand {
   public SetGroupCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SetGroupCommand fromPlain(Map<String, Object> fields) { return new SetGroupCommand(Json.tree(fields)); }
 
   public String groupId() { return read("groupId", JsonNode::asText); }
 

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A line that asks for more than there is. */
 public final class ShortLine extends JsonModel {
   public ShortLine(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ShortLine fromPlain(Map<String, Object> fields) { return new ShortLine(Json.tree(fields)); }
 
   /** The quantity that the line could have had. */
   public long available() { return at("available").asLong(); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The header of a snapshot. */
 public final class SnapshotHead extends JsonModel {
   public SnapshotHead(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SnapshotHead fromPlain(Map<String, Object> fields) { return new SnapshotHead(Json.tree(fields)); }
 
   /** The time of the snapshot in RFC 3339. */
   public String at() { return read("at", JsonNode::asText); }

@@ -1,14 +1,20 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A quantity of an item, from a store or from a group of stores. Exactly one of <code>storeId</code> and
  * <code>groupId</code> is required. */
 public final class SourcedLineBody extends JsonModel {
   public SourcedLineBody(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SourcedLineBody fromPlain(Map<String, Object> fields) { return new SourcedLineBody(Json.tree(fields)); }
 
   /** Whether several stores of the group may share the line. It overrides the request's <code>allowSplit</code>. May be null. */
   public Boolean allowSplit() { return read("allowSplit", JsonNode::asBoolean); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A stocktake, without its lines. */
 public final class Stocktake extends JsonModel {
   public Stocktake(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Stocktake fromPlain(Map<String, Object> fields) { return new Stocktake(Json.tree(fields)); }
 
   /** The number of counts in the ledger, those of zeroed rows included. */
   public long bookedItems() { return at("bookedItems").asLong(); }
@@ -34,6 +40,10 @@ public final class Stocktake extends JsonModel {
 
   /** Its label. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The run of its counts, which <code>holdfast undo</code> takes. Absent until one is booked, and before model version 8.
+   * May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
 
   /** The number of items that it covers, if it lists them. May be null. */
   public Long scopeItems() { return read("scopeItems", JsonNode::asLong); }

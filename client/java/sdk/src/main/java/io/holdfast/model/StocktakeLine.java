@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** One item of a stocktake. */
 public final class StocktakeLine extends JsonModel {
   public StocktakeLine(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StocktakeLine fromPlain(Map<String, Object> fields) { return new StocktakeLine(Json.tree(fields)); }
 
   /** The sum of its tallies, or null if it has none. May be null. */
   public Long counted() { return read("counted", JsonNode::asLong); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class StocktakeLinesQuery extends JsonModel {
   public StocktakeLinesQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StocktakeLinesQuery fromPlain(Map<String, Object> fields) { return new StocktakeLinesQuery(Json.tree(fields)); }
 
   /** Only these lines. May be null. */
   public String filter() { return read("filter", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A process that has sent heartbeats for a store. */
 public final class StoreAgent extends JsonModel {
   public StoreAgent(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreAgent fromPlain(Map<String, Object> fields) { return new StoreAgent(Json.tree(fields)); }
 
   /** The id in its heartbeats. */
   public String agentId() { return read("agentId", JsonNode::asText); }

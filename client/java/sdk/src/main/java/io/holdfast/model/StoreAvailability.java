@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** The availability of an item in one store. */
 public final class StoreAvailability extends JsonModel {
   public StoreAvailability(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreAvailability fromPlain(Map<String, Object> fields) { return new StoreAvailability(Json.tree(fields)); }
 
   /** The quantities in transit to the store, earliest first and the undated one last. Absent if there are none. */
   public List<DatedQuantity> incoming() { return readList("incoming", DatedQuantity::new); }

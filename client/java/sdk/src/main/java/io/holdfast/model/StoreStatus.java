@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** What the cluster knows from a store's heartbeats. */
 public final class StoreStatus extends JsonModel {
   public StoreStatus(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreStatus fromPlain(Map<String, Object> fields) { return new StoreStatus(Json.tree(fields)); }
 
   /** The last four processes that sent heartbeats, oldest first. Absent if there are none. */
   public List<StoreAgent> agents() { return readList("agents", StoreAgent::new); }

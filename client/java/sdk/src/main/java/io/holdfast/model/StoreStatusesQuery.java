@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class StoreStatusesQuery extends JsonModel {
   public StoreStatusesQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreStatusesQuery fromPlain(Map<String, Object> fields) { return new StoreStatusesQuery(Json.tree(fields)); }
 
   /** Only silent stores. */
   public boolean silent() { return at("silent").asBoolean(false); }

@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** A webhook subscription, which has one store's movements posted to a URL. */
 public final class Subscription extends JsonModel {
   public Subscription(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Subscription fromPlain(Map<String, Object> fields) { return new Subscription(Json.tree(fields)); }
 
   /** A human-readable description. May be null. */
   public String description() { return read("description", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The subscription that was created or deleted. */
 public final class SubscriptionRef extends JsonModel {
   public SubscriptionRef(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SubscriptionRef fromPlain(Map<String, Object> fields) { return new SubscriptionRef(Json.tree(fields)); }
 
   /** The subscription's id. */
   public String subscriptionId() { return read("subscriptionId", JsonNode::asText); }

@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 public final class SubscriptionsQuery extends JsonModel {
   public SubscriptionsQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static SubscriptionsQuery fromPlain(Map<String, Object> fields) { return new SubscriptionsQuery(Json.tree(fields)); }
 
   /** Filter by store. May be null. */
   public String storeId() { return read("storeId", JsonNode::asText); }

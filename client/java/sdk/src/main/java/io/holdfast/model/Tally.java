@@ -1,12 +1,18 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** The units of an item that were found in one place. */
 public final class Tally extends JsonModel {
   public Tally(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Tally fromPlain(Map<String, Object> fields) { return new Tally(Json.tree(fields)); }
 
   /** Who sent it. May be null. */
   public String by() { return read("by", JsonNode::asText); }

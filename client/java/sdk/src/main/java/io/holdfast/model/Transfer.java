@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.Map;
 
 /** A shipment of one item from a store or a supplier to a store. received + shortfall + returned + inTransit = qty +
  * excess. */
 public final class Transfer extends JsonModel {
   public Transfer(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static Transfer fromPlain(Map<String, Object> fields) { return new Transfer(Json.tree(fields)); }
 
   /** For goods from a block, the <code>holdId</code> of the block that their latest arrival created. May be null. */
   public String blockId() { return read("blockId", JsonNode::asText); }
@@ -40,8 +46,8 @@ public final class Transfer extends JsonModel {
   /** The quantity received so far. */
   public long received() { return at("received").asLong(); }
 
-  /** The reference with which it was created. Present only in a list with <code>withReference</code>, while the ledger has
-   * it. May be null. */
+  /** The reference with which it was created. If that was before model version 8, it is present only in a list with
+   * <code>withReference</code>, while the ledger has it. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
   /** The quantity returned to the source store. */

@@ -1,17 +1,26 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
-/** Changes an open transfer or delivery. */
+/** Changes an open transfer or delivery. At least one of <code>expectedAt</code> and <code>qty</code> is required. */
 public final class TransferChange extends JsonModel {
   public TransferChange(JsonNode json) { super(json); }
 
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static TransferChange fromPlain(Map<String, Object> fields) { return new TransferChange(Json.tree(fields)); }
+
   /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. May be null. */
   public Instant expectedAt() { return read("expectedAt", node -> Instant.parse(node.asText())); }
+
+  /** The new total of a supplier's delivery, which includes the units that have arrived. May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -21,6 +30,12 @@ public final class TransferChange extends JsonModel {
     /** When the goods are now expected, in RFC 3339. Null makes them undated, so that they cannot be pre-ordered. */
     public Builder expectedAt(Instant value) { set("expectedAt", value, true); return this; }
 
-    public TransferChange build() { return new TransferChange(finish("TransferChange", "expectedAt")); }
+    /** The new total of a supplier's delivery, which includes the units that have arrived. */
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    /** The new total of a supplier's delivery, which includes the units that have arrived. */
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    public TransferChange build() { return new TransferChange(finish("TransferChange")); }
   }
 }

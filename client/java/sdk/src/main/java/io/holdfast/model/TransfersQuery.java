@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.time.Instant;
+import java.util.Map;
 
 public final class TransfersQuery extends JsonModel {
   public TransfersQuery(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static TransfersQuery fromPlain(Map<String, Object> fields) { return new TransfersQuery(Json.tree(fields)); }
 
   /** Only transfers from or to this store. May be null. */
   public String storeId() { return read("storeId", JsonNode::asText); }

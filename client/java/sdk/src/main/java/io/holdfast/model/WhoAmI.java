@@ -1,13 +1,19 @@
 // Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
 package io.holdfast.model;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
 import java.util.List;
+import java.util.Map;
 
 /** The caller's authenticated identity. */
 public final class WhoAmI extends JsonModel {
   public WhoAmI(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static WhoAmI fromPlain(Map<String, Object> fields) { return new WhoAmI(Json.tree(fields)); }
 
   /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. May be null. */
   public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }

@@ -1,0 +1,22 @@
+package io.holdfast.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.JsonModel;
+import io.holdfast.model.WebhookMessage;
+
+/** A webhook of a type that a newer server has added. */
+public final class OtherMessage extends JsonModel implements WebhookMessage {
+  public OtherMessage(JsonNode json) {
+    super(json);
+  }
+
+  @Override
+  public String timestamp() {
+    return at("timestamp").asText();
+  }
+
+  @Override
+  public String type() {
+    return at("type").asText();
+  }
+}

@@ -1,0 +1,64 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** Makes a refund due, in any state of the order. */
+public final class NewRefund extends JsonModel {
+  public NewRefund(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NewRefund fromPlain(Map<String, Object> fields) { return new NewRefund(Json.tree(fields)); }
+
+  /** The amount to refund, in minor units. */
+  public long amountMinor() { return at("amountMinor").asLong(); }
+
+  /** The currency of the amount. */
+  public String currency() { return read("currency", JsonNode::asText); }
+
+  /** If given, the request is refused unless this is still the order's <code>version</code>. May be null. */
+  public Long ifVersion() { return read("ifVersion", JsonNode::asLong); }
+
+  /** The payment to refund. Without it, the order's payments share the amount. May be null. */
+  public String paymentId() { return read("paymentId", JsonNode::asText); }
+
+  /** A free-text reason. May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** The refund's id, unique within the order, which makes retries idempotent. */
+  public String refundId() { return read("refundId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The amount to refund, in minor units. */
+    public Builder amountMinor(long value) { set("amountMinor", value, false); return this; }
+
+    /** The currency of the amount. */
+    public Builder currency(String value) { set("currency", value, false); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(long value) { set("ifVersion", value, true); return this; }
+
+    /** If given, the request is refused unless this is still the order's <code>version</code>. */
+    public Builder ifVersion(Long value) { set("ifVersion", value, true); return this; }
+
+    /** The payment to refund. Without it, the order's payments share the amount. */
+    public Builder paymentId(String value) { set("paymentId", value, true); return this; }
+
+    /** A free-text reason. */
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    /** The refund's id, unique within the order, which makes retries idempotent. */
+    public Builder refundId(String value) { set("refundId", value, false); return this; }
+
+    public NewRefund build() { return new NewRefund(finish("NewRefund", "refundId", "amountMinor", "currency")); }
+  }
+}
