@@ -1,6 +1,6 @@
 //! Reads a run from the ledger, a window at a time, and plans the undo of each of its rows once.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::ops::RangeInclusive;
 
 use futures_util::stream::LocalBoxStream;
@@ -77,15 +77,17 @@ impl<'a> RunScan<'a> {
         if self.read_through == *self.extent.end() {
             return Ok(None);
         }
-        let window = self.read_window().await?;
+        let mut window = Vec::from_iter(self.read_window().await?);
+        // In this order, the leader's look-ups read neighbouring ledger records.
+        window.sort_unstable_by_key(|(_, seen)| seen[0].seq);
         let plans = stream::iter(window).map(|(row, seen)| self.plan(row, seen)).buffered(CONCURRENT_READS);
         Ok(Some(plans.try_filter_map(async |plan| Ok(plan)).try_collect().await?))
     }
 
     /// Returns the run's movements by row, oldest first.
-    async fn read_window(&mut self) -> Result<BTreeMap<RowId, Vec<Movement>>, Failure> {
+    async fn read_window(&mut self) -> Result<HashMap<RowId, Vec<Movement>>, Failure> {
         let (run, last) = (self.run, *self.extent.end());
-        let (mut rows, through) = (BTreeMap::new(), last.min(self.read_through + WINDOW));
+        let (mut rows, through) = (HashMap::new(), last.min(self.read_through + WINDOW));
         while self.read_through < through {
             let record = self.records.try_next().await.map_err(|error| match error.code() {
                 Some(ErrorCode::CursorCompacted) => Failure::Check(format!(

@@ -1,5 +1,7 @@
 //! Sends the steps of an undo in batches, and replaces each row's predicted result with the real one.
 
+use std::time::{Duration, Instant};
+
 use holdfast_sdk::api::{BatchCommand, ErrorCode, Movement, Problem};
 use holdfast_sdk::model::{
     Command, CommandOptions, Irreversible, Outcome, Reason, Refusal, Reply, Reverse, RunId, Seq,
@@ -14,6 +16,13 @@ use crate::runs::{SHRINK_FACTOR, opening_count, run_of, undo_id};
 /// Precedes the run's ID in the reason of an undo's movements. The cluster recognises a retried reversal by its reason.
 const REASON_PREFIX: &str = "undo of ";
 
+/// How long a batch should take. The cost of a withdrawal depends on its row's history, so batches start small, and double or halve
+/// to stay far below a request's timeout.
+const TARGET_BATCH_TIME: Duration = Duration::from_millis(500);
+
+/// Slow responses shrink batches no further than this, because they may come from the network and not from the look-ups.
+const MIN_BATCH: usize = 25;
+
 /// The run that a movement undoes.
 pub fn undone_by(movement: &Movement) -> Option<RunId> {
     let run = movement.reason.as_ref()?.strip_prefix(REASON_PREFIX)?.parse().ok()?;
@@ -25,13 +34,14 @@ pub struct Sender<'a> {
     client: &'a Client,
     undo_id: RunId,
     reason: Reason,
+    batch_size: usize,
     has_written: bool,
 }
 
 impl<'a> Sender<'a> {
     pub fn new(client: &'a Client, run: RunId) -> Self {
         let reason = Reason::new(format!("{REASON_PREFIX}{run}")).expect("an ID is short and printable");
-        Self { client, undo_id: undo_id(run), reason, has_written: false }
+        Self { client, undo_id: undo_id(run), reason, batch_size: BATCH / SHRINK_FACTOR, has_written: false }
     }
 
     pub fn has_written(&self) -> bool {
@@ -56,18 +66,24 @@ impl<'a> Sender<'a> {
     }
 
     async fn send_all(&mut self, commands: &[BatchCommand]) -> Result<Vec<Reply>, Error> {
-        let (mut replies, mut size) = (Vec::with_capacity(commands.len()), BATCH);
-        while let Some(batch) = commands[replies.len()..].chunks(size).next() {
+        let mut replies = Vec::with_capacity(commands.len());
+        while let Some(batch) = commands[replies.len()..].chunks(self.batch_size).next() {
+            let started = Instant::now();
             match self.client.batch_repeatable(batch).await {
                 Ok(more) => {
                     self.has_written = true;
                     replies.extend(more);
+                    self.batch_size = if started.elapsed() > TARGET_BATCH_TIME {
+                        batch.len().div_ceil(2).max(self.batch_size.min(MIN_BATCH))
+                    } else {
+                        self.batch_size.max(2 * batch.len()).min(BATCH)
+                    };
                 }
                 Err(error)
                     if batch.len() > 1
                         && error.problem().is_some_and(|it| it.code == ErrorCode::Overloaded) =>
                 {
-                    size = batch.len().div_ceil(SHRINK_FACTOR);
+                    self.batch_size = batch.len().div_ceil(SHRINK_FACTOR);
                 }
                 Err(error) => return Err(error),
             }
