@@ -82,9 +82,9 @@ pub fn check(store: &StoreId, event: &RawValue) -> Result<(), String> {
 }
 
 #[derive(Clone, Copy)]
-struct Now {
-    ms: i64,
-    is_synchronised: bool,
+pub struct Now {
+    pub ms: i64,
+    pub is_synchronised: bool,
 }
 
 fn entry(store: &StoreId, input: Input, now: Now, view: &View) -> Entry {
@@ -110,7 +110,7 @@ fn entry(store: &StoreId, input: Input, now: Now, view: &View) -> Entry {
     }
 }
 
-fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Result<Entry, String> {
+pub fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Result<Entry, String> {
     let mut members = Members::of(event);
     let sent_at = members.take_sent_at()?;
     let as_sent = if sent_at.is_some() { &members.to_event() } else { event };
@@ -157,7 +157,7 @@ impl Members {
         Self(serde_json::from_str(event.get()).unwrap_or_default())
     }
 
-    pub fn remove(&mut self, name: &str) -> Option<Box<RawValue>> {
+    fn remove(&mut self, name: &str) -> Option<Box<RawValue>> {
         self.0.remove(name)
     }
 
@@ -168,11 +168,21 @@ impl Members {
         time::parse_member("sentAt", text.as_deref())
     }
 
-    pub fn set(&mut self, name: &str, value: &impl Serialize) {
+    fn set(&mut self, name: &str, value: &impl Serialize) {
         self.0.insert(name.to_owned(), to_raw_value(value).expect("a time and a number are JSON"));
     }
 
-    pub fn to_event(&self) -> Box<RawValue> {
+    /// A count with the agent's own feed position. The outbox stores that as `asOfSeq`, which every release can read, and a cluster
+    /// that `has_last_seen` gets it as `lastSeenSeq`. Both forms have one fingerprint, so either is a retry of the other.
+    pub fn with_position(mut self, seq: Option<u64>, has_last_seen: bool) -> Box<RawValue> {
+        self.remove("asOfSeq");
+        if let Some(seq) = seq {
+            self.set(if has_last_seen { "lastSeenSeq" } else { "asOfSeq" }, &seq);
+        }
+        self.to_event()
+    }
+
+    fn to_event(&self) -> Box<RawValue> {
         to_raw_value(&self.0).expect("the members are JSON")
     }
 }

@@ -28,6 +28,8 @@ mod run;
 mod sources;
 mod status;
 mod storage;
+#[cfg(test)]
+mod tests;
 mod tills;
 
 pub use config::Config;

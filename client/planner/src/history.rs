@@ -1,7 +1,8 @@
 //! Reduces the ledger to a few sums for each row. Times are in days since the start of the history.
 
 use holdfast_api::{Movement, OrderEvent, Record, Row, time};
-use holdfast_model::UtcMillis;
+use holdfast_model::{ReasonCode, UtcMillis};
+use holdfast_report::{Count, CountLog};
 
 use crate::row_table::RowTable;
 
@@ -11,6 +12,9 @@ const DECAY_DAYS: [f64; 2] = [28.0, 3.0];
 
 /// A sale of this many times a row's mean size is a keying error or a trade order, unless a tenth of its sales are that large.
 const OUTLIER_FACTOR: f64 = 20.0;
+
+/// The counts of a row that late changes and withdrawals can tell apart. The oldest of them stands in for earlier ones.
+const KEPT_COUNTS: usize = 4;
 
 /// A sum in which recent days weigh more, once for each of [`DECAY_DAYS`]. Terms can be added in any order.
 #[derive(Default, Clone, Copy)]
@@ -62,6 +66,14 @@ pub struct Stock {
     pub is_oversold: bool,
 }
 
+/// What the count `seq` replaced, and its withdrawal restores.
+struct BeforeCount {
+    seq: u64,
+    seen: f64,
+    added_unseen: i64,
+    short_picked: Option<f64>,
+}
+
 #[derive(Default)]
 pub struct RowHistory {
     pub stock: Option<Stock>,
@@ -82,7 +94,12 @@ pub struct RowHistory {
     /// The units that have arrived since then on a shelf that had stock on record.
     pub added_unseen: i64,
     pub counted: Option<f64>,
+    counts: CountLog,
+    /// The last count of the shelf that `counts` has dropped.
     counted_before: Option<f64>,
+    before_count: Option<Box<BeforeCount>>,
+    /// When the last movement of goods occurred. A correction for a late change follows that change.
+    changed_at: Option<UtcMillis>,
     /// The net units that counts have found missing.
     pub missing: f64,
     pub short_picked: Option<f64>,
@@ -116,12 +133,34 @@ impl RowHistory {
         }
     }
 
-    fn count(&mut self, movement: &Movement, day: f64) {
-        self.missing -= movement.qty as f64;
-        if movement.withdraws_count() {
-            self.counted = self.counted_before.take();
-        } else if !movement.already_counted && self.counted.is_none_or(|latest| latest <= day) {
-            self.counted_before = self.counted.replace(day);
+    fn count(&mut self, movement: &Movement, day: f64, start: UtcMillis) {
+        let observed_on = |count: &Count| {
+            (count.is_observation() && count.at >= start).then(|| days_between(start, count.at))
+        };
+        self.counts.add(movement, self.changed_at, |count, sign| {
+            if observed_on(count).is_some() {
+                self.missing -= (sign * count.difference) as f64;
+            }
+        });
+        if self.counts.counts().len() > KEPT_COUNTS {
+            self.counted_before = observed_on(&self.counts.forget(0)).or(self.counted_before);
+        }
+        self.counted = self.counts.counts().iter().rev().find_map(observed_on).or(self.counted_before);
+        if let Some(before) = self.before_count.take_if(|before| Some(before.seq) == movement.reverses_seq) {
+            if self.seen <= day {
+                self.seen = before.seen.max(self.counted.unwrap_or(0.0));
+                self.added_unseen = self.added_unseen.saturating_add(before.added_unseen);
+            }
+            self.short_picked = self.short_picked.filter(|picked| *picked > day).or(before.short_picked);
+        } else if self
+            .counts
+            .counts()
+            .last()
+            .is_some_and(|last| last.seq == movement.seq && observed_on(last).is_some())
+        {
+            let Self { seen, added_unseen, short_picked, .. } = *self;
+            self.before_count =
+                Some(Box::new(BeforeCount { seq: movement.seq, seen, added_unseen, short_picked }));
             (self.since, self.seen) = (self.since.min(day), self.seen.max(day));
             self.added_unseen = 0;
             self.short_picked.take_if(|picked| *picked <= day);
@@ -153,6 +192,10 @@ pub struct History {
     pub(crate) stores: Vec<StoreHistory>,
     /// The releases of the last order that had any, as store, item and units. An edit says only afterwards why they happened.
     released: (Option<String>, Vec<(String, String, u64)>),
+    /// The first record of the last command that matched a fact with its document.
+    rebooking: Option<u64>,
+    /// Whether an immediate order's sale has been booked at another time, and its reversal at the old time is next.
+    is_redating: bool,
 }
 
 impl History {
@@ -162,15 +205,22 @@ impl History {
     /// A history that ignores what occurred before `start`. Every record that was committed since then must be added.
     #[must_use]
     pub fn new(start: UtcMillis) -> Self {
-        Self { start, table: RowTable::default(), stores: Vec::new(), released: Default::default() }
+        Self {
+            start,
+            table: RowTable::default(),
+            stores: Vec::new(),
+            released: Default::default(),
+            rebooking: None,
+            is_redating: false,
+        }
     }
 
     pub(crate) fn day(&self, time: UtcMillis) -> f64 {
-        (time.0 - self.start.0) as f64 / DAY_MS
+        days_between(self.start, time)
     }
 
-    fn day_of(&self, text: &str) -> f64 {
-        time::parse(text).map_or(0.0, |time| self.day(time)).min(2.0 * Self::MAX_DAYS as f64)
+    fn day_of(&self, time: Option<UtcMillis>) -> f64 {
+        time.map_or(0.0, |time| self.day(time)).min(2.0 * Self::MAX_DAYS as f64)
     }
 
     /// Notes a row's current state. Only such rows are planned.
@@ -212,12 +262,24 @@ impl History {
     }
 
     fn add_movement(&mut self, movement: &Movement) {
-        let day = self.day_of(movement.occurred_at.as_ref().unwrap_or(&movement.at));
+        let occurred = time::parse(movement.occurred_at.as_ref().unwrap_or(&movement.at));
+        let (day, kind) =
+            (self.day_of(occurred), movement.reversed_kind.as_ref().unwrap_or(&movement.kind).as_str());
+        let (is_rebooking, is_redating) = self.follow_match(movement);
+        // The balances within a rebooking last no time, and a count from before the history says nothing about the days since.
+        let is_timeless = is_rebooking || (kind == "COUNTED" && day < 0.0);
+        let balance_day = if is_timeless { self.day_of(time::parse(&movement.at)) } else { day };
         let (key, row) = self.table.entry(&movement.store_id, &movement.item_id);
         if key.store() == self.stores.len() {
             self.stores.push(StoreHistory::default());
         }
-        let kind = movement.reversed_kind.as_ref().unwrap_or(&movement.kind).as_str();
+        if movement.goods_moved() != 0 {
+            row.changed_at = occurred;
+        }
+        if kind == "COUNTED" {
+            row.count(movement, day, self.start);
+        }
+        let evidence = (row.seen, row.added_unseen);
         match kind {
             _ if day < 0.0 => {}
             "CREATED" => {
@@ -229,17 +291,16 @@ impl History {
                     ..RowHistory::default()
                 }
             }
-            "SOLD" => {
+            "SOLD" if !is_redating => {
                 let (store, units) = (&mut self.stores[key.store()], -movement.goods_moved() as f64);
                 row.sell(day, units, true);
                 store.hours[(day * 24.0) as usize % 24] += units.signum();
                 store.last_sale = store.last_sale.max(day);
             }
-            "CONFIRMED" => row.sell(day, -movement.goods_moved() as f64, false),
+            "SOLD" | "CONFIRMED" => row.sell(day, -movement.goods_moved() as f64, false),
             "RECEIVED" | "TRANSFER_IN" if day >= row.seen => {
                 row.added_unseen = row.added_unseen.saturating_add(movement.qty).max(0);
             }
-            "COUNTED" => row.count(movement, day),
             "RELEASED" if movement.order_id.is_some() => {
                 if self.released.0 != movement.order_id {
                     self.released = (movement.order_id.clone(), Vec::new());
@@ -252,10 +313,26 @@ impl History {
             }
             _ => {}
         }
-        if matches!(kind, "COUNTED" | "RELEASED") && starts_with(movement.reason.as_deref(), "short pick") {
+        if matches!(movement.kind.as_str(), "COUNTED" | "RELEASED")
+            && starts_with(movement.reason.as_deref(), "short pick")
+        {
             row.short_picked = Some(day);
         }
-        row.follow_balance(movement.on_hand, day.max(0.0));
+        row.follow_balance(movement.on_hand, balance_day.max(0.0));
+        if is_rebooking || movement.withdraws_count() {
+            (row.seen, row.added_unseen) = evidence;
+        }
+    }
+
+    /// Whether a movement is part of a match, which moves no goods, and whether it only changes the time of an immediate order's sale.
+    fn follow_match(&mut self, movement: &Movement) -> (bool, bool) {
+        let (command, mut is_redating) = (Some(movement.first_seq.unwrap_or(movement.seq)), false);
+        if movement.reason_code.as_deref() == Some(ReasonCode::Matched.name()) {
+            let is_sale = movement.kind == "SOLD";
+            is_redating = std::mem::replace(&mut self.is_redating, is_sale) || is_sale;
+            self.rebooking = command;
+        }
+        (self.rebooking == command, is_redating)
     }
 
     fn add_order_event(&mut self, event: &OrderEvent) {
@@ -271,10 +348,14 @@ impl History {
                 .iter()
                 .any(|line| (&line.store_id, &line.item_id) == (store, item) && line.qty >= *qty)
             {
-                self.table.entry(store, item).1.short_picked = Some(self.day_of(&event.at));
+                self.table.entry(store, item).1.short_picked = Some(self.day_of(time::parse(&event.at)));
             }
         }
     }
+}
+
+fn days_between(start: UtcMillis, end: UtcMillis) -> f64 {
+    (end.0 - start.0) as f64 / DAY_MS
 }
 
 fn starts_with(reason: Option<&str>, start: &str) -> bool {

@@ -12,6 +12,8 @@ mod past_stock;
 mod replenishment;
 mod row_table;
 mod safety_stock;
+#[cfg(test)]
+mod tests;
 
 pub use counts::{CountReason, PlannedCount};
 pub use estimates::Planner;

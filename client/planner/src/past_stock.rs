@@ -5,6 +5,7 @@
 
 use holdfast_api::{Movement, Row, time};
 use holdfast_model::UtcMillis;
+use holdfast_report::CountLog;
 use serde::Serialize;
 
 use crate::row_table::RowTable;
@@ -35,8 +36,8 @@ struct Replayed {
     /// The reserved units after the last movement, whenever that occurred.
     last_reserved: i64,
     last_change: Option<UtcMillis>,
-    /// The times of the counts that stand, oldest first. Only the last ones on each side of the wanted time are kept.
-    counts: Vec<UtcMillis>,
+    /// The counts that stand. Only the last ones on each side of the wanted time are kept.
+    counts: CountLog,
 }
 
 /// Counts are withdrawn from the last one backwards, and hardly ever more than one.
@@ -67,7 +68,7 @@ impl PastStock {
         let (_, row) = self.table.entry(&movement.store_id, &movement.item_id);
         let occurred = time::parse(movement.occurred_at.as_ref().unwrap_or(&movement.at)).unwrap_or(self.at);
         let is_count = movement.kind == "COUNTED" || movement.withdraws_count();
-        let (change, mut applies) =
+        let (change, applies) =
             (if is_count { movement.qty } else { movement.goods_moved() }, occurred <= self.at);
         if !row.has_movements || (movement.kind == "CREATED" && applies) {
             let reserved = movement.reserved.cast_signed() - reserved_change(movement);
@@ -81,13 +82,10 @@ impl PastStock {
                 ..Replayed::default()
             };
         }
-        if movement.already_counted {
-            // If no known count follows the change, the one that absorbed it is trimmed, and so is older than the wanted time.
-            let absorbing = row.counts.iter().find(|&&count| Some(count) >= row.last_change);
-            applies = absorbing.is_none_or(|&count| count <= self.at);
-        } else if is_count {
-            row.note_count(occurred, movement.withdraws_count(), self.at);
-        } else if change != 0 {
+        if is_count {
+            return row.add_count(movement, occurred, self.at);
+        }
+        if change != 0 {
             row.last_change = Some(occurred);
         }
         let reserved_change = movement.reserved.cast_signed() - row.last_reserved;
@@ -112,15 +110,23 @@ impl PastStock {
 }
 
 impl Replayed {
-    fn note_count(&mut self, time: UtcMillis, is_withdrawn: bool, wanted: UtcMillis) {
-        if is_withdrawn {
-            self.counts.pop_if(|last| *last == time);
-        } else if self.counts.last().is_none_or(|&last| last <= time) {
-            let first_on_side = self.counts.partition_point(|&count| count <= wanted && time > wanted);
-            if self.counts.len() - first_on_side == KEPT_COUNTS {
-                self.counts.remove(first_on_side);
+    fn add_count(&mut self, movement: &Movement, occurred: UtcMillis, wanted: UtcMillis) {
+        let rest = self.counts.add(movement, self.last_change, |count, sign| {
+            if count.at <= wanted {
+                self.on_hand = self.on_hand.saturating_add(sign * count.difference);
+                // A count at time 0 restates the opening stock, and does not show that the row existed.
+                self.exists |= count.at > UtcMillis(0);
             }
-            self.counts.push(time);
+        });
+        // An unknown count that absorbed a change is trimmed, and so is older than the wanted time.
+        if movement.already_counted || occurred <= wanted {
+            self.on_hand = self.on_hand.saturating_add(rest);
+        }
+        let earlier = self.counts.counts().partition_point(|count| count.at <= wanted);
+        if earlier > KEPT_COUNTS {
+            self.counts.forget(0);
+        } else if self.counts.counts().len() - earlier > KEPT_COUNTS {
+            self.counts.forget(earlier);
         }
     }
 }

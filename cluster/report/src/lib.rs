@@ -1,9 +1,14 @@
 //! Sums up, by store and day, the promises that were kept and broken, the accuracy of counts, and losses. The node feeds it the ledger
 //! for `GET /report`, and the simulation of promises checks it against simulated shelves. It does no I/O.
 
+mod count_log;
 mod day;
 mod losses;
 mod promises;
+mod row_chain;
+mod shortages;
+#[cfg(test)]
+mod tests;
 mod totals;
 
 use std::ops::RangeInclusive;
@@ -11,16 +16,17 @@ use std::ops::RangeInclusive;
 use holdfast_api::Report;
 use holdfast_model::{Movement, Record, Seq, StoreId};
 
+pub use crate::count_log::{Count, CountLog};
 pub use crate::day::Day;
 use crate::losses::Losses;
 use crate::promises::Promises;
 use crate::totals::Totals;
 
-/// The facts that a record does not carry. Only reversals and shortages need them.
+/// The facts that a record does not carry. Only corrections, reversals and shortages need them.
 pub trait Lookup {
     /// An earlier movement, unless it is trimmed.
     fn movement(&self, seq: Seq) -> Option<Movement>;
-    /// The current backorder limit of a movement's row.
+    /// The current backorder limit of a movement's row. It stands in where the record that set the limit is out of reach.
     fn backorder_limit(&self, movement: &Movement) -> u64;
 }
 

@@ -3,44 +3,57 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 
-use holdfast_model::{Movement, MovementKind, Reason, StoreId, UtcMillis};
+use holdfast_model::{Movement, MovementKind, Reason, ReasonCode, Seq, StoreId, UtcMillis};
 
 use crate::day::occurred;
 use crate::totals::Totals;
-use crate::{Day, Lookup};
+use crate::{Count, CountLog, Day, Lookup, row_chain};
 
-/// Enough for a row that is counted daily and a store that reports two weeks late.
+/// Enough for a row that is counted daily and a store that reports two weeks late. Older counts are read again when they are needed.
 const KEPT_COUNTS: usize = 16;
 
-/// A count. A sale that is reported later can still explain its difference.
-#[derive(Clone, Copy)]
-struct Count {
-    at: UtcMillis,
-    difference: i64,
+struct RowCounts {
+    log: CountLog,
+    /// The log may lack counts that were taken up to this time.
+    lacks_until: Option<UtcMillis>,
+    /// A row is read again only once, and keeps all its counts from then on.
+    is_reloaded: bool,
 }
 
-impl Count {
-    /// Adds the count to its day with a `sign` of 1, and takes it out with -1.
-    fn book(self, totals: &mut Totals, store: &StoreId, sign: i64) {
-        let day = totals.of(store, Day::of(self.at));
-        day.figures.counts += sign;
-        day.figures.exact_counts += sign * i64::from(self.difference == 0);
-        day.figures.found_units = day.figures.found_units.saturating_add(sign * self.difference.max(0));
-        day.lose("missing at a count", -sign * self.difference.min(0));
+impl RowCounts {
+    /// Rebuilds the log from the row's movements before `movement`.
+    fn reload(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        let earlier = Vec::from_iter(row_chain::before(movement, lookup).filter(concerns_count));
+        if earlier
+            .last()
+            .is_some_and(|oldest| self.log.counts().iter().all(|count| oldest.seq.0 <= count.seq))
+        {
+            self.log = CountLog::default();
+            for movement in earlier.iter().rev() {
+                self.log.add(&movement.into(), changed_at(movement, lookup), |_, _| {});
+            }
+        }
+        (self.lacks_until, self.is_reloaded) = (None, true);
     }
 }
 
 #[derive(Default)]
 pub struct Losses {
-    /// The last counts of each row, oldest first. The key is a hash of the row's ids, which would take more memory than the rest.
-    counts: HashMap<u64, Vec<Count>>,
+    /// The key is a hash of the row's ids, which would take more memory than the rest.
+    counts: HashMap<u64, RowCounts>,
     hasher: RandomState,
+    /// The first movement that was added, and its commit time.
+    first: Option<(Seq, UtcMillis)>,
 }
 
 impl Losses {
     pub fn add(&mut self, movement: &Movement, lookup: &impl Lookup, totals: &mut Totals) {
-        if movement.kind == MovementKind::Counted || movement.withdraws_count() {
+        self.first.get_or_insert((movement.seq, movement.at_utc));
+        if concerns_count(movement) {
             return self.count(movement, lookup, totals);
+        }
+        if movement.kind == MovementKind::Created {
+            self.counts.remove(&self.key(movement));
         }
         match movement.reversal() {
             None => book_loss(movement, totals, 1),
@@ -53,40 +66,63 @@ impl Losses {
         }
     }
 
+    fn key(&self, movement: &Movement) -> u64 {
+        self.hasher.hash_one((&movement.store, &movement.item))
+    }
+
     fn count(&mut self, movement: &Movement, lookup: &impl Lookup, totals: &mut Totals) {
-        let store = &movement.store;
-        let counts = self.counts.entry(self.hasher.hash_one((store, &movement.item))).or_default();
-        if movement.withdraws_count() {
-            if let Some(withdrawn) = counts.pop_if(|count| count.at == occurred(movement)) {
-                withdrawn.book(totals, store, -1);
-            }
-        } else if movement.is_already_counted_correction() {
-            // The late change explains the first count after it. If that may have been dropped, no other must take the blame.
-            let first = lookup
-                .movement(movement.prev_seq)
-                .map(|change| counts.partition_point(|count| count.at < occurred(&change)));
-            let first = first.filter(|&first| first > 0 || counts.len() < KEPT_COUNTS);
-            if let Some(count) = first.and_then(|first| counts.get_mut(first)) {
-                count.book(totals, store, -1);
-                count.difference = count.difference.saturating_add(movement.qty);
-                count.book(totals, store, 1);
-            }
-        } else if movement.qty != 0 || counts.last().is_none_or(|count| count.at <= occurred(movement)) {
-            // A superseded count is booked with a difference of 0, which says nothing about the records.
-            let count = Count { at: occurred(movement), difference: movement.qty };
-            count.book(totals, store, 1);
-            if counts.len() == KEPT_COUNTS {
-                counts.remove(0);
-            }
-            counts.reserve_exact(1);
-            counts.push(count);
+        let row = self.counts.entry(self.key(movement)).or_insert_with(|| RowCounts {
+            log: CountLog::default(),
+            lacks_until: self.first.filter(|(seq, _)| seq.0 > 1).map(|(_, at)| at),
+            is_reloaded: false,
+        });
+        let changed_at = changed_at(movement, lookup);
+        let reaches_back_to = changed_at.or_else(|| Some(movement.reversal()?.occurred_at));
+        if reaches_back_to.is_some() && reaches_back_to <= row.lacks_until {
+            row.reload(movement, lookup);
         }
+        row.log.add(&movement.into(), changed_at, |count, sign| {
+            book_count(count, totals, &movement.store, sign)
+        });
+        if row.log.counts().len() > KEPT_COUNTS && !row.is_reloaded {
+            row.lacks_until = row.lacks_until.max(Some(row.log.forget(0).at));
+        }
+    }
+}
+
+fn concerns_count(movement: &Movement) -> bool {
+    movement.kind == MovementKind::Counted || movement.withdraws_count()
+}
+
+/// For the correction that cancels a late change, when that change occurred.
+fn changed_at(movement: &Movement, lookup: &impl Lookup) -> Option<UtcMillis> {
+    if !movement.is_already_counted_correction() {
+        return None;
+    }
+    let change = match movement.tagged().and_then(|tagged| tagged.corrects) {
+        Some(seq) => lookup.movement(seq),
+        // Before model version 8 there is no link, and a block or a release can lie between the two.
+        None => row_chain::before(movement, lookup).find(|earlier| earlier.goods_moved() != 0),
+    };
+    change.as_ref().map(occurred)
+}
+
+/// Adds a count to its day with a `sign` of 1, and takes it out with -1.
+fn book_count(count: &Count, totals: &mut Totals, store: &StoreId, sign: i64) {
+    if count.is_observation() {
+        let day = totals.of(store, Day::of(count.at));
+        day.figures.counts += sign;
+        day.figures.exact_counts += sign * i64::from(count.difference == 0);
+        day.figures.found_units = day.figures.found_units.saturating_add(sign * count.difference.max(0));
+        day.lose("missing at a count", -sign * count.difference.min(0));
     }
 }
 
 fn book_loss(movement: &Movement, totals: &mut Totals, sign: i64) {
     let stated = movement.reason.as_ref().map_or("other", Reason::as_str);
     let (reason, units) = match movement.kind {
+        // A repair moves units between rows.
+        _ if movement.reason_code() == Some(ReasonCode::Repair) => return,
         MovementKind::Adjusted if movement.qty < 0 => (stated, -movement.qty),
         MovementKind::WrittenOff => (stated, movement.qty),
         MovementKind::Shortfall => ("lost in transit", movement.qty),

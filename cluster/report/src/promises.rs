@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 use holdfast_model::{Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, StoreId};
 
 use crate::day::occurred;
+use crate::shortages::Shortages;
 use crate::totals::Totals;
 use crate::{Day, Lookup};
 
@@ -20,6 +21,8 @@ struct Line {
     open: i64,
     fulfilled: i64,
     is_broken: bool,
+    /// Whether it was committed before the first record, so that it may have more units than `open`.
+    is_older: bool,
 }
 
 /// The net effect of one command on a line.
@@ -29,6 +32,8 @@ struct Change {
     promised: i64,
     /// Negative for a reversal.
     fulfilled: i64,
+    /// Whether any units were committed, as the remaining ones are again by an edit.
+    commits: bool,
     was_oversold: bool,
     day: Option<Day>,
 }
@@ -39,10 +44,12 @@ pub struct Promises {
     orders: HashMap<OrderId, Vec<(Row, Line)>>,
     changed_order: Option<OrderId>,
     changes: BTreeMap<Row, Change>,
+    shortages: Shortages,
 }
 
 impl Promises {
     pub fn note(&mut self, movement: &Movement, lookup: &impl Lookup) {
+        self.shortages.note(movement);
         let Cause::Hold { order: Some(order), .. } = movement.cause else { return };
         let (promised, fulfilled) = match movement.kind {
             MovementKind::Committed => (movement.qty, 0),
@@ -57,19 +64,24 @@ impl Promises {
         let change = self.changes.entry((movement.store.clone(), movement.item.clone())).or_default();
         change.promised += promised;
         change.fulfilled += fulfilled;
-        change.was_oversold |= promised < 0 && was_oversold(movement, lookup);
+        change.commits |= promised > 0;
+        change.was_oversold |= promised < 0 && self.shortages.was_oversold(movement, lookup);
         change.day = Some(Day::of(occurred(movement)));
     }
 
     pub fn settle(&mut self, event: &OrderEvent, totals: &mut Totals) {
         // If committed units were cancelled, `LinesCancelled` follows.
-        if self.changed_order != Some(event.order) || event.kind == OrderEventKind::Cancelled {
+        let is_preliminary = matches!(
+            event.kind,
+            OrderEventKind::Cancelled | OrderEventKind::ChargedBack | OrderEventKind::RefundWithdrawn
+        );
+        if self.changed_order != Some(event.order) || is_preliminary {
             return;
         }
         let changes = std::mem::take(&mut self.changes);
         let is_committed = match event.kind {
             OrderEventKind::Fulfilled | OrderEventKind::LinesCancelled | OrderEventKind::Reversed => true,
-            _ => self.orders.contains_key(&event.order) || changes.values().any(|change| change.promised > 0),
+            _ => self.orders.contains_key(&event.order) || changes.values().any(|change| change.commits),
         };
         if !is_committed {
             return;
@@ -106,7 +118,8 @@ impl Promises {
             // Reversing a fulfillment reopens a line that was kept.
             figures.kept -= i64::from(change.fulfilled < 0 && !lines.contains_key(row));
             let line = lines.entry(row.clone()).or_default();
-            // A line that was committed before the first record has no known size, and ends with its first change.
+            // A line that was committed before the first record has no known size, and ends with its first change unless that breaks it.
+            line.is_older |= line.open + change.promised < change.fulfilled;
             line.open = (line.open + change.promised - change.fulfilled).max(0);
             line.fulfilled = (line.fulfilled + change.fulfilled).max(0);
             if change.promised < 0 && (change.was_oversold || blames_all) && !line.is_broken {
@@ -120,7 +133,7 @@ impl Promises {
             }
             figures.kept += i64::from(line.open == 0 && line.fulfilled > 0 && !line.is_broken);
         }
-        lines.retain(|_, line| line.open > 0 || (line.is_broken && line.fulfilled > 0));
+        lines.retain(|_, line| line.open > 0 || (line.is_broken && (line.fulfilled > 0 || line.is_older)));
         if !lines.is_empty() {
             self.orders.insert(event.order, lines.into_iter().collect());
         }
@@ -130,13 +143,4 @@ impl Promises {
 fn names_shortage(event: &OrderEvent) -> bool {
     let reason = event.reason.as_ref().map(|reason| reason.as_str().to_ascii_lowercase());
     reason.is_some_and(|reason| SHORTAGE_REASONS.iter().any(|start| reason.starts_with(start)))
-}
-
-/// Whether a row was oversold before `release`. Backorders and pre-orders wait for their goods by agreement.
-fn was_oversold(release: &Movement, lookup: &impl Lookup) -> bool {
-    let shortage = (release.qty - release.available).max(0).unsigned_abs();
-    shortage > 0
-        && shortage
-            > lookup.backorder_limit(release)
-                + lookup.movement(release.prev_seq).map_or(0, |before| before.preordered())
 }

@@ -7,8 +7,9 @@ use holdfast_service::letters::{self, Letter};
 use holdfast_service::of_cluster;
 use serde_json::value::RawValue;
 
-use super::restored_counts;
+use super::{model_version, restored_counts};
 use crate::app::App;
+use crate::intake::Members;
 use crate::storage::{Entry, Report};
 
 /// A store has at most this many events at a time while it is in step with the cluster: a few baskets.
@@ -43,6 +44,8 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
         is_backlog: is_backlog(entries.len().saturating_add(later)),
     };
     let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
+    let has_last_seen =
+        entries.iter().any(|entry| entry.basis.is_some()) && model_version::has_version_8(app).await?;
     for entry in entries {
         match (&entry.fault, RawValue::from_string(entry.body.clone())) {
             (Some(reason), _) => faults.push((entry, reason.clone())),
@@ -52,8 +55,9 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
                     |other: &Entry| Report::of(&other.body).is_some_and(|other| other.voids(&entry.event_id));
                 bodies.push(match entry.count_basis() {
                     Some(basis) if basis.epoch != *epoch && !entries.iter().any(voids) => {
-                        restored_counts::rebase(app, body, &basis).await?
+                        restored_counts::rebase(app, body, &basis, has_last_seen).await?
                     }
+                    Some(basis) if has_last_seen => Members::of(&body).with_position(Some(basis.seq), true),
                     _ => body,
                 });
                 valid.push(entry);

@@ -39,6 +39,7 @@ pub async fn catalog(app: App) {
 
 /// Returns the number of pages. `digest` was read before them, so a change in between leads to another copy.
 async fn copy_catalog(app: &App, digest: Option<String>) -> Result<usize, String> {
+    let noticed_ms = app.clock.now_ms();
     app.with_view(|view| view.begin_copy(Copy::Catalog)).await.map_err(text)?;
     let (mut query, mut pages) = (CatalogQuery::default(), 0);
     query.limit = Some(PAGE_SIZE);
@@ -47,8 +48,7 @@ async fn copy_catalog(app: &App, digest: Option<String>) -> Result<usize, String
         (query.after, pages) = (page.next, pages + 1);
         app.with_view(move |view| view.load_catalog(&page.items)).await.map_err(text)?;
         if query.after.is_none() {
-            let finish =
-                |view: &mut View| view.finish_copy(Copy::Catalog, |state| state.catalog_digest = digest);
+            let finish = move |view: &mut View| view.finish_catalog(digest, noticed_ms);
             return app.with_view(finish).await.map(|()| pages).map_err(text);
         }
     }

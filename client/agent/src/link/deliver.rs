@@ -10,7 +10,7 @@ use tokio::time::{Instant, timeout_at};
 use super::batch;
 use super::batch_size::BatchSize;
 use super::heartbeat::{self, Completeness};
-use super::{pause_after_failure, text};
+use super::{model_version, pause_after_failure, text};
 use crate::app::App;
 use crate::storage::Entry;
 
@@ -53,6 +53,7 @@ impl Courier<'_> {
         let started = Instant::now();
         let mut epoch = heartbeat::contact(app).await?;
         self.batch_size.note_reconnect(started.elapsed());
+        model_version::refresh(app).await;
         // A short backlog goes before the first heartbeat, which would otherwise make the store silent for a moment.
         let (mut heartbeat_at, mut owes_all_clear) = (Instant::now() + interval, true);
         loop {
@@ -173,6 +174,7 @@ impl Courier<'_> {
             return;
         }
         self.tidy_at = Instant::now() + TIDY_INTERVAL;
+        model_version::refresh(self.app).await;
         let (app, now_ms) = (self.app, self.app.clock.now_ms());
         let keep_from_ms = now_ms - i64::from(app.config.keep_days) * DAY_MS;
         let through = match app.with_view(move |view| view.tidy(now_ms, keep_from_ms)).await {

@@ -6,6 +6,7 @@ mod copies;
 mod deliver;
 mod follow;
 mod heartbeat;
+mod model_version;
 mod restored_counts;
 
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! Sends a count whose `asOfSeq` belongs to an earlier history of the cluster. After a restore that number means other movements.
+//! Sends a count whose feed position belongs to an earlier history of the cluster. After a restore that number means other movements.
 
 use holdfast_api::{BatchCommand, Problem, Record, time};
 use holdfast_sdk::MovementQuery;
@@ -12,15 +12,15 @@ use crate::storage::CountBasis;
 
 const PAGE_MOVEMENTS: usize = 1000;
 
-/// Applies the count with an `asOfSeq` of the present history, and returns that form of it. If the cluster has the count in its
+/// Applies the count with a position in the present history, and returns that form of it. If the cluster has the count in its
 /// original form already, that is returned.
-pub async fn rebase(app: &App, count: Box<RawValue>, basis: &CountBasis) -> Result<Box<RawValue>, Problem> {
-    let mut members = Members::of(&count);
-    match last_seen_movement(app, basis).await? {
-        Some(seq) => members.set("asOfSeq", &seq),
-        None => drop(members.remove("asOfSeq")),
-    }
-    let rebased = members.to_event();
+pub async fn rebase(
+    app: &App,
+    count: Box<RawValue>,
+    basis: &CountBasis,
+    has_last_seen: bool,
+) -> Result<Box<RawValue>, Problem> {
+    let rebased = Members::of(&count).with_position(last_seen_movement(app, basis).await?, has_last_seen);
     let Ok(command) = events::command(&app.config.store, &rebased) else { return Ok(count) };
     let replies =
         app.client.batch(vec![BatchCommand { command, idempotency_key: None }]).await.map_err(of_cluster)?;

@@ -17,7 +17,7 @@ pub async fn find(State(app): State<App>, uri: Uri) -> HandlerResult {
     let code = Params::of(&uri, &["code", "limit"]).and_then(|params| params.id::<Code>("code"));
     let Ok(Some(code)) = code else { return relay(&app, &uri).await };
     let page = read(&app, move |view| {
-        let Some((item, qty)) = view.item_with_code(code.as_str())? else {
+        let Some((item, qty)) = view.item_with_code(code.as_str(), None)? else {
             return Ok(CatalogPage::new(Vec::new(), None));
         };
         let mut page = CatalogPage::new(view.catalog_item(&item)?.into_iter().collect(), None);

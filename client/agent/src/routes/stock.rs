@@ -92,7 +92,7 @@ pub async fn row(
         Err(invalid) => (Code::new(&text).map_err(|_| invalid)?.to_string(), true),
     };
     let find = move |view: &View| {
-        let (item, _) = view.identify(&text, is_code)?;
+        let (item, _) = view.identify(&text, is_code, None)?;
         let is_kit = view.catalog_item(&item)?.is_some_and(|entry| !entry.components.is_empty());
         Ok((view.row(&item)?, item, is_kit))
     };
@@ -120,7 +120,7 @@ pub async fn page(State(app): State<App>, Path(store): Path<String>, uri: Uri) -
     }
     let passes = move |row: &StockRow| (!only_low || row.is_low()) && (!only_oversold || row.is_oversold());
     let find = move |view: &View| match code {
-        Some(code) => Ok(Vec::from_iter(view.row(&view.identify(code.as_str(), true)?.0)?)),
+        Some(code) => Ok(Vec::from_iter(view.row(&view.identify(code.as_str(), true, None)?.0)?)),
         None => view.rows(&prefix, &after, limit + 1, passes),
     };
     let ((mut rows, freshness), store) = (read(&app, find).await?, &app.config.store);
@@ -159,8 +159,8 @@ pub async fn availability(State(app): State<App>, request: Request) -> HandlerRe
             }))
         };
         let of_item = |named: &ItemId| {
-            let (item, _) = view.identify(named.as_str(), false)?;
-            let parts = view.parts_of(item.clone())?;
+            let (item, _) = view.identify(named.as_str(), false, None)?;
+            let parts = view.parts_of(item.clone(), None)?;
             if parts[0].0 == item {
                 return of_row(&item);
             }

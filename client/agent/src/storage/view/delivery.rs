@@ -72,6 +72,7 @@ impl View {
             let settled_through = state.delivery.settled_through.max(state.delivery.sent_through);
             let (epoch, sent_through) = (Some(epoch), pruned_through);
             state.delivery = Delivery { epoch, sent_through, settled_through, ..Delivery::default() };
+            state.has_version_8 = false;
         });
     }
 
@@ -90,6 +91,7 @@ impl View {
                 connection.execute(&sql, params![through, deferred])?;
             }
             connection.execute("DELETE FROM voids WHERE number <= ?", [view.state.pruned_through])?;
+            connection.execute("DELETE FROM further_voids WHERE number <= ?", [view.state.pruned_through])?;
             connection.execute("DELETE FROM deliveries WHERE through < ?", [view.state.pruned_through])?;
             connection
                 .execute("INSERT OR IGNORE INTO deliveries VALUES (?, ?)", params![delivered, now_ms])?;

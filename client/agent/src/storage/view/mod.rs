@@ -1,9 +1,11 @@
 //! The view: the store's rows as the feed last showed them, the events that those rows lack, and the agent's progress.
 
 mod catalog;
+mod counts;
 mod delivery;
 mod pending;
 mod rows;
+mod voids;
 mod warning;
 
 use std::path::Path;
@@ -31,6 +33,18 @@ const SCHEMA: &str = "
     CREATE TABLE deliveries (through INTEGER PRIMARY KEY, at_ms INTEGER NOT NULL);
     CREATE TABLE sources (source TEXT, part TEXT, json TEXT NOT NULL, PRIMARY KEY (source, part)) WITHOUT ROWID;";
 
+/// The tables that a view of release 0.3 lacks. That release ignores them, so the format's number is the same.
+const ADDED_TABLES: &str = "
+    CREATE TABLE IF NOT EXISTS further_voids (event_id TEXT, number INTEGER, PRIMARY KEY (event_id, number)) WITHOUT ROWID;
+    CREATE TABLE IF NOT EXISTS count_logs (item TEXT PRIMARY KEY, json TEXT NOT NULL) WITHOUT ROWID;
+    CREATE TABLE IF NOT EXISTS past_kits (item TEXT, until_ms INTEGER, json TEXT NOT NULL, PRIMARY KEY (item, until_ms)) WITHOUT ROWID;
+    CREATE TABLE IF NOT EXISTS past_codes (
+        code TEXT, until_ms INTEGER, item TEXT NOT NULL, qty INTEGER NOT NULL, PRIMARY KEY (code, until_ms)
+    ) WITHOUT ROWID;";
+
+/// The default of the cluster's `eventWindowMs`.
+const EVENT_WINDOW_MS: i64 = 30 * 86_400_000;
+
 /// Tables that are copied from the cluster as a whole. A new copy is loaded beside the one in use, and then replaces it.
 #[derive(Clone, Copy)]
 pub enum Copy {
@@ -48,6 +62,7 @@ impl Copy {
             Self::Rows => &[
                 ("stock", "item TEXT PRIMARY KEY, json TEXT NOT NULL, changed_ms INTEGER NOT NULL"),
                 ("counts", "item TEXT PRIMARY KEY, occurred_ms INTEGER NOT NULL"),
+                ("count_logs", "item TEXT PRIMARY KEY, json TEXT NOT NULL"),
             ],
             Self::Catalog => &[
                 ("catalog", "item TEXT PRIMARY KEY, json TEXT NOT NULL"),
@@ -84,6 +99,9 @@ pub struct State {
     pub delivery: Delivery,
     pub catalog_digest: Option<String>,
     pub clock: Option<Anchor>,
+    /// Whether the cluster is known to have model version 8.
+    #[serde(default)]
+    pub has_version_8: bool,
 }
 
 impl State {
@@ -112,7 +130,8 @@ pub struct View {
 impl View {
     pub(super) fn open(path: &Path) -> rusqlite::Result<Self> {
         let copies: String = Copy::ALL.iter().map(|copy| copy.schema("")).collect();
-        let connection = connect(path, "NORMAL", &[entry::SCHEMA, SCHEMA, &copies].concat())?;
+        let connection = connect(path, "NORMAL", &[entry::SCHEMA, SCHEMA, &copies, ADDED_TABLES].concat())?;
+        connection.execute_batch(ADDED_TABLES)?;
         let state = connection.query_row("SELECT json FROM state", [], |row| from_json(row, 0)).optional()?;
         Ok(Self { connection, state: state.unwrap_or_default() })
     }

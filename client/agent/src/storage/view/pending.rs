@@ -9,15 +9,17 @@ use holdfast_sdk::model::{EventId, ItemId, MAX_TOTAL};
 use rusqlite::params;
 use serde::Deserialize;
 
-use super::View;
 use super::rows::StockRow;
+use super::voids::Target;
 use super::warning::Warning;
+use super::{EVENT_WINDOW_MS, View};
 use crate::storage::{CountBasis, Entry, Outbox};
 
 /// The number of events that one transaction takes in.
 const EVENTS_AT_ONCE: usize = 2000;
-/// The default of the cluster's `eventWindowMs`.
-const EVENT_WINDOW_MS: i64 = 30 * 86_400_000;
+/// The stored effect of a void of a count is this, followed by the id of the count.
+const WITHDRAWS: &str = "withdraws ";
+const INSERT_PENDING: &str = "INSERT INTO pending VALUES (?, ?, ?, ?, ?, ?, ?)";
 
 /// The members of a valid event that decide its effect on the shelf.
 #[derive(Deserialize)]
@@ -31,9 +33,10 @@ pub struct Report {
     qty: Option<i64>,
     counted: Option<i64>,
     as_of_seq: Option<u64>,
+    last_seen_seq: Option<u64>,
     lines: Option<Vec<Units>>,
     block_id: Option<String>,
-    voids_event_id: Option<EventId>,
+    pub(super) voids_event_id: Option<EventId>,
 }
 
 #[derive(Clone, Deserialize)]
@@ -59,7 +62,7 @@ impl Report {
     }
 
     pub fn is_count_without_basis(&self) -> bool {
-        self.counted.is_some() && self.as_of_seq.is_none()
+        self.counted.is_some() && self.as_of_seq.is_none() && self.last_seen_seq.is_none()
     }
 }
 
@@ -175,15 +178,17 @@ impl View {
         };
         // The cluster books an id once, so a second event with it has no effect here either.
         let is_reused = outbox.find(&entry.event_id).is_some_and(|first| first.number != entry.number);
-        let is_void = self
-            .connection
-            .prepare_cached("SELECT 1 FROM voids WHERE event_id = ?")?
-            .exists([&entry.event_id])?;
-        let changes = match &report.voids_event_id {
-            _ if is_reused || is_void => Vec::new(),
-            Some(voided) => self.void(voided.as_str(), entry.number, outbox, shelves)?,
+        let target = match &report.voids_event_id {
+            Some(voided) if !is_reused => self.add_void(entry, voided.as_str(), outbox)?,
+            _ => None,
+        };
+        let changes = match &target {
+            Some(target) => self.changes_of_void(entry, target, shelves)?,
+            None if is_reused || self.is_voided(&entry.event_id, outbox)? => Vec::new(),
             None => self.changes(&report)?,
         };
+        // The movements of a reinstated event have its own id.
+        let booked_as = target.as_ref().filter(|it| !it.is_voided).map_or(&entry.event_id, |it| &it.event_id);
         let mut warnings = Vec::new();
         if is_reused {
             warnings.push(Warning::reused_id(report.item(), &entry.event_id));
@@ -196,17 +201,8 @@ impl View {
                 shelves.insert(item.clone(), shelf);
             }
             let Change { occurred_ms, effect, qty } = change;
-            let mut insert =
-                self.connection.prepare_cached("INSERT INTO pending VALUES (?, ?, ?, ?, ?, ?, ?)")?;
-            insert.execute(params![
-                item,
-                entry.event_id,
-                entry.number,
-                part,
-                occurred_ms,
-                effect.name(),
-                qty
-            ])?;
+            let mut insert = self.connection.prepare_cached(INSERT_PENDING)?;
+            insert.execute(params![item, booked_as, entry.number, part, occurred_ms, effect.name(), qty])?;
             let Some(shelf) = shelves.get_mut(&item).and_then(Option::as_mut) else {
                 warnings.extend(self.state.cursor.is_some().then(|| Warning::unknown(item)));
                 continue;
@@ -222,28 +218,36 @@ impl View {
         Ok(warnings)
     }
 
-    /// Records that event `voided` never happened, and returns the changes that undo it.
-    fn void(
+    /// The changes that take back or reinstate the target of a void.
+    fn changes_of_void(
         &self,
-        voided: &str,
-        number: u64,
-        outbox: &mut Outbox,
+        void: &Entry,
+        target: &Target,
         shelves: &mut HashMap<String, Option<Shelf>>,
     ) -> rusqlite::Result<Vec<(String, Change)>> {
-        let is_first =
-            self.connection.execute("INSERT OR IGNORE INTO voids VALUES (?, ?)", params![voided, number])?
-                == 1;
-        let original = outbox.find(voided).filter(|original| is_first && original.number < number);
-        let Some(report) = original.and_then(|original| Report::of(&original.body)) else {
-            return Ok(Vec::new());
+        let mut changes = self.changes(&target.report)?;
+        let [(item, Change { effect: Effect::Count, occurred_ms, .. })] = &changes[..] else {
+            if target.is_voided {
+                changes.iter_mut().for_each(|(_, change)| change.qty = -change.qty);
+            }
+            return Ok(changes);
         };
-        let mut changes = self.changes(&report)?;
-        for (item, _) in changes.extract_if(.., |(_, change)| change.effect == Effect::Count) {
-            self.remove_pending(&item, voided)?;
-            shelves.remove(&item);
+        shelves.remove(item);
+        let withdrawal = format!("{WITHDRAWS}{}", target.event_id);
+        if !target.is_voided {
+            self.connection
+                .execute("DELETE FROM pending WHERE item = ? AND effect = ?", [item, &withdrawal])?;
+            let is_booked = self.booked_counts(item)?.seq_of(&target.event_id).is_some();
+            return Ok(if is_booked { Vec::new() } else { changes });
         }
-        changes.iter_mut().for_each(|(_, change)| change.qty = -change.qty);
-        Ok(changes)
+        self.remove_pending(item, &target.event_id)?;
+        if self.state.has_version_8 {
+            self.connection.execute(
+                INSERT_PENDING,
+                params![item, void.event_id, void.number, 0, occurred_ms, withdrawal, 0],
+            )?;
+        }
+        Ok(Vec::new())
     }
 
     fn changes(&self, report: &Report) -> rusqlite::Result<Vec<(String, Change)>> {
@@ -260,16 +264,20 @@ impl View {
         for units in own.iter().chain(report.lines.iter().flatten()) {
             let (item, per_scan) = match (&units.item_id, &units.code) {
                 (Some(item), _) if effect == Effect::Count => (item.to_string(), 1),
-                (Some(item), _) => {
-                    self.identify(item.as_str(), false).map(|(item, per)| (item, per.get()))?
-                }
+                (Some(item), _) => self
+                    .identify(item.as_str(), false, Some(occurred_ms))
+                    .map(|(item, per)| (item, per.get()))?,
                 (None, code) => self
-                    .identify(code.as_deref().unwrap_or_default(), true)
+                    .identify(code.as_deref().unwrap_or_default(), true, Some(occurred_ms))
                     .map(|(item, per)| (item, per.get()))?,
             };
             let parts = match effect {
                 Effect::Count => vec![(item, 1)],
-                _ => self.parts_of(item)?.into_iter().map(|(part, per)| (part, per.get())).collect(),
+                _ => self
+                    .parts_of(item, Some(occurred_ms))?
+                    .into_iter()
+                    .map(|(part, per)| (part, per.get()))
+                    .collect(),
             };
             for (part, per_kit) in parts {
                 let qty =
@@ -280,21 +288,27 @@ impl View {
         Ok(changes)
     }
 
+    /// Removes the oldest pending booking of an event. It has several if it has been voided and reinstated.
     pub(super) fn remove_pending(&self, item: &str, event_id: &str) -> rusqlite::Result<()> {
-        let mut delete =
-            self.connection.prepare_cached("DELETE FROM pending WHERE item = ? AND event_id = ?")?;
-        delete.execute([item, event_id]).map(drop)
+        let sql = "DELETE FROM pending WHERE item = ?1 AND event_id = ?2
+                   AND number = (SELECT min(number) FROM pending WHERE item = ?1 AND event_id = ?2)";
+        self.connection.prepare_cached(sql)?.execute([item, event_id]).map(drop)
     }
 
     /// Applies an item's pending changes to its row, in the order in which they occurred. At equal times a count comes last.
     pub(super) fn shelf(&self, item: &str, row: StockRow) -> rusqlite::Result<Shelf> {
         let sql = "SELECT number, occurred_ms, effect, qty FROM pending WHERE item = ?";
         let mut select = self.connection.prepare_cached(sql)?;
-        let (mut stored, mut changes) = (select.query([item])?, Vec::new());
+        let (mut stored, mut changes, mut withdrawn) = (select.query([item])?, Vec::new(), Vec::new());
         while let Some(row) = stored.next()? {
             let (number, name) = (row.get::<_, u64>(0)?, row.get_ref(2)?.as_str().unwrap_or_default());
             let effect = Effect::ALL.into_iter().find(|effect| effect.name() == name).unwrap_or(Effect::Free);
-            if self.state.delivery.is_pending(number) {
+            if !self.state.delivery.is_pending(number) {
+                continue;
+            }
+            if let Some(count) = name.strip_prefix(WITHDRAWS) {
+                withdrawn.push(count.to_owned());
+            } else {
                 changes.push((number, Change { occurred_ms: row.get(1)?, effect, qty: row.get(3)? }));
             }
         }
@@ -303,6 +317,14 @@ impl View {
         });
         let counted_ms = if changes.is_empty() { None } else { self.counted_ms(item)? };
         let mut shelf = Shelf { row, events: 0, counted_ms };
+        if !withdrawn.is_empty() {
+            let mut booked = self.booked_counts(item)?;
+            for count in withdrawn {
+                let Some(qty) = booked.withdraw(&count) else { continue };
+                shelf.row.available = shelf.row.available.saturating_add(qty);
+                (shelf.events, shelf.counted_ms) = (shelf.events + 1, booked.latest_ms());
+            }
+        }
         changes.into_iter().for_each(|(_, change)| shelf.apply(change));
         Ok(shelf)
     }

@@ -1,7 +1,7 @@
 //! The store's rows: loaded from a snapshot, kept current from the feed, and read together with the pending events.
 
-use std::collections::HashMap;
 use std::collections::hash_map::Entry;
+use std::collections::{HashMap, HashSet};
 
 use holdfast_api::{Cursor, Movement, Row};
 use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, UtcMillis};
@@ -159,15 +159,23 @@ impl View {
     ) -> rusqlite::Result<()> {
         self.write(|view| {
             let mut changed: HashMap<String, Option<StockRow>> = HashMap::new();
+            let (mut bookings, mut change_times) = (HashSet::new(), HashMap::new());
             for mut movement in movements {
                 let item = std::mem::take(&mut movement.item_id);
-                if let Some(event) = &movement.event_id {
+                if let Some(event) = &movement.event_id
+                    && bookings.insert((
+                        item.clone(),
+                        event.clone(),
+                        movement.first_seq.unwrap_or(movement.seq),
+                    ))
+                {
                     view.remove_pending(&item, event)?;
                 }
-                if movement.kind == "COUNTED" && !movement.already_counted {
-                    view.note_count(&item, movement.occurred_at.as_ref().unwrap_or(&movement.at))?;
-                } else if movement.withdraws_count() {
-                    view.connection.execute("DELETE FROM counts WHERE item = ?", [&item])?;
+                if movement.kind == "COUNTED" || movement.withdraws_count() {
+                    let changed_at = change_times.get(&movement.corrects.unwrap_or(movement.prev_seq));
+                    view.note_count(&item, &movement, changed_at.copied())?;
+                } else if let Some(at) = movement.occurred_at.as_deref().and_then(holdfast_api::time::parse) {
+                    change_times.insert(movement.seq, at);
                 }
                 if let Some(incoming) =
                     movement.incoming.take().filter(|it| it.to_store_id == movement.store_id)
@@ -198,19 +206,6 @@ impl View {
             view.state.current_at_ms = current_at_ms.unwrap_or(view.state.current_at_ms);
             Ok(())
         })
-    }
-
-    fn note_count(&self, item: &str, occurred_at: &str) -> rusqlite::Result<()> {
-        let Some(at) = holdfast_api::time::parse(occurred_at) else { return Ok(()) };
-        let sql =
-            "INSERT INTO counts VALUES (?1, ?2) ON CONFLICT DO UPDATE SET occurred_ms = max(occurred_ms, ?2)";
-        self.connection.prepare_cached(sql)?.execute(params![item, at.0]).map(drop)
-    }
-
-    /// When the item was last counted, as far as the feed has shown since the rows were loaded.
-    pub(super) fn counted_ms(&self, item: &str) -> rusqlite::Result<Option<i64>> {
-        let mut select = self.connection.prepare_cached("SELECT occurred_ms FROM counts WHERE item = ?")?;
-        select.query_row([item], |row| row.get(0)).optional()
     }
 
     /// Whether the rows have been loaded, and there are none.

@@ -1,0 +1,147 @@
+//! Compares the agent's local balances with what the state machine books for its events.
+
+#[path = "../../../cluster/report/src/tests/shop.rs"]
+mod shop;
+
+use holdfast_api::Cursor;
+use serde_json::value::{RawValue, to_raw_value};
+use serde_json::{Value, json};
+
+use self::shop::{ORDER, Shop, count, event, utc, void};
+use crate::intake::{Members, Now, valid_entry};
+use crate::storage::{self, Copy, Outbox, View};
+
+struct Store {
+    shop: Shop,
+    outbox: Outbox,
+    view: View,
+    _dir: tempfile::TempDir,
+}
+
+impl Store {
+    fn new() -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let (outbox, mut view) = storage::open(dir.path(), &"S1".parse().unwrap()).unwrap();
+        view.rewind(serde_json::from_value("abc".into()).unwrap(), 0);
+        view.note(|state| state.has_version_8 = true);
+        let mut store = Self { shop: Shop::new(8), outbox, view, _dir: dir };
+        store.sync();
+        store.shop.hour = 9;
+        store
+    }
+
+    fn accept(&mut self, event: &Value) {
+        let now = Now { ms: utc(self.shop.hour).0, is_synchronised: true };
+        let entry = valid_entry(&"S1".parse().unwrap(), &to_raw_value(event).unwrap(), now, &self.view);
+        self.outbox.append(&mut [entry.unwrap()]).unwrap();
+        self.view.catch_up(&mut self.outbox).unwrap();
+    }
+
+    fn send(&mut self, after: u64, has_last_seen: bool) {
+        for entry in self.outbox.read(after, 100).unwrap() {
+            let mut body = RawValue::from_string(entry.body.clone()).unwrap();
+            if let Some(basis) = entry.count_basis() {
+                body = Members::of(&body).with_position(Some(basis.seq), has_last_seen);
+            }
+            self.shop.send(&serde_json::from_str(body.get()).unwrap());
+        }
+    }
+
+    /// Delivers the outbox and reads the feed. Returns the units on hand, on which both sides must then agree.
+    fn sync(&mut self) -> i64 {
+        let state = self.view.state().clone();
+        self.send(state.delivery.sent_through, true);
+        let (seen, seq) = (state.cursor.map_or(0, |cursor| cursor.seq), self.shop.inventory.last_seq().0);
+        let movements = self.shop.ledger.iter().filter_map(|record| record.movement());
+        let new =
+            movements.filter(|it| it.seq.0 > seen && it.store.as_str() == "S1").map(Into::into).collect();
+        self.view
+            .apply_feed(new, Cursor { epoch: state.delivery.epoch, seq }, utc(self.shop.hour).0, None)
+            .unwrap();
+        self.view.note(|state| state.delivery.advance(self.outbox.last_number(), seq));
+        assert_eq!(self.on_hand(), self.shop.row().on_hand);
+        self.on_hand()
+    }
+
+    fn on_hand(&self) -> i64 {
+        self.view.row("mug").unwrap().unwrap().row.on_hand()
+    }
+}
+
+#[test]
+fn an_offline_count_includes_goods_that_left_unseen_but_not_unseen_payments() {
+    for (own_position, paid, expected) in
+        [(None, 0, 13), (None, 1, 12), (Some("asOfSeq"), 0, 6), (Some("lastSeenSeq"), 0, 13)]
+    {
+        let mut store = Store::new();
+        store.shop.order(ORDER, "DEFERRED", 2);
+        store.shop.send(&json!({"op": "fulfilOrder", "orderId": ORDER, "fulfillmentId": "f"}));
+        store.shop.send(
+            &json!({"op": "transfer", "itemId": "mug", "fromStoreId": "S1", "toStoreId": "S2", "qty": 5}),
+        );
+        if paid > 0 {
+            store.shop.order(&ORDER.replace('5', "6"), "IMMEDIATE", paid);
+        }
+        store.shop.hour = 11;
+        let mut counted = count("c", 10, 13);
+        if let Some(name) = own_position {
+            counted[name] = 2.into();
+        }
+        store.accept(&counted);
+        assert_eq!(store.sync(), expected);
+        let records = store.shop.ledger.len();
+        store.send(0, false);
+        assert_eq!(store.shop.ledger.len(), records, "the released form is a retry");
+    }
+}
+
+#[test]
+fn local_balances_follow_voids_of_counts_and_of_voids() {
+    for first in [count("e", 1, 200), event("e", "SALE", 1, json!({"itemId": "mug", "qty": 2}))] {
+        let events = [first, void("v", "e"), void("w", "v"), void("x", "e")];
+        for arrival in [&[0, 1][..], &[0, 1, 2], &[2, 1, 0], &[1, 0, 2], &[0, 2, 1], &[0, 1, 3, 2]] {
+            for delivered in 0..arrival.len() {
+                let mut store = Store::new();
+                for (step, &position) in arrival.iter().enumerate() {
+                    store.accept(&events[position]);
+                    if step < delivered {
+                        store.sync();
+                    }
+                }
+                assert_eq!(store.on_hand(), store.sync(), "{} {arrival:?} {delivered}", events[0]);
+            }
+        }
+    }
+}
+
+#[test]
+fn a_match_leaves_the_local_balance_as_it_is() {
+    let mut store = Store::new();
+    store.accept(&event(
+        "f",
+        "FULFILLMENT",
+        1,
+        json!({"orderId": ORDER, "lines": [{"itemId": "mug", "qty": 2}]}),
+    ));
+    assert_eq!([store.on_hand(), store.sync()], [18, 18]);
+    store.shop.order(ORDER, "DEFERRED", 2);
+    assert_eq!(store.sync(), 18);
+}
+
+#[test]
+fn a_late_event_resolves_with_the_catalog_of_its_time() {
+    let mut store = Store::new();
+    for (hour, qty) in [(10, 2), (12, 3)] {
+        store.shop.hour = hour;
+        let mut kit = json!({"itemId": "set", "codes": [{"code": "CASE", "qty": qty}], "components": [{"itemId": "mug", "qty": qty}]});
+        store.view.begin_copy(Copy::Catalog).unwrap();
+        store.view.load_catalog(&[serde_json::from_str(&kit.to_string()).unwrap()]).unwrap();
+        store.view.finish_catalog(None, utc(hour).0).unwrap();
+        kit["op"] = "putCatalogItem".into();
+        store.shop.send(&kit);
+    }
+    for (id, hour, expected) in [("late", 11, 16), ("now", 12, 7)] {
+        store.accept(&event(id, "SALE", hour, json!({"code": "CASE", "qty": 1})));
+        assert_eq!([store.on_hand(), store.sync()], [expected; 2]);
+    }
+}

@@ -1,0 +1,86 @@
+#[path = "../../../cluster/report/src/tests/shop.rs"]
+mod shop;
+
+use serde_json::json;
+
+use self::shop::{ORDER, Shop, count, event, utc, void};
+use crate::{History, PastStock};
+
+fn shop() -> Shop {
+    let mut shop = Shop::new(8);
+    shop.hour = 96;
+    shop
+}
+
+/// What plans for the mugs rest on, in thousandths.
+fn evidence(shop: &Shop) -> [i64; 6] {
+    let mut history = History::new(utc(0));
+    shop.ledger.iter().for_each(|record| history.add(&record.into()));
+    let (_, row) = history.table.entry("S1", "mug");
+    [
+        row.counted.unwrap_or(-1.0),
+        row.missing,
+        row.seen,
+        row.sizes.units,
+        row.till_sales.as_of(4.0)[0],
+        row.stocked_days(4.0)[0],
+    ]
+    .map(|value| (value * 1000.0).round() as i64)
+}
+
+fn on_hand_at(shop: &Shop, hour: i64) -> Option<i64> {
+    let mut past = PastStock::new(utc(hour));
+    past.set_row(&shop.row());
+    shop.ledger.iter().filter_map(|record| record.movement()).for_each(|movement| past.add(&movement.into()));
+    past.rows().find(|row| row.store_id == "S1").map(|row| row.on_hand)
+}
+
+#[test]
+fn withdrawn_counts_and_book_entries_are_no_evidence() {
+    let mut shop = shop();
+    shop.send(&count("a", 24, 18));
+    let before = evidence(&shop);
+    assert_eq!(before[..3], [1000, 2000, 1000]);
+    shop.send(&count("b", 48, 0));
+    shop.send(&void("v", "b"));
+    assert_eq!(evidence(&shop), before);
+    shop.send(&event("i", "COUNT", 72, json!({"itemId": "mug", "counted": 5, "bookEntry": true})));
+    assert_eq!(evidence(&shop), before);
+    shop.send(&event("s", "SALE", 60, json!({"itemId": "mug", "qty": 3})));
+    assert_eq!(evidence(&shop)[..2], before[..2]);
+}
+
+#[test]
+fn a_matched_hand_over_is_one_sale_of_an_order() {
+    for fulfillment in ["DEFERRED", "IMMEDIATE"] {
+        let mut shop = shop();
+        shop.send(&event(
+            "f",
+            "FULFILLMENT",
+            24,
+            json!({"orderId": ORDER, "lines": [{"itemId": "mug", "qty": 2}]}),
+        ));
+        shop.order(ORDER, fulfillment, 2);
+        assert_eq!(evidence(&shop)[3..5], [2000, 0], "{fulfillment}");
+        assert_eq!([23, 25, 97].map(|hour| on_hand_at(&shop, hour)), [20, 18, 18].map(Some));
+    }
+}
+
+#[test]
+fn past_stock_leaves_out_a_voided_count_that_a_later_one_replaced() {
+    let mut shop = shop();
+    for request in [count("a", 24, 200), count("b", 48, 15), void("v", "a")] {
+        shop.send(&request);
+    }
+    assert_eq!([25, 49].map(|hour| on_hand_at(&shop, hour)), [Some(20), Some(15)]);
+}
+
+#[test]
+fn restating_the_opening_stock_does_not_backdate_a_row() {
+    let mut shop = shop();
+    let opening = json!({"op": "count", "storeId": "S1", "itemId": "mug", "counted": 0, "bookEntry": true, "occurredAt": "1970-01-01T00:00:00Z"});
+    let before = evidence(&shop);
+    shop.send(&opening);
+    assert_eq!([-1, 1].map(|hour| on_hand_at(&shop, hour)), [None, Some(0)]);
+    assert_eq!(evidence(&shop), before);
+}
