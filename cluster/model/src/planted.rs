@@ -57,6 +57,10 @@ pub enum Bug {
     DeliverySoldTwice,
     /// Planted bug: cancelling a paid order makes a refund due although the caller has waived it.
     RefundAfterChargeback,
+    /// Planted bug: a chargeback leaves the refunds of its payment due.
+    RefundNotWithdrawn,
+    /// Planted bug: an amount is promised from a payment of which a refund without an amount may take everything.
+    UnpricedRefundIgnored,
     /// Planted bug: the audit takes an order for unpaid unless its status or a refund of its final payment says otherwise.
     AuditExpectsFinalRefund,
     /// Planted bug: a time outside the years that RFC 3339 allows is accepted, and written in a form that no client can parse.

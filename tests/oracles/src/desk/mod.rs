@@ -16,12 +16,15 @@
 //! - Money: The refunds in the feed add up to what the customer is owed, and none exceeds its payment. An unpaid or charged-back
 //!   order owes nothing but its deposits, unless those are waived too.
 //!
+//! [`money`] follows single orders further, with real prices and a payment provider.
+//!
 //! The desk has no backorder limits, safety stock or carts. The naive model checks which orders wait behind carts and backorders.
 
 pub mod adapter;
 mod books;
 pub mod driver;
 mod goods;
+pub mod money;
 mod operation;
 mod orders;
 mod requests;
@@ -121,7 +124,6 @@ struct Order {
     /// How often a store has come to have all of its open units picked.
     times_ready: u64,
     is_paid: bool,
-    has_deposit: bool,
     /// Whether paid units were cancelled without a refund.
     has_chargeback: bool,
     /// The total of the accepted payments, and the part of it that the customer must get back.

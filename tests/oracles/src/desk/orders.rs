@@ -29,7 +29,7 @@ impl Order {
     }
 
     fn can_refund(&self, amount: u64) -> bool {
-        (self.is_paid || self.stage == Stage::Open) && self.owed + amount <= self.taken
+        self.owed + amount <= self.taken
     }
 }
 
@@ -90,14 +90,8 @@ impl Desk {
             Action::Pay { .. } => true,
             Action::Cancel { part: None, .. } if order.stage == Stage::Placed => true,
             Action::Cancel { part, amount, is_waived } => {
-                // Once a refund had an amount, the rest of the money is the price of the open units only if the customer has none.
-                // Lines can be priced only against a single payment.
-                let has_price = (order.owed == 0 && !order.has_deposit)
-                    || order.owed == order.taken
-                    || !(order.has_handover || order.has_chargeback);
-                let is_covered = amount.map_or(has_price, |amount| order.can_refund(amount));
                 order.units_of(part).is_some()
-                    && (is_waived || (!order.is_paid && amount.is_none()) || is_covered)
+                    && (is_waived || amount.is_none_or(|amount| order.can_refund(amount)))
             }
             Action::Edit { open, forced, accept_until_ms, refund } => {
                 let more = |shelf| {
@@ -117,7 +111,6 @@ impl Desk {
             return;
         }
         order.taken += amount;
-        order.has_deposit |= is_deposit;
         self.note("desk: deposit", is_deposit);
         if !is_deposit {
             self.note("desk: payment after a commit", order.stage != Stage::Placed);
@@ -140,7 +133,7 @@ impl Desk {
             order.owed += amount;
         } else if has_nothing && !order.has_chargeback {
             order.owed = order.taken;
-        } else if order.is_paid && order.owed == 0 {
+        } else if order.is_paid && order.owed < order.taken {
             order.unpriced += units.iter().sum::<u64>();
         }
         self.note(

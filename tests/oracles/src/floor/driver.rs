@@ -4,7 +4,8 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use holdfast_model::{
-    Amount, Command, Line, OrderAction, OrderView, Outcome, Owed, PaymentState, Refusal, Reply, Request,
+    Amount, Command, Line, OrderAction, OrderView, Outcome, Owed, PaymentState, Refund, Refusal, Reply,
+    Request, notice_id,
 };
 
 use super::act::{Decision, Report, Step, Verdict};
@@ -129,7 +130,8 @@ impl Day {
         self.check_shelves()?;
         self.check_documents()?;
         self.check_picks()?;
-        self.floor.provider.check()
+        let cap_notice = |order| notice_id("refund_capped", &requests::order(order).to_string());
+        self.floor.provider.check(|order| self.leader.inventory.dead_letter(cap_notice(order)).is_some())
     }
 
     fn send(&mut self, reports: Vec<Report>) {
@@ -226,13 +228,13 @@ impl Day {
             let payments = view.payments.iter().filter(|it| it.state == PaymentState::RefundDue);
             let whole = payments.map(|it| (Owed::Payment(it.id.clone()), it.amount, 0));
             let refunds = view.detail.iter().flat_map(|detail| &detail.refunds).filter(|it| it.is_due());
-            let partial = refunds.map(|it| (Owed::Refund(it.id.clone()), it.amount, units(&it.lines)));
-            for (owed, amount, qty) in whole.chain(partial) {
+            let partial = refunds.map(|it| (Owed::Refund(it.id.clone()), it.amount, capped_price(&view, it)));
+            for (owed, amount, price) in whole.chain(partial) {
                 let (id, action) = match owed.clone() {
                     Owed::Payment(payment) => (payment.to_string(), OrderAction::Refund { payment }),
                     Owed::Refund(refund) => (refund.to_string(), OrderAction::RefundLines { refund }),
                 };
-                let amount = amount.map_or(qty * PRICE, Amount::minor_units);
+                let amount = amount.map_or(price, Amount::minor_units);
                 let key = view.refund_key(&owed).unwrap_or(id);
                 self.floor.provider.refund(key, view.order.uuid().as_u64_pair().1, amount);
                 if !(may_crash && self.floor.one_in(3)) {
@@ -314,6 +316,20 @@ impl Day {
 
 fn units(lines: &[Line]) -> u64 {
     lines.iter().map(|line| line.qty.get()).sum()
+}
+
+/// What the provider pays for a refund without an amount. The older ones of its payment have the first call on their shared cap.
+fn capped_price(order: &OrderView, refund: &Refund) -> u64 {
+    let detail = order.detail.as_ref().expect("the order has a refund");
+    let older = detail
+        .refunds
+        .iter()
+        .filter(|it| it.payment == refund.payment && it.amount.is_none() && it.seq < refund.seq);
+    let cap = detail.tagged.refund_caps.iter().find(|(payment, _)| *payment == refund.payment);
+    let rest = cap
+        .map_or(u64::MAX, |(_, cap)| cap.minor_units())
+        .saturating_sub(older.map(|it| units(&it.lines) * PRICE).sum());
+    if refund.lines.is_empty() { rest } else { rest.min(units(&refund.lines) * PRICE) }
 }
 
 fn open_lines(order: &OrderView) -> Vec<Line> {

@@ -69,12 +69,15 @@ impl Provider {
         }
     }
 
-    /// Checks that no refund was lost, doubled or larger than its payment.
-    pub fn check(&self) -> Result<(), String> {
-        let is_wrong = |account: &Account| {
-            account.refunded != account.cancelled + account.surplus || account.cancelled > account.paid
+    /// Checks that no refund was lost, doubled or larger than its payment. One may fall short if a person has a notice about it.
+    pub fn check(&self, has_notice: impl Fn(u64) -> bool) -> Result<(), String> {
+        let is_wrong = |&(&order, account): &(&u64, &Account)| {
+            let owed = account.cancelled + account.surplus;
+            account.refunded > owed
+                || (account.refunded < owed && !has_notice(order))
+                || account.cancelled > account.paid
         };
-        match self.accounts.iter().find(|(_, account)| is_wrong(account)) {
+        match self.accounts.iter().find(is_wrong) {
             Some((order, account)) => Err(format!("order {order} has wrong refunds: {account:?}")),
             None => Ok(()),
         }

@@ -95,3 +95,17 @@ fn a_refund_after_a_chargeback_is_caught() {
         assert!(violations.iter().any(|it| it.contains("has wrong refunds")), "{violations:#?}");
     }
 }
+
+#[test]
+fn refunds_that_a_payment_cannot_cover_are_caught() {
+    assert_eq!(desk::money::run(1..=300).violations, [""; 0]);
+    for (bug, symptom) in [
+        (Bug::RefundNotWithdrawn, "after its chargeback"),
+        (Bug::UnpricedRefundIgnored, "more than it brought"),
+    ] {
+        plant(Some(bug));
+        let violations = desk::money::run(1..=300).violations;
+        println!("{bug:?} | shelf | {} of 300 orders wrong", violations.len());
+        assert!(violations.iter().any(|it| it.contains(symptom)), "{violations:#?}");
+    }
+}

@@ -1,7 +1,7 @@
 //! Checks that balances match the simulated shelves, however late, duplicated and reordered the stores' reports arrive. No unit
 //! is promised twice, returns never exceed the units fulfilled, and every refund is paid once.
 //!
-//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade and order-desk tests run a fifth as many.
+//! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade, order-desk and money tests run a fifth as many.
 
 use holdfast_oracles::{chain_driver as driver, desk, floor};
 
@@ -59,6 +59,16 @@ fn preorders_kits_edits_and_picks_match_the_goods_and_refunds_match_the_payments
         wrong.len(),
         findings.situations
     );
+    assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
+    assert_eq!(findings.missing(), [""; 0]);
+}
+
+#[test]
+fn buyers_get_what_they_are_owed_after_any_operation_in_any_order_state() {
+    let orders = seeds().div_ceil(5);
+    let findings = desk::money::run(1..=orders);
+    let wrong = &findings.violations;
+    println!("{orders} orders, {} wrong: {:#?}", wrong.len(), findings.situations);
     assert!(wrong.is_empty(), "{} findings: {:#?}", wrong.len(), &wrong[..wrong.len().min(10)]);
     assert_eq!(findings.missing(), [""; 0]);
 }

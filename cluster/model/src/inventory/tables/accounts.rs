@@ -36,16 +36,25 @@ impl Order {
     /// The accounts that refunds draw on, in turn: the final payment, and then the deposits, the newest first.
     pub fn accounts(&self) -> Vec<Account<'_>> {
         let mut accounts = Vec::from_iter(self.refundable().map(|payment| self.account(payment)));
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::UnpricedRefundIgnored) {
+            accounts.iter_mut().for_each(|account| account.has_unpriced = false);
+        }
         accounts.reverse();
         accounts.sort_by_key(|account| self.progress().deposits.contains(account.payment));
         accounts
     }
 
+    /// Whether the buyer was promised the price of some lines, which Holdfast does not know.
+    pub fn has_unpriced_cancellation(&self) -> bool {
+        self.tagged.was_unpriced || self.refunds().iter().any(|refund| refund.amount.is_none())
+    }
+
+    /// A chargeback withdraws every due refund of its payment, except before model version 8, when the list stays empty.
     pub fn is_withdrawn(&self, refund: &Refund) -> bool {
         refund.is_due()
             && !self.tagged.withdrawn.is_empty()
             && self.progress().charged_back.contains(&refund.payment)
-            && self.tagged.withdrawn.contains(&Owed::Refund(refund.id.clone()))
     }
 
     /// Completes a view. A withdrawn refund leaves the lists that released programs read, or they would pay it.

@@ -89,6 +89,8 @@ tagged! {
         4 => pub kits: Vec<(ItemId, Components)>,
         /// Whether a hand-over was taken back after its units had been returned.
         5 => pub has_early_returns: bool,
+        /// Whether paid units were cancelled without an amount. Their refund does not show that once it has been given one.
+        6 => pub was_unpriced: bool,
     }
 }
 
@@ -503,6 +505,7 @@ mod tests {
             ended_at: ended_at.map(ClusterTime),
             detail: None,
             extension: None,
+            tagged: OrderTags::default(),
         }
     }
 

@@ -36,7 +36,12 @@ impl Inventory {
         let hold = self.holds.get(ix);
         match hold.ended_by {
             None if hold.is_emptied() => Err(Refusal::NoLines),
-            None | Some(EndedBy::Confirm) => self.sell_parts(step, by, ix, lines, taking),
+            None | Some(EndedBy::Confirm) => {
+                if !taking.force && !taking.timing.is_fact() {
+                    self.check_arrived(ix, lines)?;
+                }
+                self.sell_parts(step, by, ix, lines, taking)
+            }
             Some(EndedBy::Expiry) if reacquire || taking.timing.is_fact() => {
                 self.reacquire(step, by, ix, lines, taking.timing)
             }

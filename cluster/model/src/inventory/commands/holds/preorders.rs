@@ -4,12 +4,17 @@
 //! A pre-order is an ordinary hold. Only its row remembers how many promised units rest on deliveries, and that number never exceeds
 //! the row's shortage or its dated incoming units.
 
+use std::collections::BTreeMap;
+
+use super::ending::LinePart;
 use crate::inventory::commands::booking::step::{Attribution, Step};
+use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Topic;
+use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::signed;
-use crate::{Cause, MovementKind, Record, Refusal, Seq, ShortLine};
+use crate::{Cause, HoldId, MovementKind, Record, Refusal, Seq, ShortLine};
 
 impl Inventory {
     /// The incoming units of a row that a request with `terms` may be promised.
@@ -86,24 +91,48 @@ impl Inventory {
         }
     }
 
-    /// Refuses to make an immediate order of a cart whose units have yet to arrive.
-    pub(crate) fn check_not_preordered(&self, ix: u32) -> Result<(), Refusal> {
+    /// Remembers the place in the queue for deliveries of a cart that reserves `qty` units of a row, which then has `preordered`.
+    pub(super) fn remember_preorder(&mut self, cart: HoldId, row: u32, qty: u64, preordered: u64) {
+        let ahead = self.arrived(row) + signed(preordered) - signed(qty);
+        self.set_memo(Topic::PreorderLine(cart, row).id(), Some(Memo::Preorder(ahead)));
+    }
+
+    fn arrived(&self, row: u32) -> i64 {
+        signed(self.rows.get(row).received.get() + self.rows.get(row).transferred_in.get())
+    }
+
+    /// Refuses to sell units of a cart that have yet to arrive, by a confirm or through an immediate order. They would leave the books
+    /// before they are there, and the next count would put them on sale again.
+    pub(crate) fn check_arrived(&self, ix: u32, lines: Option<&[MergedLine<'_>]>) -> Result<(), Refusal> {
         let cart = self.holds.get(ix);
-        let is_preorder = self.recent.mark(&Topic::Preorder(cart.id)).is_some();
-        let short_line = |(slot, requested)| {
-            let (row, preordered) = (self.rows.get(slot), self.extras.get(slot).preordered);
-            let available = if is_preorder {
-                signed(requested) - signed(preordered)
-            } else {
-                row.on_hand() + signed(row.backorder_limit.get())
-            };
-            (preordered > 0 && available < signed(requested)).then(|| ShortLine {
-                row: self.row_key(slot),
-                requested,
-                available: available.max(0),
-            })
+        let waits = |line: &HoldLine| self.extras.get(line.row).preordered > 0;
+        if !self.rules().preorders_are_deferred || !cart.lines.iter().any(|line| waits(&line)) {
+            return Ok(());
+        }
+        let supplied: BTreeMap<u32, i64> =
+            cart.lines.iter().filter(waits).map(|line| (line.row, self.supplied(cart.id, &line))).collect();
+        let short_line = |part: &LinePart| {
+            let available = *supplied.get(&part.row).filter(|&&units| units < signed(part.qty))?;
+            Some(ShortLine { row: self.row_key(part.row), requested: part.qty, available: available.max(0) })
         };
-        let lines = Vec::from_iter(cart.reserved_lines().filter_map(short_line));
+        let lines =
+            Vec::from_iter(self.parts(ix, lines, |line| line.reserved)?.iter().filter_map(short_line));
         if lines.is_empty() { Ok(()) } else { Err(Refusal::InsufficientStock { lines, omitted: 0 }) }
+    }
+
+    /// How many units of a cart's line can be sold without a delivery.
+    fn supplied(&self, cart: HoldId, line: &HoldLine) -> i64 {
+        let (row, preordered) = (self.rows.get(line.row), self.extras.get(line.row).preordered);
+        let backorders = row.backorder_limit.get();
+        let in_turn = match self.recent.get(Topic::PreorderLine(cart, line.row).id()) {
+            Some(&Memo::Preorder(ahead)) => {
+                (self.arrived(line.row) - ahead - signed(line.confirmed)).min(row.on_hand())
+            }
+            // The cart took its units from the shelf, and keeps its promise although the shelf has lost goods since.
+            _ if row.shortage() > preordered + backorders => signed(line.reserved),
+            // This includes a pre-order from before model version 8, or from before the event window.
+            _ => row.on_hand(),
+        };
+        (in_turn + signed(backorders)).max(signed(line.reserved) - signed(preordered))
     }
 }

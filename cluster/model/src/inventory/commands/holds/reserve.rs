@@ -9,7 +9,6 @@ use crate::inventory::commands::op::lines::{LineVec, MergedLine, merge};
 use crate::inventory::commands::op::requests::{Basket, HoldRequest, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::{Hold, HoldLine};
-use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::{Row, signed};
 use crate::{Cause, ClusterTime, HoldKind, MAX_TOTAL, MovementKind, Refusal, ShortLine, StoreId};
 
@@ -23,6 +22,7 @@ pub struct Claim {
     granted: u64,
     /// The row's pre-ordered units once the line is reserved. They are fixed in advance, because releasing an old hold lowers them.
     preordered: u64,
+    takes_incoming: bool,
 }
 
 impl Claim {
@@ -124,7 +124,14 @@ impl Inventory {
             if self.rows.get(row).retired && merged.qty > own {
                 retired.push(merged.key());
             }
-            claims.push(Claim { requested: merged.qty, row, own, granted: 0, preordered: 0 });
+            claims.push(Claim {
+                requested: merged.qty,
+                row,
+                own,
+                granted: 0,
+                preordered: 0,
+                takes_incoming: false,
+            });
         }
         if !retired.is_empty() {
             return Err(Refusal::ItemRetired { rows: retired, omitted: 0 });
@@ -154,6 +161,8 @@ impl Inventory {
         }
         for claim in claims {
             claim.preordered = self.preordered_after(terms, claim.row, claim.more());
+            claim.takes_incoming =
+                claim.preordered > 0 && claim.preordered > self.extras.get(claim.row).preordered;
         }
         Ok(())
     }
@@ -280,12 +289,11 @@ impl Inventory {
         cause: Cause,
     ) {
         let qty = claim.granted;
-        if claim.preordered > 0
+        if claim.takes_incoming
             && let Cause::Hold { hold, order: None, .. } = cause
             && self.rules().preorders_are_deferred
-            && claim.preordered > self.extras.get(claim.row).preordered
         {
-            self.set_mark(&Topic::Preorder(hold));
+            self.remember_preorder(hold, claim.row, qty, claim.preordered);
         }
         let row = self.kept_row(step, by, claim.row);
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {

@@ -31,22 +31,27 @@ impl Inventory {
 
     /// Withdraws the refunds that are due from a payment which has been charged back.
     pub(crate) fn withdraw_refunds(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32, id: &PaymentId) {
+        #[cfg(feature = "planted-bugs")]
+        if crate::planted::is(crate::planted::Bug::RefundNotWithdrawn) {
+            return;
+        }
         let order = self.orders.get(ix);
         let Some(payment) = order.payment(id).map(|known| known.payment.clone()) else { return };
         let (due, paid): (Vec<_>, Vec<_>) =
             order.refunds().iter().filter(|refund| refund.payment == *id).cloned().partition(Refund::is_due);
         let is_due = payment.state == PaymentState::RefundDue;
-        self.change_order(ix, |order| {
-            order.tagged.withdrawn.extend(due.iter().map(|refund| Owed::Refund(refund.id.clone())));
-            order.tagged.withdrawn.extend(is_due.then(|| Owed::Payment(id.clone())));
-            order.tagged.rests_owed.retain(|owed| owed != id);
-        });
         if is_due {
             self.emit_order_event(step, by, ix, OrderEventKind::RefundWithdrawn, Some(&payment));
         }
-        for refund in due {
-            self.emit_refund_event(step, by, ix, OrderEventKind::RefundWithdrawn, refund);
+        for refund in &due {
+            self.emit_refund_event(step, by, ix, OrderEventKind::RefundWithdrawn, refund.clone());
         }
+        // This follows the events, each of which would otherwise hash the whole list.
+        self.change_order(ix, |order| {
+            order.tagged.withdrawn.extend(due.into_iter().map(|refund| Owed::Refund(refund.id)));
+            order.tagged.withdrawn.extend(is_due.then(|| Owed::Payment(id.clone())));
+            order.tagged.rests_owed.retain(|owed| owed != id);
+        });
         if payment.state == PaymentState::Refunded
             || paid.iter().any(|refund| refund.amount.is_none_or(|it| it.minor_units() > 0))
         {

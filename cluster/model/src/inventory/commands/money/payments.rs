@@ -159,9 +159,7 @@ impl Inventory {
                 paying.in_state(PaymentState::Accepted),
                 OrderEventKind::PartlyPaid,
             );
-            if self.rules().payment_accounts
-                && self.orders.get(ix).accounts().iter().any(|it| it.has_unpriced && it.rest.is_some())
-            {
+            if self.rules().payment_accounts && self.orders.get(ix).has_unpriced_cancellation() {
                 self.notify_of_cap(step, ix);
             }
         } else {

@@ -5,7 +5,7 @@
 
 use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
 
-use super::sharing::{Share, share_amount};
+use super::sharing::{Extent, Share, share_amount};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
@@ -22,6 +22,9 @@ use crate::{
 
 /// The number of refunds at which an order takes no request for another. A chargeback emits an event for each that is due.
 const MAX_REFUNDS: usize = 1000;
+
+/// The code of the notice that a buyer may have got less than the price of the cancelled lines.
+const CAP_NOTICE: &str = "refund_capped";
 
 /// An id that no refund or cancellation of `order` has. It is derived from the hash of a request, and is also its refund's key.
 pub fn unused_refund_id(order: &Order, content: u64) -> RefundId {
@@ -154,8 +157,34 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
+    /// Does what a cancellation needs besides its own refunds.
+    pub(crate) fn follow_up_refunds(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        extent: Extent,
+    ) {
+        match extent {
+            Extent::Shares => {}
+            Extent::Lines { may_fall_short } => {
+                self.change_order(ix, |order| order.tagged.was_unpriced = true);
+                if may_fall_short {
+                    self.notify_of_cap(step, ix);
+                }
+            }
+            Extent::Everything { rests_owed } => {
+                if !rests_owed.is_empty() {
+                    self.change_order(ix, |order| order.tagged.rests_owed = rests_owed);
+                    self.refund_rests(step, by, ix);
+                }
+                step.notices.push(Notice::Close(notice_id(CAP_NOTICE, &self.orders.get(ix).id.to_string())));
+            }
+        }
+    }
+
     /// Gives back the rest of each payment that owes it, unless a refund without an amount may still take from it.
-    pub(crate) fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
+    fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
             if order.refunds().iter().any(|it| it.payment == payment && it.is_due() && it.amount.is_none()) {
@@ -172,7 +201,7 @@ impl Inventory {
 
     pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: u32) {
         let text = "has several payments, and a refund without an amount draws on one. If its lines cost more than its cap, refund the difference";
-        self.notify(step, ix, "refund_capped", text);
+        self.notify(step, ix, CAP_NOTICE, text);
     }
 
     pub(crate) fn emit_refund_event(
@@ -193,10 +222,5 @@ impl Inventory {
             OrderEventDetail { part: OrderPart::Refund(id), lines },
             Some(&money),
         );
-    }
-
-    /// All of the order's money goes back, so no cap can keep any from the buyer.
-    pub(crate) fn close_cap_notice(&self, step: &mut Step, ix: u32) {
-        step.notices.push(Notice::Close(notice_id("refund_capped", &self.orders.get(ix).id.to_string())));
     }
 }

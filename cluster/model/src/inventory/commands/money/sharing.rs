@@ -11,38 +11,40 @@ use crate::{Amount, Currency, MAX_TOTAL, PaymentId, Refund, Refusal};
 /// A payment, and the amount to refund from it. Without an amount, the recipient of the refund prices the lines.
 pub type Share = (PaymentId, Option<Amount>);
 
+/// The refunds for a cancellation.
+pub struct RefundPlan {
+    /// There is at least one.
+    pub shares: Vec<Share>,
+    pub extent: Extent,
+}
+
+/// How much of the order's money a cancellation gives back.
+pub enum Extent {
+    /// The shares, and nothing follows from them.
+    Shares,
+    /// The price of the lines, up to the rest of one payment. That may fall short while other payments have money.
+    Lines { may_fall_short: bool },
+    /// All of it. The rests of the listed payments follow once they are known.
+    Everything { rests_owed: Vec<PaymentId> },
+}
+
 /// Takes a stated amount from the order's accounts in turn, or from that of the `only` payment.
 pub fn share_amount(order: &Order, amount: Amount, only: Option<&PaymentId>) -> Result<Vec<Share>, Refusal> {
     let mut accounts = order.accounts();
-    accounts.retain(|it| {
-        only.is_none_or(|only| only == it.payment)
-            && it.rest.is_none_or(|rest| rest.currency() == amount.currency())
-    });
-    if let Some(first) = accounts.first().filter(|_| amount.minor_units() == 0) {
+    accounts.retain(|it| only.is_none_or(|only| only == it.payment));
+    let has_currency = |it: &&Account<'_>| it.rest.is_none_or(|rest| rest.currency() == amount.currency());
+    let Some(first) = accounts.iter().find(has_currency) else {
+        let currency = accounts.iter().find_map(|it| it.rest).unwrap_or(amount).currency();
+        return Err(Refusal::RefundExceedsPayment { remaining: total_in(&rests(&accounts), currency) });
+    };
+    // A payment of unknown amount cannot be checked. It is trusted if the caller names it, or if it is a paid order's first account.
+    let is_trusted = accounts[0].rest.is_none() && (only.is_some() || order.is_paid());
+    if amount.minor_units() == 0 || is_trusted {
         return Ok(vec![(first.payment.clone(), Some(amount))]);
     }
-    // A payment whose amount is unknown cannot be checked. That is accepted of the final payment, and of one that the caller names.
-    let is_trusted = |it: &Account<'_>| only.is_some() || !order.progress().deposits.contains(it.payment);
-    let rests = |with_unpriced: bool| {
-        let open = accounts.iter().filter(|it| with_unpriced || !it.has_unpriced || it.rest.is_none());
-        Vec::from_iter(open.map(|it| (it.payment.clone(), it.rest.or(is_trusted(it).then_some(amount)))))
-    };
-    share_out(amount, &rests(false)).filter(|shares| !shares.is_empty()).ok_or_else(|| {
-        let all = Vec::from_iter(
-            order
-                .accounts()
-                .iter()
-                .filter(|it| only.is_none_or(|only| only == it.payment))
-                .map(|it| (it.payment.clone(), it.rest)),
-        );
-        let currency = all
-            .iter()
-            .find_map(|(_, rest)| *rest)
-            .filter(|_| accounts.is_empty())
-            .unwrap_or(amount)
-            .currency();
-        let remaining = total_in(&all, currency);
-        if share_out(amount, &rests(true)).is_some_and(|shares| !shares.is_empty()) {
+    share_out(amount, &rests(accounts.iter().filter(|it| !it.has_unpriced))).ok_or_else(|| {
+        let remaining = total_in(&rests(&accounts), amount.currency());
+        if amount.minor_units() <= remaining.minor_units() {
             Refusal::RefundsMixed { remaining, needs_amount: false }
         } else {
             Refusal::RefundExceedsPayment { remaining }
@@ -50,59 +52,47 @@ pub fn share_amount(order: &Order, amount: Amount, only: Option<&PaymentId>) -> 
     })
 }
 
-/// The refunds for a cancellation that states no amount.
-#[derive(Default)]
-pub struct Sharing {
-    pub shares: Vec<Share>,
-    /// The payments whose rest goes back too, once that is known.
-    pub rests_owed: Vec<PaymentId>,
-    /// Whether the lines may cost more than their refund's payment has left, although other payments have money.
-    pub may_fall_short: bool,
+/// Plans a cancellation that states no amount, for an order that has an account. `takes_all` tells whether no unit stays open, and
+/// `is_unfulfilled` whether none has left. Freeing the last units is never refused.
+pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Result<RefundPlan, Refusal> {
+    let (empty, funded): (Vec<_>, Vec<_>) = order.accounts().into_iter().partition(Account::is_empty);
+    let lines = Extent::Lines { may_fall_short: funded.len() > 1 };
+    let unpriced = |account: &Account<'_>| vec![(account.payment.clone(), None)];
+    let Some(first) = funded.first() else {
+        return Ok(RefundPlan { shares: rests(empty.first()), extent: lines });
+    };
+    let Some(rest) = first.rest.filter(|_| funded.iter().all(|it| it.rest.is_some())) else {
+        return Ok(RefundPlan { shares: unpriced(first), extent: lines });
+    };
+    let is_shared = order.accepted().nth(1).is_some();
+    if !takes_all && is_shared && !order.has_unpriced_cancellation() {
+        let remaining = total_in(&rests(&funded), rest.currency());
+        return Err(Refusal::RefundsMixed { remaining, needs_amount: true });
+    }
+    let comparable = |it: &&Account<'_>| it.rest.filter(|it| it.currency() == rest.currency());
+    let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
+    // The lines of an order with one payment add up to that payment, so their recipient can go on pricing them.
+    if !takes_all || !is_unfulfilled || keeps_money(order) || (!is_shared && first.has_unpriced) {
+        return Ok(RefundPlan { shares: unpriced(largest), extent: lines });
+    }
+    let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(|it| it.has_unpriced);
+    Ok(RefundPlan {
+        shares: if now.is_empty() { unpriced(largest) } else { rests(now) },
+        extent: Extent::Everything { rests_owed: later.iter().map(|it| it.payment.clone()).collect() },
+    })
 }
 
-/// `takes_all` tells whether no unit stays open, and `is_unfulfilled` whether none has left. The order has an account.
-pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Result<Sharing, Refusal> {
-    let accounts = order.accounts();
-    let only = |account: &Account<'_>, amount| Sharing {
-        shares: vec![(account.payment.clone(), amount)],
-        ..Sharing::default()
-    };
-    let funded = Vec::from_iter(accounts.iter().filter(|account| !account.is_empty()));
-    let Some(&first) = funded.first() else { return Ok(only(&accounts[0], accounts[0].rest)) };
-    // Units that were cancelled for nothing have a price too, which the rest of the payments includes.
+/// Whether paid units were cancelled for nothing. The rest of the payments then includes their price, which is not owed.
+fn keeps_money(order: &Order) -> bool {
+    let progress = order.progress();
+    let refunds = || order.refunds().iter().filter(|it| !progress.charged_back.contains(&it.payment));
     let is_free = |refund: &Refund| refund.amount.is_some_and(|amount| amount.minor_units() == 0);
-    let keeps_money = order.progress().cancellations.iter().any(|known| known.was_paid)
-        || (!order.refunds().is_empty() && order.refunds().iter().all(is_free));
-    let Some(rest) = first.rest.filter(|_| funded.iter().all(|account| account.rest.is_some())) else {
-        return Ok(only(first, None));
-    };
-    if takes_all && is_unfulfilled && !keeps_money && funded.iter().any(|account| !account.has_unpriced) {
-        let (unpriced, priced): (Vec<_>, Vec<_>) =
-            funded.into_iter().partition(|account| account.has_unpriced);
-        return Ok(Sharing {
-            shares: priced.iter().map(|account| (account.payment.clone(), account.rest)).collect(),
-            rests_owed: unpriced.iter().map(|account| account.payment.clone()).collect(),
-            may_fall_short: false,
-        });
-    }
-    // Freeing the last units is never refused.
-    if !takes_all && order.accepted().nth(1).is_some() && funded.iter().all(|account| !account.has_unpriced) {
-        let rests = Vec::from_iter(funded.iter().map(|account| (account.payment.clone(), account.rest)));
-        return Err(Refusal::RefundsMixed {
-            remaining: total_in(&rests, rest.currency()),
-            needs_amount: true,
-        });
-    }
-    let largest =
-        funded.iter().rev().max_by_key(|account| account.rest.map(Amount::minor_units)).unwrap_or(&first);
-    let rests_owed =
-        funded.iter().filter(|_| takes_all && is_unfulfilled && !keeps_money && funded.len() > 1);
-    let rests_owed = Vec::from_iter(rests_owed.map(|account| account.payment.clone()));
-    Ok(Sharing {
-        may_fall_short: funded.len() > 1 && rests_owed.is_empty(),
-        rests_owed,
-        ..only(largest, None)
-    })
+    progress.cancellations.iter().any(|known| known.was_paid)
+        || (refunds().any(is_free) && (refunds().all(is_free) || order.has_unpriced_cancellation()))
+}
+
+fn rests<'a>(accounts: impl IntoIterator<Item = &'a Account<'a>>) -> Vec<Share> {
+    accounts.into_iter().map(|account| (account.payment.clone(), account.rest)).collect()
 }
 
 /// Takes `amount` from the `rests` of the payments in turn, or returns `None` if those in its currency do not cover it.

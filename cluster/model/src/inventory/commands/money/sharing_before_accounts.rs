@@ -58,11 +58,13 @@ pub fn plan_refunds(order: &Order, stated: Option<Amount>, ends_order: bool) -> 
     }
 }
 
-/// Refuses a refund that the payment does not cover, under model versions 5 and 6. Nothing can be checked unless both amounts are known.
-pub fn check_amount(order: &Order, paid: &Payment, refund: Option<Amount>) -> Result<(), Refusal> {
-    let (Some(remaining), Some(refund)) = (order.account(paid).rest, refund) else { return Ok(()) };
-    if refund.currency() == remaining.currency() && refund <= remaining {
-        return Ok(());
+/// Decides the refund for a cancellation under model versions 5 and 6. Nothing can be checked unless both amounts are known.
+pub fn plan_single_refund(order: &Order, stated: Option<Amount>, takes_all: bool) -> Result<Share, Refusal> {
+    let paid = order.accepted().next().expect("a paid order has an accepted payment");
+    if let (Some(remaining), Some(refund)) = (order.account(paid).rest, stated)
+        && (refund.currency() != remaining.currency() || refund > remaining)
+    {
+        return Err(Refusal::RefundExceedsPayment { remaining });
     }
-    Err(Refusal::RefundExceedsPayment { remaining })
+    Ok((paid.id.clone(), stated.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0))))
 }

@@ -3,16 +3,16 @@
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::money::chargebacks::new_chargebacks;
-use crate::inventory::commands::money::sharing::{Sharing, share_amount, share_lines};
-use crate::inventory::commands::money::sharing_before_accounts::{check_amount, plan_refunds};
+use crate::inventory::commands::money::sharing::{Extent, RefundPlan, share_amount, share_lines};
+use crate::inventory::commands::money::sharing_before_accounts::{plan_refunds, plan_single_refund};
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::{CancelRequest, Conditions};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
 use crate::inventory::tables::orders::Order;
 use crate::{
-    Cancellation, HoldStatus, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed, RefundId,
-    Seq,
+    Amount, Cancellation, HoldStatus, Line, OrderEventDetail, OrderEventKind, OrderPart, OrderStatus, Owed,
+    RefundId, Refusal, Seq,
 };
 
 impl Inventory {
@@ -106,27 +106,7 @@ impl Inventory {
         if is_waived || !((order.is_paid() && has_money) || claims_deposits) {
             return self.cancel_unrefunded(step, by, ix, request, (merged.as_deref(), lines));
         }
-        let takes_all = merged.as_ref().is_none_or(|merged| self.reserves_exactly(hold, merged));
-        let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
-        let mut sharing = Sharing::default();
-        let shares = if self.rules().payment_accounts {
-            match request.amount {
-                Some(amount) => share_amount(order, amount, None)?,
-                None => {
-                    sharing = share_lines(order, takes_all, is_unfulfilled)?;
-                    sharing.shares
-                }
-            }
-        } else if self.rules().refunds_share_payments {
-            plan_refunds(order, request.amount, takes_all && is_unfulfilled)?
-        } else {
-            let paid = order.accepted().next().expect("a paid order has an accepted payment");
-            check_amount(order, paid, request.amount)?;
-            vec![(
-                paid.id.clone(),
-                request.amount.or(paid.amount.filter(|_| takes_all && order.recorded_lines() == 0)),
-            )]
-        };
+        let RefundPlan { shares, extent } = self.plan_cancellation(ix, merged.as_deref(), request.amount)?;
         let id = match request.refund {
             Some(id) => id.clone(),
             None if self.rules().derived_refund_keys => self.generated_refund_id(order, request, &lines),
@@ -140,22 +120,28 @@ impl Inventory {
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         self.record_refunds(step, by, ix, (id, content), lines, shares);
-        if sharing.may_fall_short {
-            self.notify_of_cap(step, ix);
-        }
-        if !sharing.rests_owed.is_empty() {
-            self.change_order(ix, |order| order.tagged.rests_owed = sharing.rests_owed);
-            self.refund_rests(step, by, ix);
-        }
-        if self.rules().payment_accounts
-            && self.orders.get(ix).status == OrderStatus::Cancelled
-            && request.amount.is_none()
-            && !sharing.may_fall_short
-        {
-            self.close_cap_notice(step, ix);
-        }
+        self.follow_up_refunds(step, by, ix, extent);
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// Decides the refunds for `lines`, or for all open units.
+    fn plan_cancellation(
+        &self,
+        ix: u32,
+        lines: Option<&[MergedLine<'_>]>,
+        stated: Option<Amount>,
+    ) -> Result<RefundPlan, Refusal> {
+        let (order, hold, rules) = (self.orders.get(ix), self.hold_of(ix), self.rules());
+        let takes_all = lines.is_none_or(|lines| self.reserves_exactly(hold, lines));
+        let is_unfulfilled = self.holds.get(hold).lines.iter().all(|line| line.confirmed == 0);
+        let shares = match stated {
+            None if rules.payment_accounts => return share_lines(order, takes_all, is_unfulfilled),
+            Some(amount) if rules.payment_accounts => share_amount(order, amount, None)?,
+            _ if rules.refunds_share_payments => plan_refunds(order, stated, takes_all && is_unfulfilled)?,
+            _ => vec![plan_single_refund(order, stated, takes_all)?],
+        };
+        Ok(RefundPlan { shares, extent: Extent::Shares })
     }
 
     /// Releases `lines` of an order that is unpaid or wholly charged back, or whose caller has waived the refund.
@@ -174,7 +160,13 @@ impl Inventory {
         self.end_cancelled(step, by, ix);
         let seq = self.clock.last_seq.next();
         let record = Cancellation { id: id.clone(), lines: lines.clone(), was_paid, seq, content };
-        self.change_order(ix, |order| order.progress_mut().cancellations.push(record));
+        // The lines may cost more than was charged back, which matters if another payment is reported later.
+        let is_unpriced =
+            self.rules().payment_accounts && was_paid && !request.no_refund && request.amount.is_none();
+        self.change_order(ix, |order| {
+            order.progress_mut().cancellations.push(record);
+            order.tagged.was_unpriced |= is_unpriced;
+        });
         let detail = OrderEventDetail { part: OrderPart::Refund(id), lines };
         self.emit_part_event(step, by, ix, OrderEventKind::LinesCancelled, detail, None);
         if self.orders.get(ix).status == OrderStatus::Cancelled && !request.no_refund {

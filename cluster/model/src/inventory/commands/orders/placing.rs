@@ -63,8 +63,8 @@ impl Inventory {
         }
         let rows = self.holds.get(ix).reserved_lines();
         self.check_live(terms, rows.map(|(row, _)| self.stores.text(self.rows.get(row).store)))?;
-        if self.rules().preorders_are_deferred && matches!(terms.order, Some((_, true))) {
-            self.check_not_preordered(ix)?;
+        if matches!(terms.order, Some((_, true))) {
+            self.check_arrived(ix, None)?;
         }
         let place = self.holds.get(ix).last_seq;
         let (keeps_cart, old_deadline) = (self.rules().checkout_keeps_cart, self.holds.get(ix).deadline());
