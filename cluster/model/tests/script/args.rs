@@ -7,7 +7,7 @@ use std::str::FromStr;
 use goldenscript::{Argument, Command};
 use holdfast_model::{
     Amount, DeadLetterId, HoldId, ItemId, Line, OrderId, PaymentId, Quantity, RowKey, Secret, Source,
-    SourcedLine, StoreId, SubscriptionId, TransferId,
+    SourcedLine, StoreId, SubscriptionId, TransferId, notice_id,
 };
 use uuid::Uuid;
 
@@ -106,8 +106,13 @@ impl Args {
         Ok(SubscriptionId::from_uuid(Uuid::from_u128(self.number("a subscription")?.into())))
     }
 
+    /// A number, or `STORE/EVENT` for the notice of that event's conflict.
     pub fn letter(&mut self) -> Result<DeadLetterId, Failure> {
-        Ok(DeadLetterId::from_uuid(Uuid::from_u128(self.number("a dead letter")?.into())))
+        let word = self.word("a dead letter")?;
+        Ok(match word.split_once('/') {
+            Some((store, event)) => notice_id(store, event),
+            None => DeadLetterId::from_uuid(Uuid::from_u128(word.parse()?)),
+        })
     }
 
     /// Builds a webhook secret by repeating the letter given by `secret=`.
@@ -122,7 +127,11 @@ impl Args {
 
     /// An amount as minor units and currency: `1999EUR`.
     pub fn amount(&mut self) -> Result<Option<Amount>, Failure> {
-        let Some(text) = self.take("amount") else { return Ok(None) };
+        self.amount_of("amount")
+    }
+
+    pub fn amount_of(&mut self, key: &str) -> Result<Option<Amount>, Failure> {
+        let Some(text) = self.take(key) else { return Ok(None) };
         let (units, currency) = text.split_at(text.len().saturating_sub(3));
         Ok(Some(Amount::new(number(units)?, currency.parse()?)?))
     }

@@ -3,6 +3,7 @@
 //! Every entry is also applied to a second state, which is restored from a snapshot before each entry. Both must give the same outcome
 //! and digest. The state is audited after every entry, and the ledger is replayed at the end of the script.
 
+mod actions;
 mod args;
 mod fulfillment;
 mod order_life;
@@ -170,7 +171,7 @@ impl Shop {
             "now" => show::time(self.live.now().0),
             "next_deadline" => self.live.next_deadline().map_or_else(nothing, |at| show::time(at.0)),
             "ledger_start" => self.live.ledger_start().show(),
-            _ => queries::query(&self.live, name, args)?,
+            _ => self.read_tagged(name, args)?,
         })
     }
 

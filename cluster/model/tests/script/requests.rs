@@ -28,8 +28,9 @@ impl Shop {
         {
             command = with_time(command, UtcMillis(at))?;
         }
-        command = command.with_options(shop_floor::options(args)?);
-        let seen = fingerprint(&as_sent(&command));
+        let options = shop_floor::options(args)?;
+        let seen = fingerprint(&as_sent(&command).with_options(options.clone()));
+        command = command.with_options(options);
         shop_floor::add_guards(&mut command, args)?;
         self.look_up(&mut command)?;
         match (&mut command, generated) {
@@ -164,15 +165,24 @@ impl Shop {
 
 /// Converts a sale, receipt or stock count that has `occurred=` but no `event=` into a `Fact` command with that timestamp.
 fn with_time(command: Command, at: UtcMillis) -> Result<Command, Failure> {
-    let (store, item, kind) = match command {
-        Command::RecordSale { store, item, qty, .. } => (store, item, FactKind::Sale(qty)),
-        Command::Receive { store, item, qty, kind, .. } => (store, item, FactKind::Receipt(qty, kind)),
-        Command::Count { store, item, counted, as_of, .. } => {
-            (store, item, FactKind::Count { counted, as_of_seq: as_of.map(|basis| basis.seq) })
+    let (store, item, kind, notes) = match command {
+        Command::RecordSale { store, item, qty, reason, reference, .. } => {
+            (store, item, FactKind::Sale(qty), (reason, reference))
         }
+        Command::Receive { store, item, qty, kind, reason, reference, .. } => {
+            (store, item, FactKind::Receipt(qty, kind), (reason, reference))
+        }
+        Command::Count { store, item, counted, as_of, reason, reference, .. } => (
+            store,
+            item,
+            FactKind::Count { counted, as_of_seq: as_of.map(|basis| basis.seq) },
+            (reason, reference),
+        ),
         _ => return Err("only a fact takes occurred=".into()),
     };
-    Ok(Fact::new(store, item, kind, Occurred::At(at)).into_command())
+    let mut fact = Fact::new(store, item, kind, Occurred::At(at));
+    (fact.reason, fact.reference) = notes;
+    Ok(fact.into_command())
 }
 
 /// The command as the client sent it, without the ledger data that the leader attaches.

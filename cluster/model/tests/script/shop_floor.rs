@@ -46,17 +46,23 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
         }
         "scan" => {
             let (store, code) = (args.word("a store")?.parse()?, args.word("a code")?.parse()?);
-            let kind = match args.word("sale, receipt or count")?.as_str() {
+            let kind = match args.word("sale, return, receipt or count")?.as_str() {
                 "sale" => FactKind::Sale(args.quantity()?),
+                "return" => FactKind::Receipt(args.quantity()?, ReceiptKind::Return),
                 "receipt" => FactKind::Receipt(args.quantity()?, ReceiptKind::Delivery),
-                _ => FactKind::Count { counted: args.number("what was counted")?, as_of_seq: None },
+                _ => FactKind::Count {
+                    counted: args.number("what was counted")?,
+                    as_of_seq: args.parse("as_of")?.map(Seq),
+                },
             };
             (store, StoreEventKind::Scan { code, kind })
         }
         _ => return super::order_life::command(name, args),
     };
     let event = event(args)?.ok_or("event= is missing")?;
-    Ok(Some(StoreEvent::new(store, event, kind).into_command()))
+    let mut event = StoreEvent::new(store, event, kind);
+    (event.reason, event.reference) = (args.parse("reason")?, args.parse("ref")?);
+    Ok(Some(event.into_command()))
 }
 
 /// An item that is written `code.CODE` stands for that code.
@@ -99,6 +105,7 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
     options.signal_basis = args
         .take("basis")
         .map(|basis| if basis == "shelf" { SignalBasis::Shelf } else { SignalBasis::Sellable });
+    options.tagged = super::actions::tagged_options(args)?;
     Ok(options)
 }
 

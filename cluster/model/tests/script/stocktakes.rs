@@ -48,7 +48,7 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             };
             return Ok(Some(Command::Enrolment { name: device, action: Box::new(action) }));
         }
-        _ => return Ok(None),
+        _ => return super::actions::command(name, args),
     };
     Ok(Some(Command::Stocktake { stocktake, action }))
 }

@@ -4,6 +4,7 @@ mod detail;
 mod order_life;
 mod refusal;
 mod stocktakes;
+mod tagged;
 
 use holdfast_model::{
     Amount, Cause, Config, DeadLetterId, DeadLetterView, Direction, FulfillmentMode, HoldId, HoldLineView,
@@ -11,6 +12,7 @@ use holdfast_model::{
     OrderStatus, OrderView, Outcome, Payment, PaymentState, Record, Reply, RowKey, RowView, Seq, Setting,
     Stats, SubscriptionId, SubscriptionView, TransferId, TransferStatus, TransferView,
 };
+pub use tagged::links;
 
 /// Formats a value for the expected output of a golden script.
 pub trait Show {
@@ -381,6 +383,8 @@ impl Show for OrderEvent {
             OrderEventKind::Edited => "ORDER_EDITED",
             OrderEventKind::Picked => "ORDER_PICKED",
             OrderEventKind::Ready => "ORDER_READY",
+            OrderEventKind::ChargedBack => "ORDER_CHARGED_BACK",
+            OrderEventKind::RefundWithdrawn => "ORDER_REFUND_WITHDRAWN",
         };
         let utc = self.at_utc.0.wrapping_sub_unsigned(self.at.0);
         let status = show_order_status(self.status);

@@ -1,0 +1,75 @@
+//! Parses the actions and the tagged options, and reads the fields that need model version 8 or later.
+
+use holdfast_model::{Action, Command, RunId, Seq, TaggedOptions, UtcMillis};
+use uuid::Uuid;
+
+use super::args::{Args, Failure, number};
+use super::show::{self, Show};
+use super::{Shop, nothing, queries};
+
+/// The command that `name` stands for, or `None` if it is not a command of the model.
+pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> {
+    let action = match name {
+        "request_refund" => Action::Refund {
+            order: args.order()?,
+            refund: args.word("a refund")?.parse()?,
+            amount: args.amount()?.ok_or("amount= is missing")?,
+            payment: args.parse("payment")?,
+            reason: args.parse("reason")?,
+        },
+        "chargeback" => Action::Chargeback { order: args.order()?, payment: args.payment()? },
+        "amend" => Action::AmendDelivery {
+            transfer: args.transfer()?,
+            qty: args.quantity()?,
+            expected_at: match args.take("expected").as_deref() {
+                None => None,
+                Some("none") => Some(None),
+                Some(at) => Some(Some(UtcMillis(at.parse()?))),
+            },
+        },
+        _ => return Ok(None),
+    };
+    Ok(Some(action.into()))
+}
+
+pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
+    let mut options = TaggedOptions::default();
+    options.if_version = args.parse("if_version")?;
+    options.run = args.parse("run")?.map(run);
+    options.book_entry = args.flag("book_entry");
+    options.seq_is_last_seen = args.flag("last_seen");
+    options.correction = args.flag("correction");
+    options.refunded = args.amount_of("refunded")?;
+    Ok(options)
+}
+
+/// A posted stocktake's run has the stocktake's number.
+fn run(number: u64) -> RunId {
+    RunId::from_uuid(Uuid::from_u128(number.into()))
+}
+
+impl Shop {
+    /// Other commands omit the tagged fields, so that a script has the same output at every version unless it asks for them.
+    pub(super) fn read_tagged(&self, name: &str, args: &mut Args) -> Result<String, Failure> {
+        let shown = match name {
+            "account" => self.live.order(args.order()?).and_then(|order| Some(order.detail?.tagged.show())),
+            "links" => {
+                let first = args.number("a sequence number")?;
+                let seqs = Seq(first)..=Seq(args.more().map_or(Ok(u64::MAX), |last| number(&last))?);
+                let movements = self.movements().filter(|movement| seqs.contains(&movement.seq));
+                Some(Vec::from_iter(movements.map(show::links)).join("\n"))
+            }
+            "run" => {
+                let records = self.live.run_records(run(args.number("a run")?));
+                records.map(|(first, last)| format!("from {} to {}", first.show(), last.show()))
+            }
+            "pending" => Some(format!("pending lines {}", self.live.pending_match_lines())),
+            "transfer_ref" => {
+                let transfer = self.live.transfer(args.transfer()?);
+                transfer.and_then(|it| it.detail.tagged.reference).map(|it| format!("ref {it}"))
+            }
+            _ => return queries::query(&self.live, name, args),
+        };
+        Ok(shown.filter(|text| !text.is_empty()).unwrap_or_else(nothing))
+    }
+}

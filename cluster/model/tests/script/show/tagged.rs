@@ -1,0 +1,46 @@
+//! Formats the tagged fields of orders and movements.
+
+use holdfast_model::{Movement, TaggedMovement, TaggedOrder};
+
+use super::{Show, if_some, joined, show_kind};
+
+impl Show for TaggedOrder {
+    fn show(&self) -> String {
+        let caps =
+            self.refund_caps.iter().map(|(payment, cap)| format!("cap {} on payment {payment}", cap.show()));
+        let refunds = self.withdrawn_refunds.iter().map(|refund| {
+            let amount = refund.amount.map(|amount| amount.show()).unwrap_or_default();
+            let payment = format!("of payment {}", refund.payment);
+            joined([format!("withdrawn refund {}", refund.id), refund.lines.show(), payment, amount], " ")
+        });
+        let payments = self.withdrawn_payments.iter().map(|payment| format!("withdrawn payment {payment}"));
+        joined(
+            [if_some("version", self.version)].into_iter().chain(caps).chain(refunds).chain(payments),
+            "\n",
+        )
+    }
+}
+
+impl Show for TaggedMovement {
+    fn show(&self) -> String {
+        let flag = |name: &str, is_set: bool| if is_set { name.to_owned() } else { String::new() };
+        let parts = [
+            if_some("first", self.first_seq.map(|seq| seq.show())),
+            if_some("corrects", self.corrects.map(|seq| seq.show())),
+            if_some("code", self.reason_code.map(|code| format!("{code:?}"))),
+            if_some("run", self.run.map(|run| run.uuid().as_u128())),
+            flag("book entry", self.book_entry),
+            if_some("counted", self.count.map(|count| count.counted)),
+            flag("superseded", self.count.is_some_and(|count| count.is_superseded)),
+            flag("ends kit", self.ends_kit),
+        ];
+        joined(parts, ", ")
+    }
+}
+
+/// Formats a movement briefly, with its tagged fields.
+pub fn links(movement: &Movement) -> String {
+    let Movement { seq, kind, store, item, qty, .. } = movement;
+    let head = format!("{} {} {store}/{item} {qty}", seq.show(), show_kind(*kind));
+    joined([head, movement.tagged().map(Show::show).unwrap_or_default()], ": ")
+}
