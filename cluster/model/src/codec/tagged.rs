@@ -83,6 +83,17 @@ mod tests {
     tagged! { pub struct Older { 1 => units: u64, } }
     tagged! { pub struct Newer { 2 => note: Option<String>, 1 => units: u64, } }
 
+    /// Digests and fingerprints cover these bytes, so an update of bilrost must not change them.
+    #[test]
+    fn the_encoding_is_fixed_and_in_the_order_of_the_tags() {
+        let value = Newer { units: 300, note: Some("new".to_owned()) };
+        // A field is its key (4 times the step from the previous tag, plus 1 for a byte string), its length and its value.
+        let (units, note) = ([5, 4, 2, 251, 44, 1], [5, 6, 2, 1, 3, b'n', b'e', b'w']);
+        let bytes = [&[2, 14][..], &units, &note].concat();
+        assert_eq!(encode(&value), bytes);
+        assert_eq!(decode::<Newer>(&bytes).unwrap(), value);
+    }
+
     #[test]
     fn an_unused_field_changes_no_byte_and_an_older_reader_skips_a_used_one() {
         let (older, newer) = (Older { units: 7 }, Newer { units: 7, note: Some("new".to_owned()) });

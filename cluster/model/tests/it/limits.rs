@@ -1,10 +1,11 @@
 //! Cases that are too large for random sequences: sums beyond 64 bits, states of many pages, and snapshots of many chunks.
 
 use holdfast_model::{
-    Actor, ApiKeyAction, Applied, ClusterTime, Command, ConfigChange, DeadLetterId, Direction, Entry, HoldId,
-    HoldStatus, Inventory, ItemId, Key, LetterAction, LetterBody, Line, MAX_API_KEYS, MAX_TOTAL, OrderAction,
-    OrderId, Outcome, PaymentOutcome, Quantity, Refusal, Reply, Request, Role, Roles, SecretHash, Setting,
-    StoreId, TransferId, fingerprint,
+    Actor, ApiKeyAction, Applied, ClusterTime, Command, ConfigChange, DeadLetterId, Direction, Entry, Event,
+    Fact, FactKind, HoldId, HoldStatus, Inventory, ItemId, Key, LetterAction, LetterBody, Line, MAX_API_KEYS,
+    MAX_TOTAL, Occurred, OrderAction, OrderId, Outcome, PaymentOutcome, Quantity, Refusal, Reply, Request,
+    Role, Roles, RunId, SecretHash, Setting, StoreEvent, StoreEventKind, StoreId, TransferId, UtcMillis,
+    fingerprint,
 };
 use uuid::Uuid;
 
@@ -346,6 +347,38 @@ fn a_plain_row_takes_at_most_150_bytes_also_when_the_last_row_has_a_low_stock_le
     let with_level = bytes_per_row_after(&mut [level].into_iter());
     println!("{plain} bytes per row, {with_level} when the last row has a low-stock level");
     assert!(plain <= 150 && with_level <= 150, "{plain} and {with_level} bytes per row");
+}
+
+#[test]
+fn the_estimate_for_late_reports_is_close_to_their_memory() {
+    const RECORDS: u64 = 2000;
+    let hand_over = |number: u64, lines: u64| {
+        let event = Event { id: format!("till-7-{number}").parse().unwrap(), occurred_at: UtcMillis(0) };
+        let items = (0..lines).map(|of| (item(of).into(), Quantity::ONE)).collect();
+        let order = OrderId::from_uuid(Uuid::from_u128(number.into()));
+        StoreEvent::new(store(1), event, StoreEventKind::Fulfillment { order, items }).into_command()
+    };
+    let import = |number: u64| {
+        let count = FactKind::Count { counted: 1, as_of_seq: None };
+        let run = Some(RunId::from_uuid(Uuid::from_u128(number.into())));
+        Fact::new(store(1), item(0), count, Occurred::Unstated).into_command().with_tagged(|it| it.run = run)
+    };
+    let cases: [(&str, &dyn Fn(u64) -> Command); 3] =
+        [("one line", &|n| hand_over(n, 1)), ("ten lines", &|n| hand_over(n, 10)), ("run", &import)];
+    for (name, command) in cases {
+        let mut inventory = Inventory::new();
+        apply(&mut inventory, 1, [Command::RaiseModelVersion { to: holdfast_model::MODEL_VERSION }]);
+        apply(&mut inventory, 2, (0..10).map(|of| create(1, of, RECORDS)));
+        let taken = allocation_counter::measure(|| {
+            let requests =
+                (1..=RECORDS).map(|n| Request { command: command(n), key: None, actor: None }).collect();
+            assert_eq!(inventory.apply_unasked(&Entry { requests, ..Entry::default() }).replies, []);
+        });
+        let estimate = (inventory.late_report_bytes() + inventory.recent_history_bytes()) / RECORDS;
+        let real = taken.bytes_current.unsigned_abs() / RECORDS;
+        println!("{name}: {real} bytes, estimated as {estimate}");
+        assert!((real..2 * real).contains(&estimate), "{name}: {real} bytes, estimated as {estimate}");
+    }
 }
 
 #[test]

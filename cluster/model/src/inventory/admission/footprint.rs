@@ -43,6 +43,8 @@ pub struct Footprint {
     pub(super) max_hold_lines: u64,
     /// The most movements of any store event, which a void may reverse before the ledger has them.
     pub(super) largest_event: u64,
+    /// The events and lines that may come to wait for a document, by the topic under which they would.
+    pub(super) waiting: BTreeMap<u128, (u64, u64)>,
     pub(super) removed_rows: BTreeSet<RowKey>,
     pub(super) has_reversal: bool,
     /// Whether a row may have come to lack units that it has promised.

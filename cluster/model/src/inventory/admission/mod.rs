@@ -4,6 +4,7 @@
 //! must be stopped before it is proposed. Admission only reads the state. Its rules can therefore change without a new model version,
 //! and also protect members that run an older release.
 
+mod consequences;
 mod expansion;
 mod footprint;
 mod hazards;

@@ -8,13 +8,11 @@ use super::footprint::RecordSize;
 use super::{Admission, BUDGET, too_much_work};
 use crate::inventory::state::Body;
 use crate::inventory::tables::orders::Order;
-use crate::inventory::tables::recent::Topic;
 use crate::types::commands::key::event_id;
 use crate::types::commands::qualified::Scope;
 use crate::{
-    Action, ApiKeyAction, ArchiveId, Command, FactKind, LetterAction, MAX_GROUP_STORES,
-    MAX_TALLIES_PER_COMMAND, MovementKind, OrderAction, Original, Refusal, Request, StocktakeAction,
-    StoreEventKind, Target,
+    Action, ApiKeyAction, ArchiveId, Command, LetterAction, MAX_GROUP_STORES, MAX_TALLIES_PER_COMMAND,
+    MovementKind, OrderAction, Original, Refusal, Request, StocktakeAction, StoreEventKind, Target,
 };
 
 pub const RESERVATION: u64 = COMMAND + LISTED + BOOKED;
@@ -24,25 +22,23 @@ const LISTED: u64 = 250;
 /// One movement.
 const BOOKED: u64 = 650;
 /// Hashing one line of a hold, or showing it in a reply.
-const SCANNED: u64 = 100;
+pub(super) const SCANNED: u64 = 100;
 /// An order's own event, digest and indexes.
 const ORDER: u64 = 3000;
 /// Indexing the claim of one line of an order, as each order event does.
 const CLAIM: u64 = 600;
 /// Hashing and copying one payment or recorded line of an order.
-const HISTORY: u64 = 600;
+pub(super) const HISTORY: u64 = 600;
 /// A row that sourcing examines, and what a component of a kit adds to that.
 const PAIR: u64 = 200;
 const KIT_PAIR: u64 = 600;
 /// One order in a row's queue, and one of its deliveries.
 const QUEUED: u64 = 15;
-const DELIVERY: u64 = 60;
+pub(super) const DELIVERY: u64 = 60;
 /// One comparison in a linear search.
 const COMPARISON: u64 = 3;
 /// A catalog entry's code or component.
 const CODE: u64 = 6000;
-/// Storing one line of an event whose booking may have to change.
-const FOLLOWED: u64 = 6000;
 /// An item or a count of a stocktake.
 const STOCKTAKE_RECORD: u64 = 2000;
 
@@ -72,7 +68,7 @@ impl Admission<'_> {
     /// order that was accepted must be able to end.
     pub(super) fn work_of(&mut self, request: &Request, is_atomic: bool) -> Result<u64, Refusal> {
         let command = &request.command;
-        let (lines, id) = (self.expand(command), record_of(command));
+        let (lines, id) = (self.expand(command), self.record_of(command));
         let mut size = id.map(|id| self.size_of(id, command)).unwrap_or_default();
         let cart = command.cart().map_or(0, |cart| self.size_of(ArchiveId::Hold(cart), command).lines);
         size.lines += cart;
@@ -137,7 +133,8 @@ impl Admission<'_> {
             };
             self.footprint.grow(id, growth);
         }
-        Ok((avoidable + inherent + reply + self.consequent_work(command, change)).max(RESERVATION))
+        Ok((avoidable + inherent + reply + self.consequent_work(command, lines.rows, change))
+            .max(RESERVATION))
     }
 
     fn access(command: &Command, lines: &Expansion, size: RecordSize) -> Access {
@@ -216,7 +213,8 @@ impl Admission<'_> {
                 Command::Reverse(_) => {
                     // The block of a return releases its units row by row.
                     let has_block = |order: &Order| order.returns().iter().any(|known| known.block.is_some());
-                    let is_blocked = record_of(command)
+                    let is_blocked = self
+                        .record_of(command)
                         .and_then(|id| self.read_record(id, |_, order| order.is_some_and(has_block)));
                     let returned = command
                         .originals()
@@ -310,49 +308,6 @@ impl Admission<'_> {
             }
     }
 
-    /// The work of settling pending matches and of withdrawing refunds. Their own limits bound it, so it refuses nothing.
-    fn consequent_work(&self, command: &Command, change: u64) -> u64 {
-        let inventory = self.inventory;
-        let mut work = 0;
-        if inventory.recent.has_pending() {
-            let by_reference = match command.plain() {
-                Command::Ship { to, item, reference: Some(reference), .. }
-                | Command::Transfer { to, item, reference: Some(reference), .. } => {
-                    Some(Topic::Reference(to, item, reference))
-                }
-                _ => None,
-            };
-            for topic in inventory.needed_records(command).map(Topic::Document).chain(by_reference) {
-                let (events, lines) = inventory
-                    .recent
-                    .events_of(topic.id())
-                    .fold((0, 0), |(events, lines), (_, it)| (events + 1, lines + it.lines() as u64));
-                work += if command.event().is_some() && command.voided_event().is_none() {
-                    lines * SCANNED
-                } else {
-                    lines * 4 * FOLLOWED + events * (change + lines * HISTORY)
-                };
-            }
-        }
-        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. }))
-            || !command.options().charged_back.is_empty();
-        if let Some(ix) =
-            command.order().filter(|_| is_chargeback).and_then(|order| inventory.orders.find(order))
-        {
-            work += inventory.orders.get(ix).refunds().len() as u64 * change;
-        }
-        let may_be_followed = match command.plain() {
-            Command::StoreEvent(event) if event.document().is_some() => event.items().count(),
-            Command::StoreEvent(_) if command.voided_event().is_some() => 1 + command.originals().len(),
-            _ => usize::from(
-                command
-                    .fact()
-                    .is_some_and(|it| it.reference.is_some() && matches!(it.kind, FactKind::Receipt(..))),
-            ),
-        };
-        work + if inventory.rules().pending_matches { may_be_followed as u64 * FOLLOWED } else { 0 }
-    }
-
     /// The work on rows that lack units. An order's reply walks their queues and deliveries, and so does a change of a delivery.
     fn waiting_work(&self, command: &Command, id: Option<ArchiveId>) -> u64 {
         let inventory = self.inventory;
@@ -408,6 +363,11 @@ impl Admission<'_> {
                     order.is_some_and(|it| has_recorded(it, action))
                 }) == Some(true)
             }
+            (Command::Action(action), Target::Order(order)) => {
+                self.read_record(ArchiveId::Order(order), |_, order| {
+                    order.is_some_and(|it| has_applied(it, action))
+                }) == Some(true)
+            }
             (_, Target::NewHold(hold)) => is_known(ArchiveId::Hold(hold)),
             (_, Target::NewTransfer { transfer, .. }) => is_known(ArchiveId::Transfer(transfer)),
             _ => command
@@ -416,11 +376,21 @@ impl Admission<'_> {
         };
         has_known_id || request.key.is_some_and(|key| is_known(ArchiveId::Key(key.id)))
     }
+
+    /// The hold or order on which a command acts.
+    fn record_of(&self, command: &Command) -> Option<ArchiveId> {
+        self.inventory
+            .needed_records(command)
+            .find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))
+    }
 }
 
-/// The hold or order on which a command acts.
-fn record_of(command: &Command) -> Option<ArchiveId> {
-    command.named_records().find(|id| matches!(id, ArchiveId::Hold(_) | ArchiveId::Order(_)))
+fn has_applied(order: &Order, action: &Action) -> bool {
+    match action {
+        Action::Refund { refund, .. } => order.refunds().iter().any(|known| known.id == *refund),
+        Action::Chargeback { payment, .. } => order.progress().charged_back.contains(payment),
+        Action::AmendDelivery { .. } => false,
+    }
 }
 
 fn has_recorded(order: &Order, action: &OrderAction) -> bool {

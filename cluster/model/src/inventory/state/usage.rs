@@ -67,6 +67,21 @@ impl Inventory {
             as u64
     }
 
+    /// Estimates the memory of pending matches, voids, superseded catalog entries and runs, in bytes. They have limits of their own
+    /// and are never archived, so [`Self::recent_history_bytes`] leaves them out.
+    #[must_use]
+    pub fn late_report_bytes(&self) -> u64 {
+        let bytes = |class| {
+            // What a record takes, and what each of its lines or entries adds. A test compares them with the allocator's figures.
+            let (record, line) = match class {
+                Class::Pending | Class::Unannounced | Class::Followed | Class::Prepaid => (1500, 550),
+                Class::Catalog | Class::Marks | Class::Documents | Class::Runs => (170, 50),
+            };
+            self.recent.count(class) * record + self.recent.weight(class) * line
+        };
+        Class::ALL.into_iter().map(bytes).sum()
+    }
+
     /// The first and the last movement of a run.
     #[must_use]
     pub fn run_records(&self, run: RunId) -> Option<(Seq, Seq)> {

@@ -60,6 +60,9 @@ const REQUEST_BYTES: usize = 1024;
 /// An upper bound on the size of one hold line in bytes: a store id and an item id of 64 bytes each, plus their overhead.
 pub(crate) const LINE_BYTES: usize = 256;
 
+/// An upper bound on the options and guards of a request that are not lists, in bytes.
+const OPTIONS_BYTES: usize = 512;
+
 /// An upper bound on the additional bytes of a subscription: its URL and its description.
 const SUBSCRIPTION_BYTES: usize = 4096;
 
@@ -88,8 +91,9 @@ impl Request {
         let mut extra = 0;
         if let Command::Qualified(qualified) = &self.command {
             let stores = if let Some(Scope::Stores(stores)) = &qualified.scope { stores.len() } else { 0 };
-            extra +=
-                (stores + qualified.options.forced.len()) * LINE_BYTES + qualified.options.metadata.bytes();
+            let options = &qualified.options;
+            let listed = stores + options.forced.len() + options.if_picked.len() + options.charged_back.len();
+            extra += OPTIONS_BYTES + listed * LINE_BYTES + options.metadata.bytes();
         }
         self.command.for_each_id(|id| extra += id.len().saturating_sub(MAX_ASCII_ID_BYTES));
         if let Command::Stocktake { action, .. } = self.command.plain() {
@@ -136,6 +140,19 @@ mod tests {
             reason: reason.clone(),
             body: LetterBody::new(vec![7; 100_000]),
         };
+        let mut options = crate::CommandOptions::default();
+        options.if_picked.resize(100, (crate::RowKey { store: store.clone(), item: item.clone() }, u64::MAX));
+        options.charged_back.resize(1000, "p".repeat(128).parse().unwrap());
+        (options.tagged.if_version, options.tagged.run) =
+            (Some(u64::MAX), Some(crate::RunId::from_uuid(uuid)));
+        let refund = Command::from(crate::Action::Refund {
+            order: crate::OrderId::from_uuid(uuid),
+            refund: "r".repeat(128).parse().unwrap(),
+            amount: crate::Amount::new(crate::MAX_TOTAL, "EUR".parse().unwrap()).unwrap(),
+            payment: options.charged_back.first().cloned(),
+            reason: Some(reason.clone()),
+        });
+        let qualified = refund.clone().with_options(options);
         let adjust = Command::Adjust {
             store,
             item,
@@ -145,7 +162,9 @@ mod tests {
             expected_version: Some(u64::MAX),
         };
         let release = Command::Release { hold, lines: Some(vec![line; 1000]), reason: Some(reason) };
-        for command in [Command::Tick, adjust, release, Command::DeadLetter { letter, action: keep }] {
+        for command in
+            [Command::Tick, adjust, release, refund, qualified, Command::DeadLetter { letter, action: keep }]
+        {
             let actor = Some(Actor::new("a".repeat(64)).unwrap());
             let key = Some(Key { id: u128::MAX, fingerprint: u64::MAX });
             let request = Request { command, key, actor };

@@ -1,11 +1,13 @@
 //! The costliest requests of each kind, and a leader that admits them. The `entry_work` benchmark times them too.
 
+use std::ops::Range;
+
 use holdfast_model::{
-    Admission, Applied, CatalogItem, Checkout, ClusterTime, Command, CommandOptions, ConfigChange,
-    EditRequest, Entry, Event, Fetched, FulfillmentMode, Goods, HoldId, Inventory, ItemId, Line, OrderAction,
-    OrderId, Origin, PaymentOutcome, Quantity, Record, Reply, Request, Rerouting, ReturnRequest, Reverse,
-    RowKey, Seq, Setting, Source, SourcedLine, StoreEvent, StoreEventKind, StoreId, UtcMillis, Verdict,
-    share_scopes, split_requests,
+    Action, Admission, Amount, Applied, CatalogItem, Checkout, ClusterTime, Command, CommandOptions,
+    ConfigChange, EditRequest, Entry, Event, Fetched, FulfillmentMode, Goods, HoldId, Inventory, ItemId,
+    Line, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Record, Reply, Request,
+    Rerouting, ReturnRequest, Reverse, RowKey, Seq, Setting, Source, SourcedLine, StoreEvent, StoreEventKind,
+    StoreId, UtcMillis, Verdict, share_scopes, split_requests,
 };
 use uuid::Uuid;
 
@@ -212,6 +214,44 @@ fn preorder(n: u64) -> Command {
     with(checkout(n, [line(0, 0, 1).into()]), |options| options.accept_until = Some(UtcMillis(9000)))
 }
 
+/// Event `n` hands over one unit of each of `items`.
+fn hand_over(n: u64, order: u64, items: Range<u64>) -> Command {
+    let (order, items) =
+        (OrderId::from_uuid(uuid(order)), items.map(|of| (item(of).into(), Quantity::ONE)).collect());
+    StoreEvent::new(store(0), event(n), StoreEventKind::Fulfillment { order, items }).into_command()
+}
+
+/// Places an order, and reports all of its hand-overs before its payment.
+fn early_hand_overs(order: u64, events: u64, lines: u64) -> impl Iterator<Item = Command> {
+    let placed = checkout(order, (0..lines).map(|of| line(0, of, events).into()));
+    [placed].into_iter().chain((0..events).map(move |n| hand_over(order * events + n, order, 0..lines)))
+}
+
+fn referenced_receipt(n: u64, purchase: u64) -> Command {
+    let (Line { store, item, qty }, reference) = (line(0, 0, 1), format!("PO-{purchase}").parse().ok());
+    Command::Receive {
+        store,
+        item,
+        qty,
+        kind: ReceiptKind::Delivery,
+        reason: None,
+        reference,
+        event: Some(event(n)),
+    }
+}
+
+fn referenced_delivery(purchase: u64) -> Command {
+    let mut command = delivery(purchase);
+    if let Command::Ship { reference, qty, .. } = &mut command {
+        (*reference, *qty) = (format!("PO-{purchase}").parse().ok(), Quantity::new(256).unwrap());
+    }
+    command
+}
+
+fn void(n: u64, voided: u64) -> Command {
+    StoreEvent::new(store(0), event(n), StoreEventKind::Void { event: event(voided).id }).into_command()
+}
+
 /// Prepares a state, and returns a batch in which every command succeeds.
 type Workload = fn(&mut Leader) -> Vec<Command>;
 
@@ -345,6 +385,62 @@ pub const WORKLOADS: &[(&str, Workload)] = &[
         (0..200)
             .map(|n| on_order(n, OrderAction::Reroute { hold: HoldId::from_uuid(uuid(1000 + n)) }))
             .collect()
+    }),
+    ("settling 256 hand-overs", |leader| {
+        leader.stock(1, 7, PLENTY);
+        leader.prepare(early_hand_overs(0, 256, 7));
+        vec![pay(0, 0)]
+    }),
+    ("settling hand-overs of 2,000 lines", |leader| {
+        leader.stock(1, 1000, PLENTY);
+        leader.prepare(early_hand_overs(0, 2, 1000));
+        vec![pay(0, 0)]
+    }),
+    ("settling 256 hand-overs of one line in 1,000", |leader| {
+        leader.stock(1, 1000, PLENTY);
+        leader.prepare([checkout(0, (0..1000).map(|of| line(0, of, 1).into()))]);
+        leader.prepare((0..256).map(|n| hand_over(n, 0, n..n + 1)));
+        vec![pay(0, 0)]
+    }),
+    ("early hand-overs, and their payments", |leader| {
+        leader.stock(1, 1, PLENTY);
+        (0..400).flat_map(|n| early_hand_overs(n, 5, 1).chain([pay(n, 0)])).collect()
+    }),
+    ("hand-overs of a kit for unknown orders", |leader| {
+        leader.stock(1, 960, PLENTY);
+        leader.prepare(kits());
+        (0..200).map(|n| hand_over(n, n, KITS..KITS + 1)).collect()
+    }),
+    ("hand-overs for unknown orders", |leader| {
+        leader.stock(1, 1, PLENTY);
+        (0..4000).map(|n| hand_over(n, n, 0..1)).collect()
+    }),
+    ("referenced receipts, and their deliveries", |leader| {
+        leader.stock(1, 1, 0);
+        (0..2560).map(|n| referenced_receipt(n, n / 256)).chain((0..10).map(referenced_delivery)).collect()
+    }),
+    ("referenced receipts among 2,000 deliveries", |leader| {
+        leader.stock(1, 1, 0);
+        leader.prepare((0..2000).map(referenced_delivery));
+        (0..1000).map(|n| referenced_receipt(n, n)).collect()
+    }),
+    ("a chain of voids of 1,000 lines", |leader| {
+        leader.stock(1, 1000, PLENTY);
+        leader.prepare([hand_over(0, 0, 0..1000)]);
+        (1..12).map(|n| void(n, n - 1)).collect()
+    }),
+    ("1,000 refunds, and their chargeback", |leader| {
+        leader.large_order(1);
+        let (order, amount) = (OrderId::from_uuid(uuid(0)), Amount::new(1, "EUR".parse().unwrap()).unwrap());
+        let refund = |n| Action::Refund {
+            order,
+            refund: format!("R{n}").parse().unwrap(),
+            amount,
+            payment: None,
+            reason: None,
+        };
+        let chargeback = Action::Chargeback { order, payment: "pay-0-0".parse().unwrap() };
+        (0..1000).map(refund).chain([chargeback]).map(Command::from).collect()
     }),
     ("catalog entries with 64 codes", |_| {
         let put = |n: u64| {

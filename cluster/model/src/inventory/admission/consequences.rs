@@ -1,0 +1,123 @@
+//! Estimates the work that a command causes beyond what it names: following an event, settling pending matches, and withdrawing
+//! refunds. Their own limits bound it, so it refuses no single command.
+
+use super::Admission;
+use super::work::{DELIVERY, HISTORY, SCANNED};
+use crate::inventory::tables::recent::Topic;
+use crate::{
+    Action, ArchiveId, Command, FactKind, ItemRef, Quantity, ReceiptKind, RowKey, StoreEventKind, Target,
+};
+
+/// Storing one line of an event whose booking may have to change.
+const FOLLOWED: u64 = 6000;
+/// Reversing one line of such an event, and booking it again.
+const REBOOKED: u64 = 4 * FOLLOWED;
+
+impl Admission<'_> {
+    /// `rows` are those of the command's own lines, and `change` is the work of changing its record once.
+    #[inline]
+    pub(super) fn consequent_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
+        match command.plain() {
+            Command::Reserve { .. } | Command::Confirm { .. } | Command::Release { .. } => 0,
+            _ if !self.inventory.rules().pending_matches => 0,
+            _ => {
+                self.settling_work(command, change)
+                    + self.following_work(command, rows)
+                    + self.voiding_work(command)
+                    + self.withdrawing_work(command, change)
+            }
+        }
+    }
+
+    /// The events and lines that may wait under a topic when the next request is applied.
+    fn waiting_under(&self, topic: u128) -> (u64, u64) {
+        let known = self.inventory.recent.events_of(topic).map(|(_, event)| (1, event.lines() as u64));
+        let admitted = self.pending().filter_map(|it| it.waiting.get(&topic).copied());
+        known.chain(admitted).fold((0, 0), |sum, more| (sum.0 + more.0, sum.1 + more.1))
+    }
+
+    fn settling_work(&self, command: &Command, change: u64) -> u64 {
+        let inventory = self.inventory;
+        let is_report = command.event().is_some() && command.voided_event().is_none();
+        if is_report || (!inventory.recent.has_pending() && self.pending().all(|it| it.waiting.is_empty())) {
+            return 0;
+        }
+        let topics = inventory.needed_records(command).map(|id| Topic::Document(id).id());
+        let waiting =
+            topics.chain(self.reference_of_transfer(command)).map(|topic| self.waiting_under(topic));
+        let is_transfer =
+            matches!(command.properties().target, Target::NewTransfer { .. } | Target::Transfer(_));
+        let per_line = if is_transfer { SCANNED } else { HISTORY };
+        waiting.map(|(events, lines)| lines * REBOOKED + events * (change + lines * per_line)).sum()
+    }
+
+    /// The topic of the receipts that name the command's transfer by its reference.
+    fn reference_of_transfer(&self, command: &Command) -> Option<u128> {
+        if let Command::Ship { to, item, reference, .. } | Command::Transfer { to, item, reference, .. } =
+            command.plain()
+        {
+            return Some(Topic::Reference(to, item, reference.as_ref()?).id());
+        }
+        let Target::Transfer(id) = command.properties().target else { return None };
+        let transfer = self.inventory.transfers.get(self.inventory.transfers.find(id)?);
+        let RowKey { store, item } = self.inventory.row_key(transfer.to);
+        Some(Topic::Reference(&store, &item, transfer.tagged.reference.as_ref()?).id())
+    }
+
+    /// The work of a report that may have to wait for its document, which is noted for the command that would settle it.
+    fn following_work(&mut self, command: &Command, rows: u64) -> u64 {
+        let awaited = self.awaited_by(command).unwrap_or_default();
+        let mut work = if awaited.is_empty() { 0 } else { (1 + rows) * FOLLOWED };
+        for (topic, deliveries) in awaited {
+            work += self.waiting_under(topic).1 * SCANNED + deliveries * DELIVERY;
+            let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+            (*events, *lines) = (*events + 1, *lines + rows);
+        }
+        work
+    }
+
+    /// The topics under which a report may wait, each with the number of deliveries that are searched for its reference.
+    fn awaited_by(&self, command: &Command) -> Option<Vec<(u128, u64)>> {
+        let (store, named, kind, reference) = match command.plain() {
+            Command::StoreEvent(event) => match &event.kind {
+                StoreEventKind::Scan { code, kind } => {
+                    (&event.store, ItemRef::Code(code.clone()), *kind, event.reference.as_ref()?)
+                }
+                _ => return Some(vec![(Topic::Document(event.document()?).id(), 0)]),
+            },
+            _ => {
+                let fact = command.fact().filter(|_| command.options().tagged.run.is_none())?;
+                (fact.store, fact.item.clone().into(), fact.kind, fact.reference?)
+            }
+        };
+        let FactKind::Receipt(_, ReceiptKind::Delivery) = kind else { return None };
+        let goods = self.inventory.goods_of(&named, Quantity::ONE, command.occurred_at(), None).ok()?;
+        let awaited = goods.iter().map(|(item, _)| {
+            let deliveries = self.inventory.find_row(store, item).map_or(0, |row| self.deliveries_on(row));
+            (Topic::Reference(store, item, reference).id(), deliveries)
+        });
+        Some(awaited.collect())
+    }
+
+    /// A void changes each event of its chain, and takes back or books again the last, whose lines its look-up may not list.
+    fn voiding_work(&mut self, command: &Command) -> u64 {
+        let Some(voided) = command.voided_event() else { return 0 };
+        let recent = &self.inventory.recent;
+        let known: usize = recent.chain(voided).filter_map(|id| Some(recent.event(id)?.lines())).sum();
+        let lines = self
+            .pending()
+            .fold(known.max(command.originals().len()) as u64, |most, it| most.max(it.largest_event));
+        self.footprint.largest_event = lines;
+        (1 + lines) * 2 * FOLLOWED
+    }
+
+    /// Each refund that a chargeback withdraws gets an order event.
+    fn withdrawing_work(&self, command: &Command, change: u64) -> u64 {
+        let is_chargeback = matches!(command.plain(), Command::Action(action) if matches!(**action, Action::Chargeback { .. }))
+            || !command.options().charged_back.is_empty();
+        let Some(id) = command.order().filter(|_| is_chargeback).map(ArchiveId::Order) else { return 0 };
+        let known = self.read_record(id, |_, order| order.map_or(0, |it| it.refunds().len() as u64));
+        let admitted: u64 = self.pending().filter_map(|it| Some(it.records.get(&id)?.history)).sum();
+        (known.unwrap_or(0) + admitted) * change
+    }
+}
