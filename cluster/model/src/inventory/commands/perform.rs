@@ -26,6 +26,7 @@ impl Inventory {
             && !matches!(operation.op, Op::Reverse(_))
         {
             self.date_movements(step, first, None, occurred_at);
+            self.note_occurrence(step, first, occurred_at);
         }
         if self.rules().linked_movements {
             step.link_movements(first);

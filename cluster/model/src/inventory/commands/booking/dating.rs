@@ -20,6 +20,17 @@ impl Inventory {
         occurred_at: UtcMillis,
     ) {
         let occurred_at = Some(occurred_at).filter(|time| *time <= self.clock.utc().0);
+        self.date_movements_at(step, first, event, occurred_at);
+    }
+
+    /// Like [`Self::date_movements`], for a time that has been accepted. It stands even if the clock has stepped back since.
+    pub(crate) fn date_movements_at(
+        &mut self,
+        step: &mut Step,
+        first: usize,
+        event: Option<&EventId>,
+        occurred_at: Option<UtcMillis>,
+    ) {
         if occurred_at.is_none() && event.is_none() {
             return;
         }

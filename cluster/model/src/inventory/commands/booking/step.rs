@@ -16,8 +16,8 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, MovementKind, Original,
-    Reason, ReasonCode, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
+    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, MovementKind,
+    OrderEventKind, Original, Reason, ReasonCode, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
 };
 
 /// The context of the entry that is being applied, and its output so far.
@@ -107,11 +107,15 @@ impl Step {
         })
     }
 
-    /// Links the movements from position `first` on to that record.
+    /// Links the movements from position `first` on to that record. Expiries that freed stock for the command are not part of it.
     #[inline]
     pub(crate) fn link_movements(&mut self, first: usize) {
-        let Some((first, rest)) = self.records[first..].split_first_mut() else { return };
-        for record in rest {
+        let mut own = self.records[first..].iter_mut().skip_while(|record| match record {
+            Record::Movement(movement) => movement.kind == MovementKind::Expired,
+            Record::Order(event) => event.kind == OrderEventKind::Expired,
+        });
+        let Some(first) = own.next() else { return };
+        for record in own {
             if let Record::Movement(movement) = record
                 && (movement.goods_moved() != 0
                     || matches!(movement.kind, MovementKind::Counted | MovementKind::Blocked))
