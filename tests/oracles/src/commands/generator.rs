@@ -2,13 +2,13 @@
 //!
 //! Each seed leaves out most kinds of command (swarm testing), so that the others meet often enough to form long chains.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use fastrand::Rng;
 use holdfast_model::{
     Command, History, Key, Movement, Record, Request, SHOP_FLOOR_VERSION, Seq, StoreId, UNICODE_IDS_VERSION,
-    fingerprint, share_scopes,
+    VERSION_8, fingerprint, share_scopes,
 };
 
 use super::draw::{Draw, Habits, read, utc_now};
@@ -22,6 +22,8 @@ pub struct Generator {
     /// Each enabled kind, repeated according to its weight.
     deck: Vec<Kind>,
     sent: Vec<Vec<Request>>,
+    /// The rest of the current story, which other commands interrupt.
+    story: VecDeque<Command>,
 }
 
 pub fn keyless(command: Command) -> Request {
@@ -33,7 +35,8 @@ impl Generator {
     pub fn new(seed: u64, excluded: &'static [Kind]) -> Self {
         let mut rng = Rng::with_seed(seed);
         let habits = Habits::new(&mut rng);
-        let mut generator = Self { rng, habits, excluded, deck: Vec::new(), sent: Vec::new() };
+        let mut generator =
+            Self { rng, habits, excluded, deck: Vec::new(), sent: Vec::new(), story: VecDeque::new() };
         generator.change_mix();
         generator
     }
@@ -124,6 +127,16 @@ impl Generator {
     }
 
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
+        if state.model_version() >= VERSION_8 && self.story.is_empty() && self.chance(12) {
+            self.story = self.draw(state, ledger).story().into();
+            self.story.retain(|command| !self.excluded.contains(&Kind::of(command)));
+        }
+        if !self.story.is_empty()
+            && !self.chance(4)
+            && let Some(command) = self.story.pop_front()
+        {
+            return command;
+        }
         loop {
             for _ in 0..self.deck.len() {
                 let kind = self.deck[self.rng.usize(..self.deck.len())];

@@ -1,8 +1,8 @@
 //! The kinds of command. A new command or action does not compile until it has a row here and an arm in `draw`.
 
 use holdfast_model::{
-    ApiKeyAction, Command as C, EnrolmentAction, LetterAction, OrderAction as O, StocktakeAction as S,
-    StoreEventKind as E, SubscriptionAction,
+    Action as A, ApiKeyAction, Command as C, EnrolmentAction, LetterAction, OrderAction as O,
+    StocktakeAction as S, StoreEventKind as E, SubscriptionAction,
 };
 
 /// Kinds that a seed enables or disables together, because they act on the same records.
@@ -35,7 +35,7 @@ macro_rules! kinds {
                     $($pattern $(if $guard)? => Self::$kind,)*
                     C::Qualified(_) => Self::of(command.plain()),
                     // Their actions are `non_exhaustive`, so a test checks that each is drawn.
-                    C::StoreEvent(_) | C::Stocktake { .. } | C::Enrolment { .. } => panic!("add a kind for {command:?}"),
+                    C::Action(_) | C::StoreEvent(_) | C::Stocktake { .. } | C::Enrolment { .. } => panic!("add a kind for {command:?}"),
                 }
             }
 
@@ -76,6 +76,7 @@ kinds! {
     C::CloseTransfer { .. } => (CloseTransfer, Transfers, 1),
     C::CancelTransfer { .. } => (CancelTransfer, Transfers, 3),
     C::Reschedule { .. } => (Reschedule, Transfers, 1),
+    C::Action(action) if matches!(**action, A::AmendDelivery { .. }) => (AmendDelivery, Transfers, 1),
     C::StoreEvent(event) if matches!(event.kind, E::Receipt { .. }) => (ReceiptEvent, Transfers, 1),
 
     C::Order { action: O::Place { .. }, .. } => (Place, Orders, 1),
@@ -95,6 +96,8 @@ kinds! {
     C::Order { action: O::Edit(_), .. } => (Edit, Orders, 2),
     C::Order { action: O::Pick { .. }, .. } => (Pick, Orders, 1),
     C::Order { action: O::Reroute { .. }, .. } => (Reroute, Orders, 3),
+    C::Action(action) if matches!(**action, A::Refund { .. }) => (RequestRefund, Orders, 2),
+    C::Action(action) if matches!(**action, A::Chargeback { .. }) => (Chargeback, Orders, 2),
     C::StoreEvent(event) if matches!(event.kind, E::Fulfillment { .. }) => (FulfillmentEvent, Orders, 1),
     C::StoreEvent(event) if matches!(event.kind, E::Return { .. }) => (ReturnEvent, Orders, 1),
 

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_model::{
-    Command, EnrolmentAction, FactKind, FulfillmentMode, Goods, ItemRef, MODEL_VERSION, Occurred, Origin,
-    PaymentOutcome, ReceiptKind, SHOP_FLOOR_VERSION, STRANDED_UNITS, Setting, SignalBasis, Source,
-    StocktakeAction, StocktakeScope, StoreEventKind, Uncounted,
+    Action, Cause, Command, EnrolmentAction, FactKind, FulfillmentMode, Goods, Inventory, ItemRef,
+    MODEL_VERSION, Movement, Occurred, Origin, PaymentOutcome, ReceiptKind, Request, SHOP_FLOOR_VERSION,
+    STRANDED_UNITS, Setting, SignalBasis, Source, StocktakeAction, StocktakeScope, StoreEventKind, Uncounted,
 };
-use holdfast_oracles::commands::{Rules, Run, search};
+use holdfast_oracles::commands::{Kind, Rules, Run, search};
 use serde::de::{DeserializeOwned, Deserializer, Error, Visitor, value};
 use serde_json::{Value, json};
 
@@ -92,6 +92,7 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
             for (request, _) in entry.requests.iter().zip(replies).filter(|(_, reply)| reply.result.is_ok()) {
                 if !matches!(request.command, Command::ArchiveLookup(_)) {
                     seen.note("", &json!([request.command.plain(), {"options": request.command.options()}]));
+                    seen.note("tagged", &tagged_options(&request.command));
                 }
             }
         }
@@ -102,8 +103,61 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
     panic!("draw these variants, or other values for these fields: {:?}", never_drawn(&seen));
 }
 
+/// Serde sees the tagged options as one byte string, so this reads their fields from the `Debug` output.
+fn tagged_options(command: &Command) -> Value {
+    let text = format!("{:#?}", command.options().tagged);
+    text.lines()
+        .filter(|line| !line.starts_with("     "))
+        .filter_map(|line| line.trim().split_once(": "))
+        .collect()
+}
+
+#[test]
+fn many_seeds_settle_pending_matches_and_void_counts_and_voids() {
+    let mut reached: BTreeMap<String, BTreeSet<u64>> = BTreeMap::new();
+    for seed in 0..SEEDS / 4 {
+        let mut state = Inventory::new();
+        for (entry, _) in played(seed).log {
+            for situation in
+                state.apply(&entry).movements().filter_map(|it| situation_of(it, &entry.requests))
+            {
+                reached.entry(situation).or_default().insert(seed);
+            }
+        }
+    }
+    let situations = [
+        "Matched Sold",
+        "Matched Received",
+        "Matched Adjusted",
+        "Voided Counted",
+        "by reference",
+        "reinstated",
+    ];
+    let seeds = situations.map(|it| (it, reached.get(it).map_or(0, BTreeSet::len)));
+    println!("{seeds:?}");
+    assert!(seeds.iter().all(|&(_, count)| count >= 5), "{seeds:?}");
+}
+
+fn situation_of(movement: &Movement, requests: &[Request]) -> Option<String> {
+    if let Some(reversal) = movement.reversal() {
+        return Some(format!("{:?} {:?}", movement.reason_code()?, reversal.kind));
+    }
+    let [request, _archive_lookup] = requests else { return None };
+    match (Kind::of(&request.command), &movement.cause) {
+        (Kind::Receive | Kind::Fact, Cause::Transfer { .. }) => Some("by reference".to_owned()),
+        // A void that only frees units for a match begins with a reversal.
+        (Kind::Void, _)
+            if movement.goods_moved() != 0 && movement.tagged().is_none_or(|it| it.first_seq.is_none()) =>
+        {
+            Some("reinstated".to_owned())
+        }
+        _ => None,
+    }
+}
+
 fn never_drawn(seen: &Seen) -> Vec<String> {
     let variants = [
+        variants::<Action>(),
         variants::<EnrolmentAction>(),
         variants::<FactKind>(),
         variants::<FulfillmentMode>(),

@@ -4,8 +4,8 @@ use std::fmt::Debug;
 
 use holdfast_model::codec::{self, BorrowDecode, Encode};
 use holdfast_model::{
-    Applied, Entry, MovementDetail, Outcome, Record, Reply, decode_replies, encode_released_replies,
-    encode_replies, encode_version_6_replies,
+    Applied, Command, Entry, MovementDetail, Outcome, Record, Reply, decode_replies, encode_released_replies,
+    encode_replies, encode_version_6_replies, encode_version_7_replies,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -17,6 +17,11 @@ const MAX_REPLIES: usize = 1000;
 
 pub fn check_encodings(entry: &Entry, applied: &Applied) -> Result<(), Failure> {
     round_trip(entry)?;
+    // The leader adds its archive look-up after the queue, which is what the estimate bounds.
+    for request in entry.requests.iter().filter(|it| !matches!(it.command, Command::ArchiveLookup(_))) {
+        let is_bounded = codec::encode_fast(request).len() <= request.memory_bytes();
+        ensure(is_bounded, "codec: a request exceeds its memory estimate", request)?;
+    }
     applied.records.iter().try_for_each(check_record)?;
     // Only a batch has a binary response, and it cannot change settings.
     let mut replies = applied.replies.clone();
@@ -66,6 +71,7 @@ fn replies_round_trip(replies: &[Reply]) -> Option<bool> {
             && decode(&released)? == stripped
             && detailed.starts_with(&released)
             && (detailed == released) == (stripped == replies)
+            && decode(&encode_version_7_replies(replies))?.len() == replies.len()
             && decode(&encode_version_6_replies(replies.to_vec()))?.len() == replies.len()
             && codec::decode::<Vec<Reply>>(&encode_released_replies(stripped)).ok()?.len() == replies.len(),
     )

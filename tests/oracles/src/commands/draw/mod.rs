@@ -6,6 +6,7 @@ mod options;
 mod orders;
 mod rows;
 mod stocktakes;
+mod stories;
 mod transfers;
 mod values;
 
@@ -104,6 +105,7 @@ impl Draw<'_> {
             Kind::CloseTransfer => self.close_transfer()?,
             Kind::CancelTransfer => self.cancel_transfer()?,
             Kind::Reschedule => self.reschedule()?,
+            Kind::AmendDelivery => self.amend_delivery()?,
             Kind::ReceiptEvent => self.receipt_event()?,
             Kind::Place => self.place(),
             Kind::Checkout => self.checkout(),
@@ -122,6 +124,8 @@ impl Draw<'_> {
             Kind::Edit => self.edit()?,
             Kind::Pick => self.pick()?,
             Kind::Reroute => self.reroute()?,
+            Kind::RequestRefund => self.request_refund()?,
+            Kind::Chargeback => self.chargeback()?,
             Kind::FulfillmentEvent => self.fulfillment_event()?,
             Kind::ReturnEvent => self.return_event()?,
             Kind::PutCatalogItem => self.put_catalog_item(),

@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{
-    Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, PaymentState, Rerouting, RowKey,
-    SignalBasis, SourcedLine, Target,
+    Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
+    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Target, VERSION_8,
 };
+use uuid::Uuid;
 
 use super::{Draw, Kind as K};
 
@@ -44,6 +45,8 @@ const CONDITIONAL: &[K] = &[
 ];
 const PAYING: &[K] = &[K::Pay, K::PayForHold];
 const CANCELLING: &[K] = &[K::Cancel, K::CancelLines];
+const COUNTING: &[K] = &[K::Count, K::Fact, K::Scan];
+const IMPORTING: &[K] = &[K::CreateSku, K::Count, K::Receive, K::Fact, K::Adjust];
 const POLICIES: &[K] = &[K::SetPolicy, K::SetLowStock];
 
 impl Draw<'_> {
@@ -79,8 +82,8 @@ impl Draw<'_> {
         let is_first_payment = order.as_ref().is_some_and(|order| order.payments.is_empty());
         options.partial = on(PAYING) || (is_first_payment && on(PAYING));
         options.no_refund = on(CANCELLING) && self.rng.bool();
-        if let Some(order) = order.filter(|_| on(CANCELLING) && self.rng.bool()) {
-            options.charged_back = self.several(|draw| draw.payment_of(&order, PaymentState::Accepted));
+        if let Some(order) = order.as_ref().filter(|_| on(CANCELLING) && self.rng.bool()) {
+            options.charged_back = self.several(|draw| draw.payment_of(order, PaymentState::Accepted));
         }
         options.allow_excess = on(&[K::ReceiveTransfer]);
         options.signal_basis =
@@ -88,6 +91,16 @@ impl Draw<'_> {
         options.planned_safety_stock = on(POLICIES).then(|| self.number(4));
         options.rerouting =
             (on(&[K::Checkout]) || on(&[K::Checkout])).then(|| Rerouting::new(self.group(), self.rng.bool()));
+        if self.state.model_version() >= VERSION_8 {
+            let (tagged, version) = (&mut options.tagged, order.as_ref().and_then(OrderView::version));
+            tagged.if_version = on(version.map(|_| kind).as_slice())
+                .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
+            tagged.run = on(IMPORTING).then(|| RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))));
+            tagged.book_entry = on(COUNTING);
+            tagged.seq_is_last_seen = on(COUNTING) || on(COUNTING);
+            tagged.correction = on(&[K::PutCatalogItem, K::DeleteCatalogItem]);
+            tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
+        }
         command.with_options(options)
     }
 

@@ -1,9 +1,9 @@
 //! Commands on orders.
 
 use holdfast_model::{
-    Checkout, Command, EditRequest, FULFILLMENT_VERSION, FulfillmentMode, Goods, HoldKind, HoldStatus, Line,
-    OrderAction, OrderId, OrderStatus, OrderView, PaymentId, PaymentOutcome, PaymentState, Record,
-    ReturnRequest, RowKey, StoreEventKind,
+    Action, Checkout, Command, EditRequest, FULFILLMENT_VERSION, FulfillmentMode, Goods, HoldKind,
+    HoldStatus, Line, OrderAction, OrderId, OrderStatus, OrderView, PaymentId, PaymentOutcome, PaymentState,
+    Record, Refund, ReturnRequest, RowKey, StoreEventKind, VERSION_8,
 };
 
 use super::rows::count_as_empty;
@@ -16,6 +16,11 @@ fn on(order: &OrderView, action: OrderAction) -> Command {
 
 fn is_committed(order: &OrderView) -> bool {
     order.hold.status == HoldStatus::Held && order.hold.detail.kind == HoldKind::Committed
+}
+
+/// A withdrawn refund may have been on its way, and so be paid all the same.
+fn refunds(order: &OrderView) -> impl Iterator<Item = &Refund> {
+    order.detail.iter().flat_map(|detail| detail.refunds.iter().chain(&detail.tagged.withdrawn_refunds))
 }
 
 impl Draw<'_> {
@@ -108,8 +113,10 @@ impl Draw<'_> {
     }
 
     pub fn refund(&mut self) -> Drawn {
-        let order = self.known_order(OrderView::is_refund_due).ok_or(Kind::Pay)?;
-        Ok(on(&order, OrderAction::Refund { payment: self.payment_of(&order, PaymentState::RefundDue) }))
+        let withdrawn = |it: &OrderView| it.detail.as_ref()?.tagged.withdrawn_payments.first().cloned();
+        let order = self.known_order(|it| it.is_refund_due() || withdrawn(it).is_some()).ok_or(Kind::Pay)?;
+        let payment = withdrawn(&order).unwrap_or_else(|| self.payment_of(&order, PaymentState::RefundDue));
+        Ok(on(&order, OrderAction::Refund { payment }))
     }
 
     pub fn extend_order(&mut self) -> Drawn {
@@ -139,10 +146,33 @@ impl Draw<'_> {
     }
 
     pub fn refund_lines(&mut self) -> Drawn {
-        let order = self.known_order(OrderView::is_refund_due).ok_or(Kind::CancelLines)?;
-        let known = self.prefer(order.detail.iter().flat_map(|detail| &detail.refunds), |it| it.is_due());
+        let takes_amounts = self.state.model_version() >= VERSION_8;
+        let fits = |it: &Refund| it.is_due() || (takes_amounts && it.amount.is_none());
+        let order = self.known_order(|it| refunds(it).any(fits)).ok_or(Kind::CancelLines)?;
+        let known = self.prefer(refunds(&order), |it| fits(it));
         let refund = known.map_or_else(|| self.label("r", 3), |refund| refund.id.clone());
         Ok(on(&order, OrderAction::RefundLines { refund }))
+    }
+
+    fn paid_order(&mut self) -> Drawn<OrderView> {
+        self.known_order(|it| it.payments.iter().any(|it| it.state != PaymentState::Failed)).ok_or(Kind::Pay)
+    }
+
+    pub fn request_refund(&mut self) -> Drawn {
+        let order = self.paid_order()?;
+        let payment = self.maybe(2, |draw| draw.payment_of(&order, PaymentState::Accepted));
+        let (refund, amount, reason) = (self.label("r", 5), self.amount(), self.note());
+        Ok(Action::Refund { order: order.order, refund, amount, payment, reason }.into())
+    }
+
+    pub fn chargeback(&mut self) -> Drawn {
+        let order = match self.maybe(2, |draw| draw.known_order(OrderView::is_refund_due)).flatten() {
+            Some(owing) => owing,
+            None => self.paid_order()?,
+        };
+        let known = self.prefer(order.payments.iter(), |payment| payment.state != PaymentState::Failed);
+        let payment = known.map_or_else(|| self.label("p", 6), |payment| payment.id.clone());
+        Ok(Action::Chargeback { order: order.order, payment }.into())
     }
 
     pub fn take_back(&mut self) -> Drawn {

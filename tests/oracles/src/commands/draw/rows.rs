@@ -163,7 +163,7 @@ impl Draw<'_> {
         self.catalog_entry(item)
     }
 
-    fn catalog_entry(&mut self, item: ItemId) -> Command {
+    pub fn catalog_entry(&mut self, item: ItemId) -> Command {
         let is_kit = item.as_str() == ITEMS[2] || self.is_careless();
         let mut entry = CatalogItem::new(item);
         entry.name = self.note();

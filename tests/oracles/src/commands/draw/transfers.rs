@@ -1,7 +1,10 @@
 //! Commands on transfers and expected deliveries.
 
-use holdfast_model::{Cause, Command, Line, Origin, StoreEventKind, StoreId, TransferId, TransferView};
+use holdfast_model::{
+    Action, Cause, Command, Line, Origin, StoreEventKind, StoreId, TransferId, TransferView,
+};
 
+use super::values::quantity;
 use super::{Draw, Drawn, Kind};
 
 impl Draw<'_> {
@@ -66,6 +69,16 @@ impl Draw<'_> {
             transfer: self.open_transfer()?.transfer,
             expected_at: self.maybe(2, Self::future),
         })
+    }
+
+    pub fn amend_delivery(&mut self) -> Drawn {
+        let TransferView { transfer, received, detail, .. } = self.open_transfer()?;
+        if !detail.is_delivery && !self.is_careless() {
+            return Err(Kind::Ship);
+        }
+        let qty = if self.chance(4) { self.qty() } else { quantity(received.saturating_add(self.number(4))) };
+        let expected_at = self.maybe(2, |draw| draw.maybe(2, Self::future));
+        Ok(Action::AmendDelivery { transfer, qty, expected_at }.into())
     }
 
     pub fn receipt_event(&mut self) -> Drawn {

@@ -1,0 +1,159 @@
+//! Stories: a few commands about the same goods, which arrive out of order. Commands that are drawn one by one from the state
+//! could not name a document or an event that is still to come.
+
+use holdfast_model::{
+    Action, Checkout, Command, Direction, Event, Fact, FactKind, FulfillmentMode, Goods, LetterAction,
+    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, StoreEvent,
+    StoreEventKind, StoreId, notice_id,
+};
+
+use super::values::quantity;
+use super::{Draw, ITEMS, parsed};
+
+impl Draw<'_> {
+    /// The commands of a story, in their order of arrival.
+    pub fn story(&mut self) -> Vec<Command> {
+        let mut commands = match self.rng.u8(..8) {
+            0..3 => self.order_story(),
+            3 | 4 => self.delivery_story(),
+            5 => self.block_story(),
+            6 => self.count_story(),
+            _ => self.catalog_story(),
+        };
+        // Most voids name the newest event, so that they form chains.
+        while self.rng.bool()
+            && let Some((store, event)) =
+                self.prefer(commands.iter().rev().filter_map(Command::event), |_| true)
+        {
+            let sequel = if self.chance(6) {
+                self.notice(store, event)
+            } else {
+                self.new_store_event(store, StoreEventKind::Void { event: event.id.clone() })
+            };
+            commands.push(sequel);
+        }
+        // Decisions keep their order, because a payment for an unknown order is only refused.
+        for position in 0..commands.len() {
+            if commands[position].event().is_some() && self.rng.bool() {
+                commands[self.rng.usize(..=position)..=position].rotate_right(1);
+            }
+        }
+        commands
+            .into_iter()
+            .map(|command| if self.rng.bool() { self.with_options(command) } else { command })
+            .collect()
+    }
+
+    fn new_event(&mut self) -> Event {
+        Event { id: parsed(&format!("story{}", self.rng.u16(..))), occurred_at: self.past() }
+    }
+
+    fn new_store_event(&mut self, store: &StoreId, kind: StoreEventKind) -> Command {
+        StoreEvent::new(store.clone(), self.new_event(), kind).into_command()
+    }
+
+    /// The dead letter in which an event's sender tells of its conflict.
+    fn notice(&mut self, store: &StoreId, event: &Event) -> Command {
+        let (direction, reason, body) = (Direction::FromStore, self.text(), LetterBody::new(Vec::new()));
+        let action = LetterAction::Keep { store: store.clone(), direction, reason, body };
+        Command::DeadLetter { letter: notice_id(store.as_str(), event.id.as_str()), action }
+    }
+
+    fn order_story(&mut self) -> Vec<Command> {
+        let (order, line) = (OrderId::from_uuid(self.uuid()), self.line());
+        let mut lines = vec![line.clone()];
+        lines.extend(self.maybe(3, |draw| Line { store: line.store.clone(), ..draw.line() }));
+        let goods =
+            Goods::Lines { hold: self.new_hold(), lines: lines.iter().cloned().map(Into::into).collect() };
+        let mode = if self.chance(3) { FulfillmentMode::Immediate } else { FulfillmentMode::Deferred };
+        let mut checkout = Checkout::new(goods, mode);
+        checkout.ttl_ms = self.maybe(3, Self::ttl_ms);
+        let (payment, amount) = (self.label("p", 6), Some(self.amount()));
+        let pay = OrderAction::Pay { payment, outcome: PaymentOutcome::Succeeded, amount, reacquire: true };
+        let mut commands = Vec::from(
+            [OrderAction::Checkout(Box::new(checkout)), pay].map(|action| Command::Order { order, action }),
+        );
+        commands.extend(self.maybe(6, Self::put_catalog_item));
+        for _ in 0..self.one_of(&[1, 1, 2]) {
+            let items = lines
+                .iter()
+                .map(|it| (self.item_ref(it.item.clone()), self.maybe(3, Self::qty).unwrap_or(it.qty)));
+            let kind = StoreEventKind::Fulfillment { order, items: items.collect() };
+            commands.push(self.new_store_event(&line.store, kind));
+        }
+        if self.rng.bool() {
+            let (store, item, qty) = (self.store(), self.item_ref(line.item), self.qty());
+            let position = commands.len() - self.rng.usize(..2);
+            commands
+                .insert(position, self.new_store_event(&store, StoreEventKind::Return { order, item, qty }));
+        }
+        commands
+    }
+
+    fn delivery_story(&mut self) -> Vec<Command> {
+        let mut shipment = self.ship();
+        let Command::Ship { transfer, ref item, ref to, qty, ref mut reference, .. } = shipment else {
+            unreachable!("`ship` draws a shipment")
+        };
+        *reference = Some(self.text());
+        let mut commands = self.several(|draw| {
+            let qty = draw.maybe(2, Self::qty).unwrap_or(qty);
+            if draw.rng.bool() {
+                let item = draw.item_ref(item.clone());
+                return draw.new_store_event(to, StoreEventKind::Receipt { transfer, item, qty });
+            }
+            let occurred =
+                if draw.chance(4) { Occurred::Unstated } else { Occurred::Event(draw.new_event()) };
+            let item = draw.maybe(5, Self::item_or_kit).unwrap_or_else(|| item.clone());
+            let mut fact =
+                Fact::new(to.clone(), item, FactKind::Receipt(qty, ReceiptKind::Delivery), occurred);
+            fact.reference.clone_from(reference);
+            fact.into_command()
+        });
+        commands.insert(self.rng.usize(..=commands.len()), shipment);
+        let amendment = Action::AmendDelivery { transfer, qty: quantity(qty.get() + 1), expected_at: None };
+        commands.extend(self.chance(4).then(|| amendment.into()));
+        commands
+    }
+
+    fn block_story(&mut self) -> Vec<Command> {
+        let (hold, line) = (self.new_hold(), self.line());
+        let mut commands = self.several(|draw| {
+            let (item, qty) = (draw.item_ref(line.item.clone()), draw.qty());
+            draw.new_store_event(&line.store, StoreEventKind::Waste { block: Some(hold), item, qty })
+        });
+        commands.insert(0, Command::Block { hold, lines: vec![line], reason: self.text(), reference: None });
+        commands
+    }
+
+    /// Facts about one row, of which the last is a count.
+    fn count_story(&mut self) -> Vec<Command> {
+        let row = self.row();
+        let mut kinds = self.several(|draw| draw.fact_kind(&row));
+        kinds.push(self.count(&row));
+        let fact =
+            |kind| Fact::new(row.store.clone(), row.item.clone(), kind, Occurred::Event(self.new_event()));
+        kinds.into_iter().map(fact).map(Fact::into_command).collect()
+    }
+
+    /// Changes of one catalog entry, and events that occurred before them.
+    fn catalog_story(&mut self) -> Vec<Command> {
+        let (row, item) = (self.row(), self.one_of(&[ITEMS[0], ITEMS[2], ITEMS[2]]));
+        let mut commands = vec![self.catalog_entry(parsed(item))];
+        commands.push(if self.chance(3) {
+            Command::DeleteCatalogItem { item: parsed(item) }
+        } else {
+            self.catalog_entry(parsed(item))
+        });
+        commands.extend(self.several(|draw| {
+            let (kind, code) = (draw.fact_kind(&row), draw.name("code", 2));
+            if draw.rng.bool() {
+                draw.new_store_event(&row.store, StoreEventKind::Scan { code, kind })
+            } else {
+                Fact::new(row.store.clone(), parsed(item), kind, Occurred::Event(draw.new_event()))
+                    .into_command()
+            }
+        }));
+        commands
+    }
+}
