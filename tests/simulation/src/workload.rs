@@ -191,6 +191,7 @@ pub fn is_idempotent(request: &Request) -> bool {
                     | OrderAction::Return(_)
                     | OrderAction::Edit(_)
             ),
+            Command::Action(_) => request.command.properties().idempotent,
             command => command.event().is_some(),
         }
 }

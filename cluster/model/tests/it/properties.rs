@@ -5,16 +5,18 @@
 use std::collections::BTreeSet;
 
 use holdfast_model::{
-    Applied, DeadLetterId, Entry, Inventory, LetterStatus, OrderStatus, OrderView, Page, Record, Reply,
-    RowKey, StoreId, SubscriptionId, codec, decode_replies, encode_released_replies, encode_replies,
+    Applied, ClusterTime, Command, DeadLetterId, Entry, Inventory, LetterStatus, MODEL_VERSION, OrderStatus,
+    OrderView, Page, Record, Reply, RowKey, StoreId, SubscriptionId, codec, decode_replies,
+    encode_released_replies, encode_replies,
 };
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, FileFailurePersistence, TestRunner};
 
+use holdfast_oracles::commands::{keyless, parsed};
 use holdfast_oracles::invariants::Witness;
-use holdfast_oracles::naive::{self, Naive};
-use holdfast_oracles::sequence::{Scale, Step, Writer, rows, steps};
+use holdfast_oracles::naive::{self, Naive, Replies};
+use holdfast_oracles::sequence::{Draft, Scale, Step, Writer, rows, steps};
 
 /// The maximum number of steps in a long sequence.
 const MAX_STEPS: usize = 100;
@@ -70,6 +72,37 @@ fn compare(steps: &[Step]) {
         assert_eq!(follower.digest(), real.digest(), "follower's digest after {entry:#?}");
         compare_views(&real, &naive, &writer);
         compare_pages(&real, &naive);
+        witness.look(&real, &entry, &applied);
+    }
+}
+
+/// Like [`compare`] at the newest model version, within the minute for which the naive model forgets nothing.
+fn compare_newest(steps: Vec<Step>) {
+    let (mut real, mut naive, mut writer, mut witness) =
+        (Inventory::new(), Replies::default(), Writer::default(), Witness::default());
+    let raise = Entry {
+        requests: vec![keyless(Command::RaiseModelVersion { to: MODEL_VERSION })],
+        ..Entry::default()
+    };
+    naive.check(&raise, &real.apply(&raise)).unwrap();
+    for mut step in steps {
+        step.passes_ms /= 30;
+        // With one reference on all of them, receipts often name a transfer.
+        for draft in &mut step.drafts {
+            if let Draft::New {
+                command: Command::Transfer { reference, .. } | Command::Receive { reference, .. },
+                ..
+            } = draft
+            {
+                *reference = Some(parsed("note 7"));
+            }
+        }
+        let entry = writer.entry(&step, &real, witness.ledger());
+        if entry.stamp > ClusterTime(60_000) {
+            break;
+        }
+        let applied = real.apply(&entry);
+        naive.check(&entry, &applied).unwrap();
         witness.look(&real, &entry, &applied);
     }
 }
@@ -185,6 +218,11 @@ proptest! {
 
 proptest! {
     #![proptest_config(cases(1))]
+
+    #[test]
+    fn the_model_matches_the_naive_model_at_the_newest_version(steps in steps(Scale::Small, MAX_STEPS)) {
+        compare_newest(steps);
+    }
 
     #[test]
     fn the_model_matches_the_naive_model_with_extreme_values(steps in steps(Scale::Extreme, MAX_STEPS)) {

@@ -94,8 +94,8 @@ impl Order {
         Ok(units)
     }
 
-    /// Returns the refund amount for units that were just cancelled. Either all of an order's refunds state an amount or none does,
-    /// because a mix could add up to more than the payment.
+    /// Returns the refund amount for units that were just cancelled. A refund without an amount may take all that is left of the
+    /// payment, so no amount can be promised after it.
     fn refund_amount(&self, terms: RefundTerms) -> Result<Option<u64>, &'static str> {
         let refunded: u64 = self.refunds.iter().flatten().sum();
         let remaining = self.paid.unwrap_or_default() - refunded;
@@ -105,7 +105,6 @@ impl Order {
             RefundTerms::Priced(_) => Err("refund_exceeds_payment"),
             _ if has_unpriced => Ok(None),
             _ if remaining == 0 || self.status() == "CANCELLED" => Ok(Some(remaining)),
-            _ if refunded > 0 => Err("refund_exceeds_payment"),
             _ => Ok(None),
         }
     }

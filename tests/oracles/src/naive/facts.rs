@@ -5,10 +5,13 @@
 //! window of recent changes.
 
 use holdfast_model::{
-    Cause, Command, CountLookup, CountTime, Fact, FactCause, FactKind, Movement, MovementKind, Occurred,
-    PastCount, Reason, ReceiptKind, Record, Refusal, RowHistory, RowKey, Seq, UtcMillis,
+    Cause, Command, CountLookup, CountTime, EventId, Fact, FactCause, FactKind, Movement, MovementKind,
+    Occurred, PastCount, Reason, ReasonCode, ReceiptKind, Record, Refusal, RowHistory, RowKey, Seq,
+    UtcMillis, codec,
 };
 
+use super::receipts::Receipt;
+use super::rows::unsigned;
 use super::{Attribution, Decision, Naive, fits, key, row_of};
 
 /// Extracts the sale, receipt or stock count that `command` reports, if any.
@@ -32,6 +35,10 @@ pub fn fact_of(command: &Command) -> Option<Fact> {
     Some(fact)
 }
 
+fn event_of(fact: &Fact) -> Option<EventId> {
+    if let Occurred::Event(event) = &fact.occurred { Some(event.id.clone()) } else { None }
+}
+
 fn stated(fact: &Fact) -> Option<UtcMillis> {
     match &fact.occurred {
         Occurred::At(at) => Some(*at),
@@ -41,15 +48,15 @@ fn stated(fact: &Fact) -> Option<UtcMillis> {
 }
 
 fn stated_of_change(movement: &Movement) -> Option<UtcMillis> {
-    match &movement.cause {
-        Cause::Fact(cause) if movement.kind != MovementKind::Counted => cause.occurred_at,
-        _ => None,
-    }
+    movement.fact().filter(|_| movement.kind != MovementKind::Counted)?.occurred_at
 }
 
-fn units_moved(movement: &Movement) -> i128 {
+pub fn units_moved(movement: &Movement) -> i128 {
     match movement.kind {
-        MovementKind::Received | MovementKind::Adjusted | MovementKind::TransferIn => movement.qty.into(),
+        MovementKind::Received
+        | MovementKind::Adjusted
+        | MovementKind::TransferIn
+        | MovementKind::Reversed => movement.qty.into(),
         MovementKind::Sold | MovementKind::Confirmed | MovementKind::TransferOut => -i128::from(movement.qty),
         _ => 0,
     }
@@ -68,6 +75,20 @@ impl Naive {
         self.known(row)?;
         match fact.kind {
             FactKind::Sale(qty) => self.timed_change(fact, row, -i128::from(qty.get()), None, attribution)?,
+            FactKind::Receipt(qty, ReceiptKind::Delivery)
+                if self.model_version >= 8 && fact.reference.is_some() =>
+            {
+                let (event, occurred_at) =
+                    (event_of(fact), stated(fact).filter(|time| *time <= self.utc_now()));
+                let receipt = Receipt {
+                    row: row.clone(),
+                    qty: qty.get(),
+                    event,
+                    occurred_at,
+                    attribution: attribution.clone(),
+                };
+                self.unless_too_large(|naive| naive.receive_by_reference(&receipt))?;
+            }
             FactKind::Receipt(qty, kind) => {
                 self.timed_change(fact, row, qty.get().into(), Some(kind), attribution)?;
             }
@@ -107,9 +128,8 @@ impl Naive {
         time: Option<UtcMillis>,
         receipt: Option<ReceiptKind>,
     ) -> Cause {
-        let event = if let Occurred::Event(event) = &fact.occurred { Some(event.id.clone()) } else { None };
-        let newest = time.and(self.history(row).into_iter().filter_map(stated_of_change).max());
-        match (event, time, receipt) {
+        let newest = time.and(self.newest_stated(row));
+        match (event_of(fact), time, receipt) {
             (None, None, None) => Cause::Row,
             (Some(event), None, None) => Cause::Event { event },
             (event, ..) => Cause::Fact(FactCause::new(event, time, receipt, newest)),
@@ -125,23 +145,39 @@ impl Naive {
         attribution: &Attribution,
     ) -> Result<(), Refusal> {
         let time = stated(fact).filter(|time| *time <= self.utc_now());
-        let counted_at = self.known(row)?.latest_count.map(|count| self.comparable(count));
         let kind = if units < 0 { MovementKind::Sold } else { MovementKind::Received };
         let cause = self.cause(fact, row, time, receipt);
         self.unless_too_large(|naive| {
             naive.book(row, kind, units.abs(), cause, attribution);
-            if time.is_some() && time <= counted_at {
-                let reason =
-                    Reason::new("the previous movement occurred before the latest count, which includes it");
-                naive.book(
-                    row,
-                    MovementKind::Counted,
-                    -units,
-                    Cause::Row,
-                    &Attribution { reason: reason.ok(), ..attribution.clone() },
-                );
-            }
+            naive.cancel_if_counted(row, (naive.last_seq(), units), time, attribution);
         })
+    }
+
+    /// Cancels the `units` of movement `seq` if it occurred by the time of its row's latest count.
+    pub(super) fn cancel_if_counted(
+        &mut self,
+        row: &RowKey,
+        (seq, units): (Seq, i128),
+        time: Option<UtcMillis>,
+        attribution: &Attribution,
+    ) {
+        let counted_at = self.row(row).and_then(|row| row.latest_count).map(|count| self.comparable(count));
+        if time.is_none() || time > counted_at {
+            return;
+        }
+        let reason =
+            Reason::new("the previous movement occurred before the latest count, which includes it").ok();
+        let attribution =
+            Attribution { reason, code: Some(ReasonCode::AlreadyCounted), ..attribution.clone() };
+        self.book(row, MovementKind::Counted, -units, Cause::Row, &attribution);
+        if self.model_version >= 8 {
+            self.last_movement().tagged_mut().corrects = Some(seq);
+        }
+    }
+
+    /// The latest time that a change of the row has stated.
+    pub(super) fn newest_stated(&self, row: &RowKey) -> Option<UtcMillis> {
+        self.history(row).into_iter().filter_map(stated_of_change).max()
     }
 
     fn timed_count(
@@ -173,6 +209,19 @@ impl Naive {
             self.cause(fact, row, stated(fact).filter(|_| matches!(time, CountTime::Stated(_))), None);
         self.unless_too_large(|naive| {
             naive.book(row, MovementKind::Counted, correction, cause, attribution);
+            if naive.model_version >= 8 {
+                let placed = match (time, lookup) {
+                    (CountTime::Stated(at), CountLookup::Past(past)) => CountTime::Placed {
+                        at,
+                        through: as_of_seq.unwrap_or(past.read_at),
+                        is_named: as_of_seq.is_some(),
+                    },
+                    _ => time,
+                };
+                // Only the model can construct this type, so decode it from its fields.
+                let fields = codec::encode(&(unsigned(counted), placed, moved_since.is_none()));
+                naive.last_movement().tagged_mut().count = codec::decode(&fields).ok();
+            }
             if moved_since.is_some() {
                 naive.row_mut(row).latest_count = Some(time);
             }

@@ -506,6 +506,7 @@ impl Naive {
             self.find_mut(id).deadline = Some(later);
             let open = self.open_lines(id);
             self.change(id, &open, None, MovementKind::Extended, &attribution, |_, _| {});
+            hold.order.into_iter().for_each(|order| self.raise_version(order));
         }
         Ok((self.hold_outcome(id), None))
     }

@@ -143,6 +143,7 @@ impl Naive {
         let window = self.config.event_window_ms;
         let over = self.events.iter().take_while(|known| now.since(known.at) > window).count();
         self.events.drain(..over.min(limit));
+        self.waiting.retain(|receipt| now.since(receipt.since) <= window);
         self.forget_holds(limit);
         self.forget_transfers(limit);
         self.forget_orders(limit);

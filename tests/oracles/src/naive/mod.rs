@@ -5,7 +5,7 @@
 //! rolling back. It shares only data types with the real model.
 //!
 //! It has the commands of model versions 1 to 4, the details that version 5 adds to their movements, and the rules and
-//! order fields that version 7 changes or adds for them. It has no archive. `mixed` tests the newer commands.
+//! fields that versions 7 and 8 change or add for them. It has no archive. `mixed` tests the newer commands.
 
 mod admin;
 mod backorders;
@@ -14,7 +14,9 @@ mod facts;
 mod holds;
 mod memory;
 mod orders;
+mod receipts;
 mod registry;
+mod replies;
 mod rows;
 mod transfers;
 
@@ -22,13 +24,15 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{
     Actor, ApiKeyAction, Applied, Cause, ClusterTime, Command, Config, DeadLetterView, Entry, ItemId,
-    MAX_TOTAL, Movement, MovementKind, OrderAction, Outcome, Reason, Record, Reference, Refusal, Reply,
-    Request, RowKey, Seq, StoreId, SubscriptionView,
+    MAX_TOTAL, Movement, MovementKind, OrderAction, Outcome, Reason, ReasonCode, Record, Reference, Refusal,
+    Reply, Request, RowKey, Seq, StoreId, SubscriptionView,
 };
 
 use holds::Hold;
 use memory::{EventMemory, KeyMemory};
 pub use orders::Order;
+use receipts::Waiting;
+pub use replies::Replies;
 use rows::Row;
 use transfers::Transfer;
 
@@ -54,6 +58,7 @@ pub struct Naive {
     api_keys: Vec<(Actor, ApiKeyAction)>,
     keys: Vec<KeyMemory>,
     events: Vec<EventMemory>,
+    waiting: Vec<Waiting>,
 }
 
 /// The result of a command. The sequence number is set only for a replay, and is that of the original record.
@@ -65,6 +70,7 @@ struct Attribution {
     actor: Option<Actor>,
     reason: Option<Reason>,
     reference: Option<Reference>,
+    code: Option<ReasonCode>,
 }
 
 impl Default for Naive {
@@ -93,6 +99,7 @@ impl Naive {
             api_keys: Vec::new(),
             keys: Vec::new(),
             events: Vec::new(),
+            waiting: Vec::new(),
         }
     }
 
@@ -128,9 +135,19 @@ impl Naive {
 
     fn perform_and_reply(&mut self, request: &Request) -> Reply {
         let before = self.last_seq();
-        let result = self.perform(request);
-        self.add_details(before);
+        let mut result = self.perform(request);
         let made = if self.last_seq() > before { self.last_seq() } else { Seq(0) };
+        self.link_movements(before);
+        self.settle_receipts(before);
+        self.add_details(before);
+        // A reply shows what the matches have changed, but its sequence number is the command's own.
+        match &mut result {
+            Ok((Outcome::Transfer(view), None)) => {
+                *view = self.transfer_view(view.transfer).expect("it was just changed")
+            }
+            Ok((Outcome::Row(view), None)) => *view = self.row_view(&view.row).expect("it was just changed"),
+            _ => {}
+        }
         match result {
             Ok((outcome, None)) => Reply { result: Ok(outcome), seq: made, replayed: false },
             Ok((outcome, Some(seq))) => Reply { result: Ok(outcome), seq, replayed: true },
@@ -226,6 +243,9 @@ impl Naive {
             reference: attribution.reference.clone(),
             detail: None,
         }));
+        if self.model_version >= 8 && attribution.code.is_some() {
+            self.last_movement().tagged_mut().reason_code = attribution.code;
+        }
     }
 
     /// Applies `change`, and rolls it back if any total would exceed `MAX_TOTAL`.
@@ -282,5 +302,10 @@ fn attribution(request: &Request) -> Attribution {
         Command::CloseTransfer { reason, .. } => (Some(reason), None),
         _ => (None, None),
     };
-    Attribution { actor: request.actor.clone(), reason: reason.cloned(), reference: reference.cloned() }
+    Attribution {
+        actor: request.actor.clone(),
+        reason: reason.cloned(),
+        reference: reference.cloned(),
+        code: None,
+    }
 }

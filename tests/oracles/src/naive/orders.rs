@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use holdfast_model::{
     Amount, ClusterTime, HoldId, Line, MovementKind, OrderAction, OrderDetail, OrderEvent, OrderEventKind,
     OrderId, OrderStatus, OrderView, Outcome, Owner, Payment, PaymentId, PaymentOutcome, PaymentState,
-    Reason, Record, Reference, Refusal, RowKey, Seq, ShortLine, StoreId, UtcMillis,
+    Reason, ReasonCode, Record, Reference, Refusal, RowKey, Seq, ShortLine, StoreId, UtcMillis,
 };
 
 use super::backorders::Claim;
@@ -24,6 +24,7 @@ pub struct Order {
     replacements: Vec<Replacement>,
     pub(super) created_seq: Seq,
     status_seq: Seq,
+    version: u64,
     /// When the order was placed and paid, if that was under model version 7.
     created_at: Option<UtcMillis>,
     paid_at: Option<UtcMillis>,
@@ -106,6 +107,7 @@ impl Naive {
         let mut detail = OrderDetail::default();
         (detail.created_at, detail.paid_at, detail.backorders) =
             (order.created_at, order.paid_at, self.backorders(order));
+        detail.tagged.version = (self.model_version >= 8).then_some(order.version);
         Some(OrderView {
             order: id,
             status: order.status,
@@ -157,7 +159,16 @@ impl Naive {
             stores: self.stores_of(&[order.hold]),
         };
         self.ledger.push(Record::Order(event));
+        if kind != OrderEventKind::Placed {
+            self.raise_version(id);
+        }
         seq
+    }
+
+    pub(super) fn raise_version(&mut self, id: OrderId) {
+        if self.model_version >= 8 {
+            self.change_order(id, |order| order.version += 1);
+        }
     }
 
     /// The stores that an order event names from model version 7 on: those of the lines of `holds`.
@@ -236,6 +247,7 @@ impl Naive {
             replacements: Vec::new(),
             created_seq: seq,
             status_seq: seq,
+            version: 1,
             created_at: self.order_time(),
             paid_at: None,
             claims: Vec::new(),
@@ -366,7 +378,11 @@ impl Naive {
             hold_request.lines.iter().map(|(row, qty)| (row.clone(), qty.saturating_sub(of_row(&own, row))));
         let more: Vec<(RowKey, u64)> = more.collect();
         let reason = Reason::new("the order's lines were replaced").expect("a reason");
-        let giving_back = Attribution { reason: Some(reason), ..attribution.clone() };
+        let giving_back = Attribution {
+            reason: Some(reason),
+            code: Some(ReasonCode::LinesReplaced),
+            ..attribution.clone()
+        };
         self.claim(&more, |naive| {
             naive.give_back(order.hold, &own, &giving_back);
             naive.take_goods(hold, hold_request, id, old.deadline, attribution);

@@ -27,20 +27,20 @@ impl Row {
         self.movements.iter().filter(|movement| movement.1 == kind).map(|movement| movement.2).sum()
     }
 
+    /// This model reverses nothing but receipts.
+    fn received(&self) -> i128 {
+        self.sum(MovementKind::Received) + self.sum(MovementKind::Reversed)
+    }
+
     fn sold(&self) -> i128 {
         self.sum(MovementKind::Sold) + self.sum(MovementKind::Confirmed)
     }
 
     pub fn on_hand(&self) -> i128 {
-        let inflow = [
-            MovementKind::Created,
-            MovementKind::Received,
-            MovementKind::Adjusted,
-            MovementKind::Counted,
-            MovementKind::TransferIn,
-        ];
+        let inflow =
+            [MovementKind::Created, MovementKind::Adjusted, MovementKind::Counted, MovementKind::TransferIn];
         let inflow: i128 = inflow.map(|kind| self.sum(kind)).iter().sum();
-        inflow - self.sold() - self.sum(MovementKind::TransferOut)
+        inflow + self.received() - self.sold() - self.sum(MovementKind::TransferOut)
     }
 }
 
@@ -99,7 +99,7 @@ impl Naive {
             policy: found.policy,
             retired: found.retired,
             opening: unsigned(found.sum(MovementKind::Created)),
-            received: unsigned(found.sum(MovementKind::Received)),
+            received: unsigned(found.received()),
             adjusted: signed(found.sum(MovementKind::Adjusted)),
             counted: signed(found.sum(MovementKind::Counted)),
             transferred_in: unsigned(found.sum(MovementKind::TransferIn)),

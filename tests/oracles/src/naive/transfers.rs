@@ -65,6 +65,9 @@ impl Naive {
         let Command::Transfer { transfer: id, item, from, to, qty, at_once, .. } = command else {
             unreachable!("called only for `Transfer`")
         };
+        let mut detail = TransferDetail::default();
+        detail.tagged.reference =
+            attribution.reference.clone().filter(|_| self.model_version >= 8 && !at_once);
         let view = TransferView {
             transfer: *id,
             status: TransferStatus::Shipped,
@@ -75,7 +78,7 @@ impl Naive {
             received: 0,
             shortfall: 0,
             returned: 0,
-            detail: TransferDetail::default(),
+            detail,
         };
         let (created_seq, last_seq) = (Seq(0), Seq(0));
         let new = Transfer { view, at_once: *at_once, created_seq, last_seq, ended_at: None };
@@ -129,6 +132,7 @@ impl Naive {
             Cause::Transfer { transfer: id },
             attribution,
         );
+        self.add_incoming();
         if new.at_once {
             self.move_goods(
                 &new,
@@ -173,6 +177,7 @@ impl Naive {
                 transfer.ended_at = Some(now);
             }
         });
+        self.add_incoming();
     }
 
     pub(super) fn arrive(

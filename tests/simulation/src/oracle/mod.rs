@@ -5,6 +5,7 @@
 //!
 //! A failure names its check. These have no module of their own:
 //!
+//! - `replies`: Replies and records are those of the naive reference model.
 //! - `recovery`: One corrupt vote file, snapshot or ledger loses nothing, and a corrupt log does not cost a member.
 //! - `durable`: After healing, everything a member has applied is in its log on disk.
 //! - `liveness`: After healing, the whole cluster works again within two minutes.
@@ -19,7 +20,6 @@ mod invariants;
 mod lookup;
 mod one_effect;
 mod real_time;
-mod replies;
 mod sequence;
 mod shelf;
 mod storefront_ledger;
@@ -36,6 +36,7 @@ use holdfast_model::{
 use holdfast_oracles::chain::Shelf;
 use holdfast_oracles::commands::{Checker, Kind};
 use holdfast_oracles::desk::adapter::Judge;
+use holdfast_oracles::naive::Replies;
 use holdfast_replica::transport::message::{Envelope, PeerResponse};
 use holdfast_replica::types::LogIdRecord;
 use holdfast_replica::{ApplyObserver, ArchiveError, NodeId};
@@ -53,7 +54,6 @@ use committed::Committed;
 use invariants::Invariants;
 use one_effect::OneEffect;
 pub use one_effect::RETRIES;
-use replies::Replies;
 pub use shelf::Shelves;
 use storefront_ledger::StorefrontLedger;
 use time::Time;

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use fastrand::Rng;
 use holdfast_model::{
-    Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderEventKind, OrderId,
+    Action, Applied, ClusterTime, Command, Entry, EventId, HoldId, OrderAction, OrderEventKind, OrderId,
     PaymentOutcome, Record, Refusal, Reply, Request, Setting, StoreId, Target, TransferId,
 };
 
@@ -26,6 +26,7 @@ enum Id {
     Payment(OrderId, String, PaymentOutcome),
     Fulfillment(OrderId, String),
     Refund(OrderId, String),
+    Chargeback(OrderId, String),
     Return(OrderId, String),
     Edit(OrderId, String),
     Event(StoreId, EventId),
@@ -38,7 +39,7 @@ impl Id {
             Self::Record(RecordId::Hold(_)) => RETRIES[0],
             Self::Record(RecordId::Order(_)) => RETRIES[1],
             Self::Record(RecordId::Transfer(_)) => RETRIES[2],
-            Self::Payment(..) => RETRIES[3],
+            Self::Payment(..) | Self::Chargeback(..) => RETRIES[3],
             Self::Fulfillment(..) | Self::Refund(..) | Self::Return(..) | Self::Edit(..) => RETRIES[4],
             Self::Event(..) => RETRIES[5],
             Self::Key(_) => RETRIES[6],
@@ -149,6 +150,11 @@ fn ids_of(request: &Request) -> Vec<Id> {
     let command = request.command.plain();
     let own = match (command, command.properties().target) {
         (Command::Order { order, action }, _) => id_within(*order, action),
+        (Command::Action(action), _) => match &**action {
+            Action::Refund { order, refund, .. } => Some(Id::Refund(*order, refund.to_string())),
+            Action::Chargeback { order, payment } => Some(Id::Chargeback(*order, payment.to_string())),
+            _ => None,
+        },
         (_, Target::NewHold(hold)) => Some(Id::Record(RecordId::Hold(hold))),
         (_, Target::NewTransfer { transfer, .. }) => Some(Id::Record(RecordId::Transfer(transfer))),
         _ => command.event().map(|(store, event)| Id::Event(store.clone(), event.id.clone())),

@@ -77,8 +77,8 @@ fn check_shelf(records: &[&Value], report: &mut Report) {
     }
 }
 
-/// Checks that an order's refunds do not exceed its payment. A refund without an amount is priced outside the cluster, so an order
-/// that mixes refunds with and without amounts could exceed it.
+/// Checks that an order's refunds do not exceed its payment. A refund without an amount is priced outside the cluster, up to the
+/// rest of the payment. It therefore needs a rest, and no refund with an amount may follow it.
 fn check_refunds(records: &[&Value], report: &mut Report) {
     #[derive(Default)]
     struct Money {
@@ -95,7 +95,8 @@ fn check_refunds(records: &[&Value], report: &mut Report) {
             money.refunded += number(record, "amountMinor");
             money.has_unpriced_refund |= record["amountMinor"].is_null();
             let Money { paid, refunded, has_unpriced_refund } = *money;
-            if refunded > paid || (refunded > 0 && has_unpriced_refund) {
+            let takes_the_rest = refunded == paid || number(record, "amountMinor") > 0;
+            if refunded > paid || (has_unpriced_refund && takes_the_rest) {
                 let more = if has_unpriced_refund { " and a refund without an amount" } else { "" };
                 report.violation("refund", format_args!("{refunded}{more} on a payment of {paid}: {record}"));
             }

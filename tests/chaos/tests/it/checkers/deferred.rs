@@ -310,8 +310,17 @@ fn refunds_must_not_exceed_the_payment() {
     scenario.send(OFFICE, cancel_one(RefundTerms::Priced(3000)));
     scenario.send(OFFICE, cancel_one(RefundTerms::Priced(1000)));
     scenario.assert_passes();
-    for amount in [Value::from(1001), Value::Null] {
-        scenario.last_record("ORDER_LINES_CANCELLED")["amountMinor"] = amount;
-        scenario.assert_violates("refund");
-    }
+    scenario.last_record("ORDER_LINES_CANCELLED")["amountMinor"] = 1001.into();
+    scenario.assert_violates("refund");
+}
+
+#[test]
+fn a_refund_without_an_amount_may_follow_one_with_an_amount_but_not_precede_it() {
+    let mut scenario = Scenario::paid();
+    scenario.send(OFFICE, cancel_one(RefundTerms::Priced(1000)));
+    scenario.send(OFFICE, cancel_one(RefundTerms::Named));
+    scenario.send(OFFICE, cancel_one(RefundTerms::Named));
+    scenario.assert_passes();
+    scenario.last_record("ORDER_LINES_CANCELLED")["amountMinor"] = 1000.into();
+    scenario.assert_violates("refund");
 }

@@ -1,12 +1,11 @@
-//! Checks replies and records against the naive reference model, which replays the committed order and shares no logic with the real
-//! one.
+//! Checks the replies and records of a state with an archive against the naive model. The simulator and a property test use it.
 //!
 //! The naive model has no archive. With unbounded dedup tables it remembers every id for at least a
-//! minute, which is longer than clients run, so the archive must make no difference to any reply.
+//! minute, and within that time the archive must make no difference to any reply.
 
 use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Outcome, Owed, Reply, Setting};
 
-use holdfast_oracles::naive::Naive;
+use super::Naive;
 
 /// Checks replies against the reference model that it wraps.
 pub struct Replies(Naive);
@@ -66,6 +65,7 @@ fn from_naive(expected: &mut Reply, actual: &Reply) {
                 (own.fulfillment, own.fulfillments, own.refunds, own.returns);
             (keyed.created_at, keyed.paid_at, keyed.progress, keyed.backorders) =
                 (own.created_at, own.paid_at, own.progress, own.backorders);
+            keyed.tagged = own.tagged;
             order.detail = Some(keyed);
         }
         (Ok(Outcome::Configured(config)), Ok(Outcome::Configured(actual))) => {
