@@ -6,6 +6,7 @@ mod commands;
 mod planted;
 mod recordings;
 mod shelves;
+mod stories;
 
 /// The oracles allocate heavily, and this allocator is faster than the C library's.
 #[global_allocator]

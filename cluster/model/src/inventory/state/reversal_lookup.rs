@@ -27,7 +27,7 @@ enum Wanted {
     Record(Seq),
     /// The first and the last record of a voided event. Both are 0 if it wrote none.
     Event(Seq, Seq),
-    UnknownEvent,
+    UnknownEvent(u128),
     /// The movements of an event that the state follows.
     Known(Vec<Original>),
 }
@@ -73,7 +73,7 @@ impl History<'_> {
                     Some(booked) => Wanted::Known(booked.to_vec()),
                     None => self
                         .event_records(id)
-                        .map_or(Wanted::UnknownEvent, |(first, last)| Wanted::Event(first, last)),
+                        .map_or(Wanted::UnknownEvent(id), |(first, last)| Wanted::Event(first, last)),
                 }
             }
         };
@@ -86,15 +86,8 @@ impl History<'_> {
         })
     }
 
-    /// A caller knows an event by its first booking, which a later one may have replaced.
     fn wanted_record(&self, seq: Seq) -> Wanted {
-        let rebooked = self.recent.event_with(seq).and_then(|(_, event)| {
-            let (_, item) = event.first_booked.iter().find(|(first, _)| *first == seq)?;
-            let is_named =
-                |it: &&Original| it.seq > seq && item.as_ref().is_none_or(|item| *item == it.row.item);
-            let is_replaced = event.booked.first()?.seq > event.first_booked.last()?.0;
-            is_replaced.then(|| Vec::from_iter(event.booked.iter().filter(is_named).cloned()))
-        });
+        let rebooked = self.recent.rebooked(seq);
         match rebooked.as_deref() {
             Some(&[Original { kind: MovementKind::Counted, seq, .. }]) => Wanted::Record(seq),
             _ => rebooked.map_or(Wanted::Record(seq), Wanted::Known),
@@ -123,7 +116,8 @@ impl ReversalQuery {
         };
         let movements = match self.wanted {
             Wanted::Known(ref originals) => return Ok(ReversalLookup::Tagged(originals.clone())),
-            Wanted::UnknownEvent => return Ok(ReversalLookup::NotYet),
+            Wanted::UnknownEvent(id) if self.is_tagged => return Ok(ReversalLookup::Absent(id)),
+            Wanted::UnknownEvent(_) => return Ok(ReversalLookup::NotYet),
             Wanted::Record(seq) if seq > self.read_at => return Ok(ReversalLookup::NotYet),
             Wanted::Record(Seq(0)) | Wanted::Event(Seq(0), _) => Ok(Vec::new()),
             Wanted::Record(seq) => self.named_by(seq, &mut read),

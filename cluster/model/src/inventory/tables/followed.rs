@@ -73,6 +73,14 @@ pub struct Followed {
 }
 
 impl Followed {
+    /// Takes the current booking as the first. `last` is the record that its response has named.
+    pub fn first_booked_until(mut self, last: Seq) -> Self {
+        let others = self.booked.iter().filter(|it| it.seq < last);
+        self.first_booked = others.map(|it| (it.seq, Some(it.row.item.clone()))).collect();
+        self.first_booked.extend(self.booked.first().map(|_| (last, None)));
+        self
+    }
+
     /// Whether only its voids have arrived.
     pub fn is_awaited(&self) -> bool {
         self.report.is_none() && self.booked.is_empty()
@@ -93,6 +101,11 @@ impl Followed {
     pub fn notice(&self) -> Option<DeadLetterId> {
         let report = self.report.as_ref()?;
         Some(notice_id(report.store.as_str(), report.event.as_ref()?.as_str()))
+    }
+
+    /// The notice for a conflict that arises when the event is booked again. Its sender's own notice may still be in flight.
+    pub fn reinstated_notice(&self) -> Option<DeadLetterId> {
+        Some(notice_id("reinstated_conflict", &self.notice()?.to_string()))
     }
 
     /// The movements that are booked without a document.

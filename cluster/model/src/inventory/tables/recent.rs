@@ -15,8 +15,8 @@ use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::followed::{Followed, MAX_VOID_CHAIN, Report};
 use crate::{
-    ArchiveId, ClusterTime, DeadLetterId, HoldId, ItemId, Quantity, Reference, RunId, Seq, StoreId,
-    UtcMillis, codec,
+    ArchiveId, ClusterTime, DeadLetterId, HoldId, ItemId, OrderId, Original, Quantity, Reference, RunId, Seq,
+    StoreId, TransferId, UtcMillis, codec,
 };
 
 /// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
@@ -28,22 +28,34 @@ pub enum Class {
     Unannounced,
     /// Voids, voided events, and events that have settled.
     Followed,
+    /// The hand-overs of immediate orders, which are everyday events.
+    Prepaid,
     Catalog,
     Marks,
+    /// When the steps of documents occurred, and the references of blocked transfers.
+    Documents,
     /// These outlast the event window.
     Runs,
 }
 
 impl Class {
-    pub const ALL: [Self; 6] =
-        [Self::Pending, Self::Unannounced, Self::Followed, Self::Catalog, Self::Marks, Self::Runs];
+    pub const ALL: [Self; 8] = [
+        Self::Pending,
+        Self::Unannounced,
+        Self::Followed,
+        Self::Prepaid,
+        Self::Catalog,
+        Self::Marks,
+        Self::Documents,
+        Self::Runs,
+    ];
 
-    /// The most lines or entries. An event's line takes about 1.5 KB, and an entry of another class about 200 bytes.
+    /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
-            Self::Pending | Self::Unannounced | Self::Followed => 50_000,
+            Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid => 50_000,
             Self::Catalog => 500_000,
-            Self::Marks | Self::Runs => 100_000,
+            Self::Marks | Self::Documents | Self::Runs => 100_000,
         }
     }
 }
@@ -66,6 +78,12 @@ pub enum Memo {
     Mark(Seq),
     /// The first and the last movement of a run.
     Run(Seq, Seq),
+    /// The row's total of arrived units beyond which arrivals supply a hold's line.
+    Preorder(i64),
+    /// When a [`Topic`] occurred.
+    Time(UtcMillis),
+    /// The blocked transfers with a [`Topic::Reference`]. They are not incoming, so their row does not list them.
+    Blocked(Vec<TransferId>),
 }
 
 /// What a record is about, or is found by.
@@ -76,12 +94,17 @@ pub enum Topic<'a> {
     Run(RunId),
     /// A count of the row with this creation number was booked or withdrawn without changing it.
     IdleCount(u64),
-    /// The hold took incoming units.
-    Preorder(HoldId),
     Document(ArchiveId),
     Reference(&'a StoreId, &'a ItemId, &'a Reference),
     Movement(Seq),
     Notice(DeadLetterId),
+    /// The hold took incoming units of the row in this slot.
+    PreorderLine(HoldId, u32),
+    /// The fulfillment or return with this order event.
+    Part(Seq),
+    /// The payment of an immediate order.
+    Payment(OrderId),
+    Departure(TransferId),
 }
 
 impl Topic<'_> {
@@ -107,7 +130,9 @@ impl Recent {
             Memo::Event(event) => (class_of(event), event.lines()),
             Memo::Code(past) => (Class::Catalog, past.len()),
             Memo::Kit(past) => (Class::Catalog, past.iter().map(|(_, parts)| parts.len()).sum()),
-            Memo::Mark(_) => (Class::Marks, 1),
+            Memo::Mark(_) | Memo::Preorder(_) => (Class::Marks, 1),
+            Memo::Time(_) => (Class::Documents, 1),
+            Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
             Memo::Run(..) => (Class::Runs, 1),
         };
         (
@@ -122,6 +147,7 @@ fn class_of(event: &Followed) -> Class {
     match &event.report {
         Some(report) if event.is_pending && report.what.document().is_none() => Class::Unannounced,
         _ if event.is_pending => Class::Pending,
+        _ if !event.handed_over.is_empty() => Class::Prepaid,
         _ => Class::Followed,
     }
 }
@@ -174,6 +200,14 @@ impl RecentTable {
         if let Memo::Mark(seq) = self.get(topic.id())? { Some(*seq) } else { None }
     }
 
+    pub fn time(&self, topic: &Topic<'_>) -> Option<UtcMillis> {
+        if let Memo::Time(time) = self.get(topic.id())? { Some(*time) } else { None }
+    }
+
+    pub fn blocked_transfers(&self, topic: &Topic<'_>) -> &[TransferId] {
+        if let Some(Memo::Blocked(transfers)) = self.get(topic.id()) { transfers } else { &[] }
+    }
+
     /// The events that a topic finds, with their ids.
     pub fn events_of(&self, topic: u128) -> impl Iterator<Item = (u128, &Followed)> {
         self.by_topic
@@ -184,6 +218,15 @@ impl RecentTable {
     /// The event that the ledger record `seq` was booked for.
     pub fn event_with(&self, seq: Seq) -> Option<(u128, &Followed)> {
         self.events_of(Topic::Movement(seq).id()).next()
+    }
+
+    /// The movements that have replaced record `seq`. A caller knows an event by its first booking.
+    pub fn rebooked(&self, seq: Seq) -> Option<Vec<Original>> {
+        let (_, event) = self.event_with(seq)?;
+        let (_, item) = event.first_booked.iter().find(|(first, _)| *first == seq)?;
+        let is_named = |it: &&Original| item.as_ref().is_none_or(|item| *item == it.row.item);
+        let is_replaced = event.booked.first()?.seq > event.first_booked.last()?.0;
+        is_replaced.then(|| event.booked.iter().filter(is_named).cloned().collect())
     }
 
     /// The event `id`, the event that it voids, and so on.
@@ -199,6 +242,10 @@ impl RecentTable {
     #[inline]
     pub fn has_pending(&self) -> bool {
         self.weight(Class::Pending) + self.weight(Class::Unannounced) > 0
+    }
+
+    pub fn count(&self, class: Class) -> u64 {
+        self.by_age[class as usize].len() as u64
     }
 
     pub fn oldest(&self, class: Class) -> Option<(ClusterTime, u128)> {

@@ -42,6 +42,8 @@ pub enum ReversalLookup {
     OutOfReach,
     /// Like `Found`, from model version 8 on.
     Tagged(#[serde(with = "with_tags")] Vec<Original>),
+    /// Like `NotYet` for a void, from model version 8 on. It names the event at which the chain of voids ended.
+    Absent(u128),
 }
 
 /// The parts of a movement that its reversal needs.

@@ -144,14 +144,24 @@ impl Inventory {
         Ok(cover)
     }
 
-    /// The transfer that a receipt names by its id, or else the only open one to `row` with its reference.
+    /// The transfer that a receipt names by its id, or else the only open one to `row` with its reference that had left by then.
     fn named_transfer(&self, report: &Report, row: Option<u32>) -> Option<u32> {
         if let Happening::Delivery(Some(id)) = report.what {
             return self.transfers.find(id);
         }
-        let reference = report.reference.as_ref()?;
-        let mut named =
-            self.transfers.arriving_at(row?).filter(|it| it.tagged.reference.as_ref() == Some(reference));
+        let (reference, row) = (report.reference.as_ref()?, row?);
+        let blocked = self.recent.blocked_transfers(&Topic::Reference(
+            &report.store,
+            &self.row_key(row).item,
+            reference,
+        ));
+        let blocked =
+            blocked.iter().filter_map(|&id| self.transfers.find(id)).map(|ix| self.transfers.get(ix));
+        let had_left =
+            |id| report.occurred_at.is_none_or(|time| self.recent.time(&Topic::Departure(id)) <= Some(time));
+        let mut named = self.transfers.arriving_at(row).chain(blocked).filter(|it| {
+            it.tagged.reference.as_ref() == Some(reference) && it.in_transit() > 0 && had_left(it.id)
+        });
         self.transfers.find(named.next().filter(|_| named.next().is_none())?.id)
     }
 
@@ -206,6 +216,9 @@ impl Inventory {
             let id = unused_id(report, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
             let request = ReturnRequest { to: Some(report.store.clone()), ..ReturnRequest::new(id, lines) };
             self.take_back(step, report.by(), ix, &request)?;
+            if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
+                self.note_part(ix, &Topic::Part(self.clock.last_seq), time.min(self.clock.utc().0));
+            }
         }
         Ok(covering(units, Conflict::OverReturn))
     }

@@ -14,8 +14,8 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening};
 use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
 use crate::{
-    ArchiveId, Cause, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason, ReasonCode,
-    Record, Refusal, RowKey,
+    ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
+    ReasonCode, Record, Refusal, RowKey,
 };
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
@@ -36,7 +36,10 @@ impl Inventory {
             events == 0 || (events < MAX_WAITING_EVENTS && lines <= MAX_WAITING_LINES)
         };
         event.is_pending = event.is_pending && event.report.iter().flat_map(awaited_topics).all(has_room);
-        step.notices.extend(event.notice().filter(|_| event.is_settled).map(Notice::Close));
+        if event.is_settled {
+            step.notices
+                .extend(event.notice().into_iter().chain(event.reinstated_notice()).map(Notice::Close));
+        }
         self.set_memo(id, Some(Memo::Event(Box::new(event))));
     }
 
@@ -69,9 +72,10 @@ impl Inventory {
         // Goods leave before they come back, whatever the clocks of two stores say.
         let turn = |(id, event): (u128, &Followed)| {
             let report = event.report.as_ref().filter(|_| event.is_pending)?;
-            Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, id))
+            let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
+            Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, tie, id))
         };
-        for (_, _, id) in BTreeSet::from_iter(
+        for (.., id) in BTreeSet::from_iter(
             topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn),
         ) {
             let first = step.records.len();
@@ -83,8 +87,12 @@ impl Inventory {
     fn settle_event(&mut self, step: &mut Step, id: u128) {
         let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
         if let Happening::Void(_, Some(order)) = report.what {
+            let event = event.clone();
+            if let Some(ix) = self.orders.find(order) {
+                self.review_returns(ix);
+            }
             if !self.has_early_returns(order) {
-                self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event.clone() });
+                self.follow(step, id, Followed { is_pending: false, is_settled: true, ..event });
             }
             return;
         }
@@ -96,6 +104,8 @@ impl Inventory {
         let (mut event, report, reason) =
             (event.clone(), report.clone(), Reason::new("matched with its document").ok());
         let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
+        // Even for an undated fact, a count must absorb either both the reversal and the new booking or neither.
+        event.booked.iter_mut().for_each(|it| it.occurred_at = report.occurred_at);
         if self.unbook(step, by, id, &mut event, None).is_ok() {
             self.book_again(step, id, event);
         }
@@ -119,9 +129,7 @@ impl Inventory {
             ..
         }) = planned.first()
         {
-            let has_early_returns = self.has_early_returns(self.orders.get(order).id);
             self.change_order(order, |order| {
-                order.tagged.has_early_returns = has_early_returns;
                 let detail = order.detail.get_or_insert_default();
                 if reopening.reserves() {
                     detail.fulfillments.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
@@ -129,6 +137,7 @@ impl Inventory {
                     detail.returns.extract_if(part..=part, |it| it.lines.is_empty()).for_each(drop);
                 }
             });
+            self.review_returns(order);
         }
         event.booked.iter_mut().for_each(|original| original.is_reversed = true);
         self.undate_prepaid(step, event);
@@ -138,10 +147,11 @@ impl Inventory {
     }
 
     /// Books an event that is not booked, and whose report has passed [`Self::check_report`].
-    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: Followed) {
-        let Some(report) = event.report else { return };
-        let (booked, _) = self.book_report(step, report, true).expect("the report has been checked");
+    pub(crate) fn book_again(&mut self, step: &mut Step, id: u128, event: Followed) -> Option<Conflict> {
+        let (booked, conflict) =
+            self.book_report(step, event.report?, true).expect("the report has been checked");
         self.follow(step, id, Followed { first_booked: event.first_booked, ..booked });
+        conflict
     }
 
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
@@ -151,6 +161,8 @@ impl Inventory {
         };
         let (mut event, seqs) = (event.clone(), BTreeSet::from_iter(reversed.iter().map(|it| it.seq)));
         event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
+        // A retry must not reach the rest of the event, if that is booked again.
+        event.first_booked.retain(|(seq, _)| !seqs.contains(seq));
         let is_covered = event.uncovered().next().is_none();
         (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
         if let Some(report) = &mut event.report {

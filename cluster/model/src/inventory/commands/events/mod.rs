@@ -2,6 +2,7 @@
 
 pub mod documents;
 pub mod matching;
+pub mod occurrence;
 pub mod prepaid;
 pub mod reopening;
 pub mod reports;

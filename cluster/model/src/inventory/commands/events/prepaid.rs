@@ -12,6 +12,7 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::types::ledger::reversal::TaggedOriginal;
 use crate::{Cause, MovementKind, Original, ReasonCode, Seq, UtcMillis};
@@ -37,8 +38,7 @@ impl Inventory {
         let mut handed_over = Vec::new();
         for (MergedLine { line, .. }, &qty) in lines.iter().zip(units).filter(|(_, qty)| **qty > 0) {
             let slot = self.row_slot(&line.store, &line.item).expect("the order covers the line");
-            let can_move = self.rows.get(slot).sold.get() >= qty
-                && self.check_bookable(slot, MovementKind::Sold, signed(qty)).is_ok();
+            let can_move = self.rows.get(slot).sold.get() >= qty && self.can_redate(slot, qty);
             let sale =
                 times.zip(self.live_row(slot).filter(|_| can_move)).map(|((left_at, paid_at), row)| {
                     let sale = self.sell_at(step, report, row, qty, left_at);
@@ -46,7 +46,7 @@ impl Inventory {
                         seq: sales[&slot],
                         kind: MovementKind::Confirmed,
                         committed_at: paid_at,
-                        occurred_at: None,
+                        occurred_at: self.recent.time(&Topic::Payment(self.orders.get(order).id)),
                         ..sale.clone()
                     };
                     at_payment.tagged.is_sale_on_books = true;
@@ -69,7 +69,7 @@ impl Inventory {
         for (slot, qty, sale) in event.handed_over.drain(..) {
             if let Some((sale, paid_at)) = sale.zip(paid_at)
                 && let Ok(row) = self.row_of_original(&sale)
-                && self.check_bookable(slot, MovementKind::Sold, signed(qty)).is_ok()
+                && self.can_redate(slot, qty)
                 && !self.is_reversed(step, &sale)
             {
                 self.sell_at(step, report, row, qty, paid_at);
@@ -78,8 +78,15 @@ impl Inventory {
         }
     }
 
+    /// Whether a row stays in range even if a count absorbs only one of a sale and its reversal.
+    fn can_redate(&self, row: u32, qty: u64) -> bool {
+        self.check_bookable(row, MovementKind::Sold, signed(qty)).is_ok()
+            && self.check_overflow(row, signed(qty), 0).is_ok()
+    }
+
     fn paid_at(&self, order: u32) -> Option<UtcMillis> {
-        self.orders.get(order).extension.as_ref()?.paid_at
+        let order = self.orders.get(order);
+        self.recent.time(&Topic::Payment(order.id)).or(order.extension.as_ref()?.paid_at)
     }
 
     fn sell_at(

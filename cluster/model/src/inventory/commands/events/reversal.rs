@@ -46,17 +46,21 @@ impl Inventory {
             Some(ReversalLookup::Found(originals) | ReversalLookup::Tagged(originals)) => originals,
             Some(ReversalLookup::NotYet) => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
             Some(ReversalLookup::OutOfReach) => return Err(irreversible(Irreversible::TooOld)),
-            None => return Err(Refusal::StaleLookup),
+            Some(ReversalLookup::Absent(_)) | None => return Err(Refusal::StaleLookup),
         };
         let last = originals.last().ok_or(irreversible(Irreversible::Kind))?;
         let content = hash_of(&request.reason);
         // The event has been booked again since the look-up.
-        if self
-            .recent
-            .event_with(last.seq)
-            .is_some_and(|(_, event)| event.booked.first().is_some_and(|it| it.seq > last.seq))
+        if self.recent.rebooked(request.seq).is_some_and(|now| now.last().is_some_and(|it| it.seq > last.seq))
         {
             return Err(Refusal::StaleLookup);
+        }
+        if self
+            .recent
+            .event_with(request.seq)
+            .is_some_and(|(_, it)| it.booked.is_empty() && !it.handed_over.is_empty())
+        {
+            return Err(irreversible(Irreversible::SoldAtPayment));
         }
         if let Some(withdrawal) = &last.withdrawal
             && self.known_event(step, reversal_id(last.seq)).is_none()
@@ -84,7 +88,20 @@ impl Inventory {
         let ix = self.row_of_original(count)?;
         let counted = self.rows.get(ix.slot()).counted;
         let idle_count = count.row_number.and_then(|row| self.recent.mark(&Topic::IdleCount(row)));
-        if idle_count > Some(count.tagged.read_at)
+        // Late changes on both sides of the previous count can cancel out in the row's total of corrections.
+        let has_earlier_change = self.rules().pending_matches
+            && previous.is_some_and(|previous| {
+                !matches!(
+                    self.timeline.stated_since(
+                        ix.slot(),
+                        count.tagged.read_at,
+                        previous.utc(self.clock.utc())
+                    ),
+                    Ok(0)
+                )
+            });
+        if has_earlier_change
+            || idle_count > Some(count.tagged.read_at)
             || read_with != (counted, self.timeline.of_row(ix.slot()).latest_count)
         {
             return Err(Refusal::StaleLookup);

@@ -74,16 +74,11 @@ impl Inventory {
         self.check_report(&report)?;
         let unnamed = Topic::Movement(self.clock.last_seq.next());
         let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
-        let (mut event, conflict) = self.book_report(step, report, false)?;
+        let (event, conflict) = self.book_report(step, report, false)?;
         if self.rules().pending_matches
             && (event.is_pending || !event.handed_over.is_empty() || self.recent.event(id).is_some())
         {
-            event.first_booked = event.booked.iter().map(|it| (it.seq, Some(it.row.item.clone()))).collect();
-            if !event.booked.is_empty() {
-                event.first_booked.pop_if(|(seq, _)| *seq == self.clock.last_seq);
-                event.first_booked.push((self.clock.last_seq, None));
-            }
-            self.follow(step, id, event);
+            self.follow(step, id, event.first_booked_until(self.clock.last_seq));
         }
         Ok(conflict)
     }
@@ -129,6 +124,7 @@ impl Inventory {
         }
         if let Some(occurred_at) = report.occurred_at {
             self.date_movements(step, first, report.event.as_ref(), occurred_at);
+            self.note_occurrence(step, first, occurred_at.min(now));
         }
         let mut event = Followed::default();
         let conflict =

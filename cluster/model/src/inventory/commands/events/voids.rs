@@ -4,6 +4,7 @@
 use super::matching::MATCHED;
 use super::reports::scanned_fact;
 use super::reversal::{OnReturned, irreversible};
+use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::{Op, Operation};
 use crate::inventory::dedup::StoredOutcome;
@@ -13,12 +14,27 @@ use crate::inventory::tables::recent::Memo;
 use crate::types::commands::key::{event_id, reversal_id};
 use crate::types::stores::fact::FactRef;
 use crate::{
-    ArchiveId, Conflict, Event, EventId, FactCause, FactKind, Irreversible, MovementKind, Original, Reason,
-    ReasonCode, Refusal, Request, ReversalLookup, Seq, StoreEvent, StoreEventKind,
+    ArchiveId, Conflict, Direction, Event, EventId, FactCause, FactKind, Irreversible, LetterAction,
+    LetterBody, MovementKind, Original, Reason, ReasonCode, Refusal, Request, ReversalLookup, Seq,
+    StoreEvent, StoreEventKind, StoreId,
 };
 
 /// The reason of a void that states none.
 const VOIDED: &str = "voided";
+
+/// The notice for an event that conflicts when it is booked again. Its sender has had its response, and cannot store one.
+fn reinstated_conflict(store: StoreId, seq: Seq) -> LetterAction {
+    let reason = format!(
+        "reinstated_conflict: the event at ledger record {seq} is no longer voided, and its document does not cover it"
+    );
+    let body = format!(r#"{{"notice":"reinstated_conflict","seq":{seq}}}"#);
+    LetterAction::Keep {
+        store,
+        direction: Direction::FromStore,
+        reason: Reason::new(reason).expect("the text is a valid reason"),
+        body: LetterBody::new(body.into_bytes()),
+    }
+}
 
 impl Inventory {
     pub(crate) fn void(
@@ -39,19 +55,14 @@ impl Inventory {
             return self.void_for_good(step, by, void, id);
         }
         // Each event of the chain gains or loses a void in turn, up to the first for which that changes nothing.
-        let (mut changed, mut document) = (Vec::new(), None);
+        let (mut changed, mut document) = (Vec::<(u128, Followed)>::new(), None);
         for (id, gains) in chain.into_iter().zip([true, false].into_iter().cycle()) {
             let mut event = match self.recent.event(id) {
                 Some(event) => event.clone(),
-                None if gains => self.start_following(
-                    step,
-                    by,
-                    void,
-                    id,
-                    changed
-                        .last()
-                        .map_or(Some(voided), |(_, last): &(u128, Followed)| last.voided_id.as_ref()),
-                )?,
+                None if gains => {
+                    let name = changed.last().map_or(Some(voided), |(_, last)| last.voided_id.as_ref());
+                    self.start_following(step, by, void, id, name)?
+                }
                 None => return Err(irreversible(Irreversible::TooOld)),
             };
             event.voids = if gains { event.voids.saturating_add(1) } else { event.voids.saturating_sub(1) };
@@ -107,7 +118,7 @@ impl Inventory {
                 Ok(Some(originals.clone()))
             }
             (_, Some(ReversalLookup::OutOfReach)) => Err(irreversible(Irreversible::TooOld)),
-            (_, Some(ReversalLookup::NotYet) | None) => Err(Refusal::StaleLookup),
+            (_, Some(ReversalLookup::NotYet | ReversalLookup::Absent(_)) | None) => Err(Refusal::StaleLookup),
         }
     }
 
@@ -137,10 +148,13 @@ impl Inventory {
     ) -> Result<Followed, Refusal> {
         // If the chain has grown since the leader's look-ups, they have missed its end.
         let is_direct = matches!(&void.kind, StoreEventKind::Void { event } if Some(event) == voided);
-        if !is_direct
-            && matches!(&void.lookup, Some(ReversalLookup::Tagged(found)) if found.is_empty())
-            && self.known_event(step, id).is_none_or(|known| known.outcome.records().1 != Seq(0))
-        {
+        let last = self.known_event(step, id).map(|known| known.outcome.records().1);
+        let has_missed = match &void.lookup {
+            Some(ReversalLookup::Tagged(found)) => found.is_empty(),
+            Some(ReversalLookup::Absent(end)) => *end != id,
+            _ => false,
+        };
+        if has_missed && !is_direct && last != Some(Seq(0)) {
             return Err(Refusal::StaleLookup);
         }
         let Some(mut booked) = self.voided_originals(step, void, id)? else { return Ok(Followed::default()) };
@@ -157,8 +171,7 @@ impl Inventory {
         } else {
             Some(Report::new(&void.store, None, by, Happening::Sale(None)))
         };
-        let first_booked = booked.iter().map(|it| (it.seq, Some(it.row.item.clone()))).collect();
-        Ok(Followed { report, booked, first_booked, ..Followed::default() })
+        Ok(Followed { report, booked, ..Followed::default() }.first_booked_until(last.unwrap_or_default()))
     }
 
     fn take_back_event(
@@ -214,7 +227,10 @@ impl Inventory {
             event.booked = self.originals_in(step, first, self.clock.last_seq);
         } else if !report.goods.is_empty() {
             self.check_report(report)?;
-            self.book_again(step, id, event);
+            let (store, letter) = (report.store.clone(), event.reinstated_notice());
+            if let Some(letter) = self.book_again(step, id, event).and(letter) {
+                step.notices.push(Notice::Raise(letter, reinstated_conflict(store, self.clock.last_seq)));
+            }
             return Ok(());
         }
         self.follow(step, id, event);
@@ -262,7 +278,11 @@ impl Inventory {
         {
             let booked = self.originals_in(step, first, last);
             let report = Report::of_originals(&event.id, request.actor.as_ref(), &booked);
-            self.follow(step, id, Followed { report, booked, ..Followed::default() });
+            self.follow(
+                step,
+                id,
+                Followed { report, booked, ..Followed::default() }.first_booked_until(last),
+            );
         }
     }
 }

@@ -7,11 +7,16 @@ use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::commands::op::requests::Shipment;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::holds::EndedBy;
+use crate::inventory::tables::recent::{Memo, Topic};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::transfers::Transfer;
 use crate::{
-    BlockedGoods, HoldId, HoldKind, Line, MovementKind, Origin, Refusal, ShortLine, StoreId, TransferStatus,
+    BlockedGoods, HoldId, HoldKind, Line, MovementKind, Origin, Reference, Refusal, ShortLine, StoreId,
+    TransferStatus,
 };
+
+/// How many of the latest blocked transfers to a row one reference finds. It bounds the work of a receipt.
+const MAX_BLOCKED_PER_REFERENCE: usize = 64;
 
 impl Inventory {
     /// Starts a transfer, or announces a delivery.
@@ -36,12 +41,30 @@ impl Inventory {
             });
         }
         if !shipment.at_once {
-            if by.reference.is_some() && self.rules().pending_matches {
-                self.change_transfer(ix, |transfer| transfer.tagged.reference = by.reference.cloned());
+            if let Some(reference) = by.reference.filter(|_| self.rules().pending_matches) {
+                self.keep_reference(ix, shipment, reference, timing);
             }
             self.annotate_incoming(step, ix);
         }
         Ok(Success::applied(OutcomeRef::Transfer(ix)))
+    }
+
+    /// Lets receipts find transfer `ix` by its reference.
+    fn keep_reference(&mut self, ix: u32, shipment: Shipment<'_>, reference: &Reference, timing: Timing) {
+        self.change_transfer(ix, |transfer| transfer.tagged.reference = Some(reference.clone()));
+        // A supplier's delivery may well be announced after it has arrived.
+        if let (Timing::Fact { occurred_at }, Some(_)) = (timing, shipment.from)
+            && occurred_at <= self.clock.utc().0
+        {
+            self.set_memo(Topic::Departure(shipment.id).id(), Some(Memo::Time(occurred_at)));
+        }
+        if self.transfers.get(ix).blocked().is_some() {
+            let topic = Topic::Reference(shipment.to, shipment.item, reference);
+            let earlier = self.recent.blocked_transfers(&topic).iter().copied();
+            let transfers =
+                [shipment.id].into_iter().chain(earlier).take(MAX_BLOCKED_PER_REFERENCE).collect();
+            self.set_memo(topic.id(), Some(Memo::Blocked(transfers)));
+        }
     }
 
     /// Creates an expected delivery and returns its slot. No balance changes until the goods are received.

@@ -4,9 +4,10 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::requests::Conditions;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::transfers::Transfer;
-use crate::{Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
+use crate::{ArchiveId, Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
 
 impl Inventory {
     /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
@@ -50,8 +51,14 @@ impl Inventory {
     ) -> Decision {
         let transfer = self.transfers.get(ix);
         let total = qty + transfer.excess();
+        // The receipt of the larger quantity may have overtaken the amendment, and ended the delivery.
+        let is_overtaken = transfer.received == transfer.qty
+            && self
+                .recent
+                .events_of(Topic::Document(ArchiveId::Transfer(transfer.id)).id())
+                .any(|(_, it)| it.is_pending);
         if !transfer.is_delivery()
-            || transfer.status != TransferStatus::Shipped
+            || (transfer.status != TransferStatus::Shipped && !is_overtaken)
             || total < transfer.qty - transfer.in_transit()
         {
             return Err(conflict(transfer));
@@ -62,7 +69,7 @@ impl Inventory {
             (signed(total) - signed(transfer.qty), expected_at.unwrap_or(transfer.expected_at()));
         self.book_transfer(step, by, transfer.id, transfer.to, MovementKind::Expected, change);
         Ok(self.advance_transfer(step, ix, TransferStatus::Received, |transfer| {
-            transfer.qty = total;
+            (transfer.qty, transfer.status, transfer.ended_at) = (total, TransferStatus::Shipped, None);
             transfer.detail.get_or_insert_default().expected_at = expected_at;
         }))
     }

@@ -1,0 +1,35 @@
+//! Checks that every order in which the reports of a true story arrive gives the true balances and the same documents.
+//!
+//! `HOLDFAST_STORY_SEEDS` sets the number of stories, and `HOLDFAST_STORY_FIRST_SEED` the first. With `HOLDFAST_STORY_SAMPLE`, each
+//! arrives in only that many random orders.
+
+use holdfast_model::{MODEL_VERSION, SHOP_FLOOR_VERSION};
+use holdfast_oracles::stories::{self, Findings};
+
+const DEFAULT_SEEDS: u64 = 200;
+const KINDS_OF_REPORT: usize = 18;
+
+fn setting(name: &str) -> Option<u64> {
+    std::env::var(name).ok().map(|text| text.parse().expect("a number"))
+}
+
+#[test]
+fn every_arrival_order_gives_the_true_balances_and_documents() {
+    let (first, seeds) = (
+        setting("HOLDFAST_STORY_FIRST_SEED").unwrap_or(1),
+        setting("HOLDFAST_STORY_SEEDS").unwrap_or(DEFAULT_SEEDS),
+    );
+    let Findings { arrival_orders, violations, kinds } =
+        stories::run(first..first + seeds, MODEL_VERSION, setting("HOLDFAST_STORY_SAMPLE"));
+    println!("{seeds} stories in {arrival_orders} arrival orders: {} wrong", violations.len());
+    assert!(violations.is_empty(), "{}", violations[..violations.len().min(10)].join("\n"));
+    assert!(seeds < DEFAULT_SEEDS || kinds.len() == KINDS_OF_REPORT, "only {kinds:?} occurred");
+}
+
+#[test]
+fn the_result_depends_on_arrival_at_model_version_7() {
+    let violations = stories::run(1..=20, SHOP_FLOOR_VERSION, Some(20)).violations;
+    let misbooked = violations.iter().filter(|it| it.contains("is booked as")).count();
+    println!("20 stories at model version 7: {} wrong, {misbooked} in a figure", violations.len());
+    assert!(misbooked > 0, "{violations:#?}");
+}
