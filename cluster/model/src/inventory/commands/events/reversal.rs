@@ -20,8 +20,8 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::commands::key::reversal_id;
 use crate::types::ledger::reversal::CountWithdrawal;
 use crate::{
-    Cause, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, Refusal, Reversal, ReversalLookup,
-    Reverse,
+    Cause, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal, Reversal,
+    ReversalLookup, Reverse,
 };
 
 /// What becomes of the reversal of a fulfillment whose units have been returned.
@@ -238,6 +238,10 @@ impl Inventory {
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
             self.note_change(ix.slot(), seq, time, delta);
+            // A count must absorb both halves of a match or neither, and the booking that follows goes by its time alone.
+            if by.code == Some(ReasonCode::Matched) {
+                return self.is_counted(ix.slot(), time);
+            }
         } else {
             self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));
             let row = (ix.slot(), self.row_names(ix.slot()));

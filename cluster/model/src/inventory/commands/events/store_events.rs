@@ -123,7 +123,9 @@ impl Inventory {
             );
         }
         if let Some(occurred_at) = report.occurred_at {
-            self.date_movements(step, first, report.event.as_ref(), occurred_at);
+            // A time that was accepted once stands, even if UTC has stepped back since.
+            let accepted = Some(occurred_at).filter(|time| has_waited || *time <= now);
+            self.date_movements_at(step, first, report.event.as_ref(), accepted);
             self.note_occurrence(step, first, occurred_at.min(now));
         }
         let mut event = Followed::default();
