@@ -12,7 +12,7 @@ impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
     pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
         self.check_guards(step, request)?;
-        let operation = Operation::of(request, self.clock.model_version)?;
+        let operation = Operation::of(request, self.clock.model_version);
         let subject = self.find_subject(step, &operation.op);
         self.check_limits(&operation.op, subject)?;
         if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
@@ -27,6 +27,10 @@ impl Inventory {
         {
             self.date_movements(step, first, None, occurred_at);
             self.note_occurrence(step, first, occurred_at);
+        }
+        // A reservation has no movement to link, and nothing waits for it.
+        if matches!(operation.op, Op::Reserve(..)) {
+            return Ok(success);
         }
         if self.rules().linked_movements {
             step.link_movements(first);
@@ -106,6 +110,7 @@ impl Inventory {
     fn run(&mut self, step: &mut Step, operation: &Operation<'_>, subject: Option<u32>) -> Decision {
         let Operation { ref op, by, timing, tagged } = *operation;
         match *op {
+            Op::Invalid(ref refusal) => Err(refusal.clone()),
             Op::Tick => Ok(Success::applied(OutcomeRef::Ticked)),
             Op::CreateRow(name, opening) => self.create_sku(step, by, (name, subject), opening),
             Op::Row(name, op) => {

@@ -128,7 +128,7 @@ impl Inventory {
             | (Op::PutCatalogItem(_, true) | Op::DeleteCatalogItem(..), _)
             | (Op::Action(..), None)
             | (Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
-            | (Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
+            | (Op::Invalid(_) | Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
             | (Op::Configure(_) | Op::TrimLedger(_) | Op::TrimArchive(_), _) => return Ok(None),
         };
         Ok(earlier?.map(|seq| Success::unchanged(what, seq)))

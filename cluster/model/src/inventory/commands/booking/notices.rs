@@ -14,6 +14,13 @@ impl Inventory {
     #[inline]
     pub(crate) fn end_command(&mut self, step: &mut Step) {
         step.mark_signals();
+        if !step.notices.is_empty() {
+            self.store_notices(step);
+        }
+    }
+
+    #[cold]
+    fn store_notices(&mut self, step: &mut Step) {
         for notice in step.notices.drain(..) {
             let (id, action) = match notice {
                 Notice::Raise(id, keep) => (id, keep),

@@ -239,9 +239,7 @@ impl Inventory {
 
     /// Keeps an event that arrives after its void, in case that is voided. One that names unknown goods may be sent again.
     pub(crate) fn set_aside(&mut self, id: u128, request: &Request) {
-        let Ok(Operation { op, by, tagged, .. }) = Operation::of(request, self.clock.model_version) else {
-            return;
-        };
+        let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
         let (report, voided_id) = match op {
             Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
             Op::Event(event) => (

@@ -14,21 +14,19 @@ use crate::{
 };
 
 impl<'a> Operation<'a> {
-    /// # Errors
-    /// If the request is invalid whatever the state is.
     #[inline]
-    pub fn of(request: &'a Request, model_version: u32) -> Result<Self, Refusal> {
+    pub fn of(request: &'a Request, model_version: u32) -> Self {
         let options = request.command.options();
         let timing = options.occurred_at.map_or(Timing::Decision, |occurred_at| Timing::Fact { occurred_at });
         let by = Attribution { actor: request.actor.as_ref(), ..Attribution::default() };
         let mut converter =
             Converter { options, timing, key: request.key.map(|key| key.id), by, order: None };
-        Ok(Self {
-            op: converter.op(request.command.plain(), model_version)?,
+        Self {
+            op: converter.op(request.command.plain(), model_version),
             by: converter.by,
             timing,
             tagged: &options.tagged,
-        })
+        }
     }
 }
 
@@ -42,15 +40,15 @@ struct Converter<'a> {
 
 impl<'a> Converter<'a> {
     #[inline]
-    fn op(&mut self, command: &'a Command, current: u32) -> Result<Op<'a>, Refusal> {
+    fn op(&mut self, command: &'a Command, current: u32) -> Op<'a> {
         let (rules, conditions) = (Rules::for_version(current), self.conditions());
-        Ok(match *command {
+        match *command {
             // `apply` has already used the look-up, and handles the marker of a batch itself.
             Command::Tick | Command::ArchiveLookup(_) => Op::Tick,
-            Command::Atomic { .. } | Command::Qualified(_) => return Err(Refusal::BatchAborted),
+            Command::Atomic { .. } | Command::Qualified(_) => Op::Invalid(Refusal::BatchAborted),
             // This refusal can be stored under an idempotency key and so enter the digest.
             Command::Fact(_) | Command::ReactivateSku { .. } if !rules.timed_facts => {
-                return Err(Refusal::ModelVersion { current, supported: TIMED_FACTS_VERSION });
+                Op::Invalid(Refusal::ModelVersion { current, supported: TIMED_FACTS_VERSION })
             }
 
             Command::CreateSku { ref store, ref item, opening } => {
@@ -137,7 +135,7 @@ impl<'a> Converter<'a> {
                 let end = if write_off { EndedBy::Confirm } else { EndedBy::Release };
                 Op::Hold(hold, HoldOp::Unblock(self.part(lines), end, conditions))
             }
-            Command::Order { order, ref action } => self.order_op(command, order, action)?,
+            Command::Order { order, ref action } => self.order_op(command, order, action),
 
             Command::Transfer {
                 transfer: id,
@@ -169,7 +167,7 @@ impl<'a> Converter<'a> {
                 Op::Ship(Shipment { id, item, from, from_block, to, qty, at_once: false, notice })
             }
             Command::ReceiveTransfer { qty: Some(_), .. } if self.key.is_none() => {
-                return Err(Refusal::KeyRequired);
+                Op::Invalid(Refusal::KeyRequired)
             }
             Command::ReceiveTransfer { transfer, qty } => {
                 let allow_excess = self.options.allow_excess;
@@ -218,15 +216,10 @@ impl<'a> Converter<'a> {
             Command::TrimLedger { before } => Op::TrimLedger(before),
             Command::TrimArchive { before } => Op::TrimArchive(before),
             Command::RaiseModelVersion { to } => Op::RaiseModelVersion(to),
-        })
+        }
     }
 
-    fn order_op(
-        &mut self,
-        command: &'a Command,
-        id: OrderId,
-        action: &'a OrderAction,
-    ) -> Result<Op<'a>, Refusal> {
+    fn order_op(&mut self, command: &'a Command, id: OrderId, action: &'a OrderAction) -> Op<'a> {
         let CommandOptions { no_refund, ref charged_back, ref if_picked, partial: is_deposit, .. } =
             *self.options;
         let cancel = CancelRequest { no_refund, charged_back, key: self.key, ..CancelRequest::default() };
@@ -238,7 +231,7 @@ impl<'a> Converter<'a> {
         self.order = Some((id, is_immediate));
         let place = |hold, fulfillment, reference| {
             let (basket, is_cart) = (self.basket(command), command.cart().is_some());
-            Ok(Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, reference }))
+            Op::Place(OrderRequest { id, hold, basket, is_cart, fulfillment, reference })
         };
         let op = match *action {
             OrderAction::Place { hold, ttl_ms, ref owner, ref reference, .. } => {
@@ -276,7 +269,7 @@ impl<'a> Converter<'a> {
                 OrderOp::Cancel(cancel)
             }
             OrderAction::CancelLines { refund: None, lines: Some(_), .. } if self.key.is_none() => {
-                return Err(Refusal::KeyRequired);
+                return Op::Invalid(Refusal::KeyRequired);
             }
             OrderAction::CancelLines { ref refund, ref lines, amount, ref reason } => {
                 self.note(reason, None);
@@ -292,7 +285,7 @@ impl<'a> Converter<'a> {
                 OrderOp::RefundPaid(refund, self.options.tagged.refunded)
             }
         };
-        Ok(Op::Order(id, op, self.conditions()))
+        Op::Order(id, op, self.conditions())
     }
 
     fn note(&mut self, reason: impl Into<Option<&'a Reason>>, reference: impl Into<Option<&'a Reference>>) {
@@ -302,18 +295,18 @@ impl<'a> Converter<'a> {
     /// A part of a hold needs an idempotency key, because a retry would otherwise apply twice.
     fn part(&self, lines: &'a Option<Vec<Line>>) -> Part<'a> {
         match lines.as_deref() {
-            lines @ Some(_) if self.key.is_none() => Part { lines, merged: Err(Refusal::KeyRequired) },
+            lines @ Some(_) if self.key.is_none() => Part { lines, merged: Err(Refusal::KeyRequired.into()) },
             lines => Part::of(lines),
         }
     }
 
     #[inline]
     fn basket(&self, command: &'a Command) -> Basket<'a> {
-        Basket {
-            fixed: Part::of(command.properties().lines),
-            sourced: command.sourced_lines(),
-            terms: self.terms(),
-        }
+        let (fixed, sourced) = match command {
+            Command::Reserve { lines, .. } => (Some(&lines[..]), &[][..]),
+            _ => (command.properties().lines, command.sourced_lines()),
+        };
+        Basket { fixed: Part::of(fixed), sourced, terms: self.terms() }
     }
 
     fn terms(&self) -> Terms<'a> {

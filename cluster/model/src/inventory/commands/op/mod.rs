@@ -18,8 +18,8 @@ use crate::types::stores::fact::FactRef;
 use crate::{
     Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest,
     EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
-    RefundId, ReturnRequest, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent, StoreId,
-    SubscriptionId, TaggedOptions, TransferId, UtcMillis,
+    RefundId, Refusal, ReturnRequest, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent,
+    StoreId, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
 
 /// A request, as the rules see it.
@@ -47,6 +47,8 @@ impl Timing {
 }
 
 pub enum Op<'a> {
+    /// A request that is refused whatever the state is.
+    Invalid(Refusal),
     Tick,
     CreateRow(RowName<'a>, u64),
     Row(RowName<'a>, RowOp),

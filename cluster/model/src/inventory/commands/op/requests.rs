@@ -52,18 +52,18 @@ pub struct Terms<'a> {
 pub struct Part<'a> {
     pub lines: Option<&'a [Line]>,
     /// Invalid lines are refused only once the operation's hold has been found, and expired if it is overdue.
-    pub(super) merged: Result<LineVec<MergedLine<'a>>, Refusal>,
+    pub(super) merged: Result<LineVec<MergedLine<'a>>, Box<Refusal>>,
 }
 
 impl<'a> Part<'a> {
     #[inline]
     pub fn of(lines: Option<&'a [Line]>) -> Self {
-        Self { lines, merged: lines.map_or(Ok(LineVec::new()), merge) }
+        Self { lines, merged: lines.map_or_else(|| Ok(LineVec::new()), |lines| Ok(merge(lines)?)) }
     }
 
     #[inline]
     pub fn merged(&self) -> Result<Option<&[MergedLine<'a>]>, Refusal> {
-        let merged = self.merged.as_deref().map_err(Refusal::clone)?;
+        let merged = self.merged.as_deref().map_err(|refusal| Refusal::clone(refusal))?;
         Ok(self.lines.map(|_| merged))
     }
 }
