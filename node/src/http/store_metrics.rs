@@ -24,6 +24,8 @@ pub fn write(out: &mut Text, app: &App) {
     let about =
         "Lines of store events that are booked, and wait for the order, transfer or block that they name.";
     out.gauge("holdfast_pending_match_lines", about, app.replica().read(Inventory::pending_match_lines));
+    let about = "Estimated memory of pending matches, voids, superseded catalog entries and runs.";
+    out.gauge("holdfast_late_report_bytes", about, app.replica().read(Inventory::late_report_bytes));
     let about = "Unix time at which a store became silent. Only silent stores have this series.";
     let mut family = out.gauges("holdfast_store_silent_since_timestamp_seconds", about);
     for (store, since) in silent {

@@ -7,11 +7,11 @@ use crate::{ErrorCode as Code, Problem, order_status_name};
 
 impl From<Conflict> for Problem {
     fn from(conflict: Conflict) -> Self {
-        const SOLD: &str = "were booked as a plain sale: check the order and its payment, and void this event before the order \
-                            sells the same units";
+        const SOLD: &str = "were booked as a plain sale: check the order and its payment. Only below model version 8, void this \
+                            event before the order sells the same units";
         const RETURNED: &str = "were booked as a plain return: check the order";
-        const RECEIVED: &str = "were booked as a plain receipt and are on sale: block them if they are damaged, and void this event \
-                                before they are received from a transfer";
+        const RECEIVED: &str = "were booked as a plain receipt and are on sale: block any that are damaged. Only below model \
+                                version 8, void this event before a transfer receives them";
         let (code, detail) = match conflict {
             Conflict::UnknownOrder => {
                 (Code::UnknownOrder, "there is no such order, so the units were booked without it".to_owned())

@@ -102,10 +102,11 @@ async fn look_up(app: &App, mut requests: Vec<Request>, deadline: Instant) -> Re
             requests.iter_mut().filter(|request| request.command.needs_lookup()).zip(queries)
         {
             turn.step()?;
-            match query {
-                Some(query) => request.command.attach_originals(find_originals(&replica, &query, &mut turn)?),
-                None => attach(&replica, &mut request.command, &mut turn)?,
+            if let Some(query) = query {
+                request.command.attach_originals(find_originals(&replica, &query, &mut turn)?);
             }
+            // A void needs both look-ups if it books a count again.
+            attach(&replica, &mut request.command, &mut turn)?;
         }
         Ok(requests)
     };

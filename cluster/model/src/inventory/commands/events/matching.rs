@@ -23,6 +23,10 @@ use crate::{
 const MAX_WAITING_EVENTS: usize = 256;
 const MAX_WAITING_LINES: usize = 2000;
 
+/// Settling an event rehashes its whole order, so one command settles at most this many events times lines of the order. That is all
+/// that can wait for an order of up to 390 lines. The others settle at the order's next change.
+const MAX_SETTLING_WORK: usize = 100_000;
+
 /// What marks a movement as reversed by a match, where a caller's reversal has the hash of its reason.
 pub const MATCHED: u64 = 1;
 
@@ -75,12 +79,18 @@ impl Inventory {
             let tie = (report.event.clone(), event.booked.first().map(|it| it.seq));
             Some((!matches!(report.what, Happening::Sale(_)), report.occurred_at, tie, id))
         };
+        let order = if let ArchiveId::Order(id) = document { self.orders.find(id) } else { None };
+        let (lines, mut work) = (order.map_or(0, |ix| self.holds.get(self.hold_of(ix)).lines.len()), 0);
         for (.., id) in BTreeSet::from_iter(
             topics.into_iter().flat_map(|topic| self.recent.events_of(topic)).filter_map(turn),
         ) {
             let first = step.records.len();
             self.settle_event(step, id);
             step.link_movements(first);
+            work += if step.records.len() > first { lines } else { 0 };
+            if work >= MAX_SETTLING_WORK {
+                break;
+            }
         }
     }
 
