@@ -82,7 +82,7 @@ impl Losses {
             row.reload(movement, lookup);
         }
         row.log.add(&movement.into(), changed_at, |count, sign| {
-            book_count(count, totals, &movement.store, sign)
+            book_count(count, totals, &movement.store, sign);
         });
         if row.log.counts().len() > KEPT_COUNTS && !row.is_reloaded {
             row.lacks_until = row.lacks_until.max(Some(row.log.forget(0).at));

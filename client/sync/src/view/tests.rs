@@ -78,6 +78,13 @@ pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> F
         reverses_seq: None,
         reversed_kind: None,
         already_counted: false,
+        first_seq: None,
+        corrects: None,
+        reason_code: None,
+        run_id: None,
+        book_entry: false,
+        counted: None,
+        superseded: false,
     };
     FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }

@@ -143,7 +143,7 @@ impl Naive {
         // A reply shows what the matches have changed, but its sequence number is the command's own.
         match &mut result {
             Ok((Outcome::Transfer(view), None)) => {
-                *view = self.transfer_view(view.transfer).expect("it was just changed")
+                *view = self.transfer_view(view.transfer).expect("it was just changed");
             }
             Ok((Outcome::Row(view), None)) => *view = self.row_view(&view.row).expect("it was just changed"),
             _ => {}

@@ -8,13 +8,8 @@ use holdfast_model::{ARCHIVE_VERSION, Applied, Command, ConfigChange, Entry, Out
 use super::Naive;
 
 /// Checks replies against the reference model that it wraps.
+#[derive(Default)]
 pub struct Replies(Naive);
-
-impl Default for Replies {
-    fn default() -> Self {
-        Self(Naive::new())
-    }
-}
 
 impl Replies {
     /// Applies the next committed entry to the reference model, and compares the outcome with `applied`.

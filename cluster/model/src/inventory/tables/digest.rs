@@ -104,6 +104,11 @@ pub fn hash(kind: DigestKind, bytes: &[u8]) -> u128 {
     xxh3_128_with_seed(bytes, kind as u64)
 }
 
+/// The hash of a record's tagged fields, or 0 if it has none.
+pub fn of_tagged(kind: DigestKind, id: Uuid, tagged: Option<&impl Serialize>) -> u128 {
+    tagged.map_or(0, |tagged| hash(kind, &codec::encode(&(id.as_u128(), tagged))))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -122,9 +127,4 @@ mod tests {
             DigestInput::new().optional(Some(0)).hash(DigestKind::Hold)
         );
     }
-}
-
-/// The hash of a record's tagged fields, or 0 if it has none.
-pub fn of_tagged(kind: DigestKind, id: Uuid, tagged: Option<&impl Serialize>) -> u128 {
-    tagged.map_or(0, |tagged| hash(kind, &codec::encode(&(id.as_u128(), tagged))))
 }

@@ -153,10 +153,10 @@ fn apply_movement(row: &mut Row, extra: &mut RowExtra, kind: MovementKind, qty: 
     let units = qty.unsigned_abs();
     match kind {
         Kind::Reserved | Kind::Blocked => {
-            (row.available, row.reserved) = (row.available - qty, row.reserved + units)
+            (row.available, row.reserved) = (row.available - qty, row.reserved + units);
         }
         Kind::Released | Kind::Expired => {
-            (row.available, row.reserved) = (row.available + qty, row.reserved - units)
+            (row.available, row.reserved) = (row.available + qty, row.reserved - units);
         }
         Kind::Confirmed | Kind::WrittenOff => row.reserved -= units,
         Kind::Sold | Kind::TransferOut => row.available -= qty,

@@ -195,7 +195,7 @@ impl Inventory {
                 found.and_then(|it| Some((it, it.withdrawal.as_ref()?))).ok_or(Refusal::StaleLookup)?;
             self.withdraw_count(step, by, found, withdrawal, 0)?;
             step.change_last_movement(|movement| {
-                movement.set_fact(FactCause::new(Some(void.event.id.clone()), None, None, None))
+                movement.set_fact(FactCause::new(Some(void.event.id.clone()), None, None, None));
             });
             count.is_reversed = true;
         }

@@ -302,7 +302,7 @@ impl Inventory {
     ) {
         let row = self.kept_row(step, by, part.row);
         self.book_with(step, by, row, (MovementKind::Confirmed, signed(part.qty), cause), |_, extra| {
-            extra.unreserve(held_as, part.qty)
+            extra.unreserve(held_as, part.qty);
         });
     }
 

@@ -297,7 +297,7 @@ impl Inventory {
         }
         let row = self.kept_row(step, by, claim.row);
         self.book_with(step, by, row, (MovementKind::Reserved, signed(qty), cause), |_, extra| {
-            extra.preordered = claim.preordered
+            extra.preordered = claim.preordered;
         });
     }
 }

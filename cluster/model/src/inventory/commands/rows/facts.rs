@@ -200,7 +200,7 @@ impl Inventory {
         self.book(step, by, ix, (MovementKind::Counted, correction, cause));
         let is_superseded = time.is_none();
         self.tag_last(step, |tagged| {
-            tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded })
+            tagged.count = time.or(stated_time).map(|time| StatedCount { counted, time, is_superseded });
         });
         self.set_latest_count(ix.slot(), time.or(self.timeline.of_row(ix.slot()).latest_count));
         Ok(())

@@ -84,7 +84,7 @@ impl Inventory {
         for &(block, qty) in blocks {
             let what = (MovementKind::Released, signed(qty), self.cause_of_hold(block));
             self.book_with(step, by, LiveRow::stranded(ix), what, |_, extra| {
-                extra.unreserve(HoldKind::Block, qty)
+                extra.unreserve(HoldKind::Block, qty);
             });
             step.ignore_last_crossing();
         }
@@ -102,7 +102,7 @@ impl Inventory {
         if missing > 0 {
             // The blocks still count as blocked.
             self.book_with(step, by, ix, (MovementKind::Blocked, signed(missing), Cause::Row), |_, extra| {
-                extra.blocked -= missing
+                extra.blocked -= missing;
             });
         }
     }
