@@ -91,7 +91,10 @@ fn every_option_field_and_variant_occurs_in_an_accepted_command() {
         for (entry, replies) in played(seed).log {
             for (request, _) in entry.requests.iter().zip(replies).filter(|(_, reply)| reply.result.is_ok()) {
                 if !matches!(request.command, Command::ArchiveLookup(_)) {
-                    seen.note("", &json!([request.command.plain(), {"options": request.command.options()}]));
+                    // A `Value` takes a 128-bit number only from text.
+                    let text = serde_json::to_string(request.command.plain()).unwrap();
+                    let command: Value = serde_json::from_str(&text).unwrap();
+                    seen.note("", &json!([command, {"options": request.command.options()}]));
                     seen.note("tagged", &tagged_options(&request.command));
                 }
             }
