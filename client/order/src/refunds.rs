@@ -120,8 +120,9 @@ impl Refunds {
         let is_accepted = |due: &Due| failing.get(due).is_some_and(|state| state.accepted.is_some());
         let accepted: Vec<_> =
             failing.keys().filter(|due| is_accepted(due)).map(|due| Ok(vec![due.clone()])).collect();
+        let has_accepted = !accepted.is_empty();
         let listed = due(client).map_ok(|mut series| {
-            series.retain(|due| !is_accepted(due));
+            series.truncate(series.iter().position(is_accepted).unwrap_or(series.len()));
             series
         });
         let mut tried = stream::iter(accepted)
@@ -136,7 +137,12 @@ impl Refunds {
                         }
                         _ => Some(finish(client, http, settings, counters, &due).await),
                     };
+                    let is_settled = matches!(done, Some(Ok(())));
                     results.push((due, done));
+                    // The receiver may have paid it, so the cap of the next is not known yet.
+                    if !is_settled {
+                        break;
+                    }
                 }
                 Ok::<_, String>(results)
             })
@@ -152,7 +158,8 @@ impl Refunds {
             }
         }
         drop(tried);
-        self.note(seen, is_whole)
+        let behind_accepted = has_accepted.then(|| Instant::now() + self.settings.first_backoff);
+        self.note(seen, is_whole).into_iter().chain(behind_accepted).min()
     }
 
     /// Schedules retries of the refunds in `seen` that failed, and returns when to scan again. If the scan listed every due
@@ -179,8 +186,8 @@ impl Refunds {
                 }
             }
         }
-        for Due { order, payment, .. } in self.failing.keys() {
-            tracing::info!(%order, %payment, "a failing refund is no longer due; if it was withdrawn, check that no attempt paid it");
+        for due @ Due { order, payment, .. } in self.failing.keys() {
+            tracing::warn!(%order, %payment, key = due.id(), "a failing refund is no longer due; if it was withdrawn, check that no attempt paid it");
         }
         self.failing = failing;
         self.failing_count.store(self.failing.len() as u64, Ordering::Relaxed);

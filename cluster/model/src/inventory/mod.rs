@@ -232,7 +232,9 @@ impl Inventory {
         let id = key.id;
         let early_voids = self.recent.event(id).filter(|known| known.is_awaited()).map(|known| known.voids);
         if early_voids > Some(0) {
-            self.set_aside(id, request);
+            if let Err(refusal) = self.set_aside(id, request) {
+                return refused(refusal);
+            }
         } else if early_voids.is_some()
             || (self.recent.event(id).is_some() && self.known_event(step, reinstated_id(id)).is_some())
         {

@@ -123,7 +123,7 @@ impl<'a> ScopeCheck<'a> {
             Target::Order(order) => {
                 self.order(order, command)?;
                 if has_chargeback {
-                    self.whole_order(order)?;
+                    self.all_money(order)?;
                 }
             }
             // The originals are attached after the node's check, so only `apply` sees them.
@@ -193,7 +193,7 @@ impl<'a> ScopeCheck<'a> {
     }
 
     fn order(&self, order: OrderId, command: &Command) -> Verdict {
-        let Command::Order { action, .. } = command else { return self.whole_order(order) };
+        let Command::Order { action, .. } = command else { return self.all_money(order) };
         let lines = command.properties().lines;
         match action {
             // A store takes back goods from any order, whichever store they left from.
@@ -233,7 +233,14 @@ impl<'a> ScopeCheck<'a> {
         }
     }
 
-    /// Money belongs to the whole order.
+    /// The money of an order also concerns the stores whose lines an edit has removed for a refund.
+    fn all_money(&self, order: OrderId) -> Verdict {
+        self.whole_order(order)?;
+        let progress = self.find_order(order).and_then(|order| order.detail?.progress);
+        let mut refunded = progress.iter().flat_map(|it| &it.edits).filter(|edit| edit.refund.is_some());
+        refunded.try_for_each(|edit| self.lines(&edit.removed))
+    }
+
     fn whole_order(&self, order: OrderId) -> Verdict {
         self.find_order(order).map_or(Ok(()), |order| lacking(order.hold.store_outside(self.stores)))
     }

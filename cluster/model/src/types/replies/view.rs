@@ -221,7 +221,10 @@ impl OrderView {
     /// Removes the lines of other stores than `stores`, and the fulfillments, refunds and returns that concern none of `stores`. A
     /// store that only took back units of the order does not learn who bought them or how they paid.
     pub fn restrict_to(&mut self, stores: &[StoreId]) {
+        let lines = self.hold.lines.len();
         self.hold.restrict_to(stores);
+        // A refund without lines belongs to the whole order.
+        let is_whole = lines == self.hold.lines.len();
         if self.hold.lines.is_empty() {
             (self.hold.owner, self.reference, self.payments) = (None, None, Vec::new());
         }
@@ -234,11 +237,11 @@ impl OrderView {
             !lines.is_empty()
         };
         detail.fulfillments.retain_mut(|fulfillment| has_own_lines(&mut fulfillment.lines));
-        detail.tagged.withdrawn_refunds.retain_mut(|refund| has_own_lines(&mut refund.lines));
+        detail.tagged.withdrawn_refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         if self.hold.lines.is_empty() {
             (detail.tagged.withdrawn_payments, detail.tagged.refund_caps) = Default::default();
         }
-        detail.refunds.retain_mut(|refund| has_own_lines(&mut refund.lines));
+        detail.refunds.retain_mut(|refund| is_whole || has_own_lines(&mut refund.lines));
         detail.returns.retain_mut(|back| {
             back.to.as_ref().is_some_and(|to| stores.contains(to)) || has_own_lines(&mut back.lines)
         });

@@ -50,7 +50,7 @@ impl Inventory {
         if current == SHOP_FLOOR_VERSION && new.removed_rows_return {
             self.restore_stranded_units(step, by);
             self.dissolve_kit_rows(step, by);
-            self.withdraw_older_refunds(step, by);
+            self.review_older_refunds(step, by);
         }
         Ok(Success::applied(Outcome::ModelVersion(to)))
     }

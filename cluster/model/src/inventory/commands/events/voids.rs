@@ -237,8 +237,9 @@ impl Inventory {
         Ok(())
     }
 
-    /// Keeps an event that arrives after its void, in case that is voided. One that names unknown goods may be sent again.
-    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) {
+    /// Keeps an event that arrives after its void, in case that is voided. One with an unknown code is refused, as it
+    /// would be on time.
+    pub(crate) fn set_aside(&mut self, id: u128, request: &Request) -> Result<(), Refusal> {
         let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
         let (report, voided_id) = match op {
             Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
@@ -246,17 +247,18 @@ impl Inventory {
                 self.report_of_event(by, event, tagged.seq_is_last_seen),
                 if let StoreEventKind::Void { event } = &event.kind { Some(event.clone()) } else { None },
             ),
-            _ => return,
+            _ => return Ok(()),
         };
-        if let (Ok(mut report), Some(event)) = (report, self.recent.event(id))
-            && self.check_hold_limits(report.goods.len(), None).is_ok()
-        {
+        let mut report = report?;
+        self.check_hold_limits(report.goods.len(), None)?;
+        if let Some(event) = self.recent.event(id) {
             report.occurred_at = report.occurred_at.min(Some(self.clock.utc().0));
             self.set_memo(
                 id,
                 Some(Memo::Event(Box::new(Followed { report: Some(report), voided_id, ..event.clone() }))),
             );
         }
+        Ok(())
     }
 
     /// Notes the movements of a new event if a void needs them: a later one in the entry, which the leader could not look up, or

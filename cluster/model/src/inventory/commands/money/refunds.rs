@@ -157,13 +157,14 @@ impl Inventory {
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }
 
-    /// Does what a cancellation needs besides its own refunds.
+    /// Does what a cancellation needs besides its own refunds, which start at position `first`.
     pub(crate) fn follow_up_refunds(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         extent: Extent,
+        first: usize,
     ) {
         match extent {
             Extent::Shares => {}
@@ -174,6 +175,9 @@ impl Inventory {
                 }
             }
             Extent::Everything { rests_owed } => {
+                if self.orders.get(ix).has_unpriced_cancellation() {
+                    self.key_as_rests(ix, first);
+                }
                 if !rests_owed.is_empty() {
                     self.change_order(ix, |order| order.tagged.rests_owed = rests_owed);
                     self.refund_rests(step, by, ix);
@@ -187,16 +191,39 @@ impl Inventory {
     fn refund_rests(&mut self, step: &mut Step, by: Attribution<'_>, ix: u32) {
         for payment in self.orders.get(ix).tagged.rests_owed.clone() {
             let order = self.orders.get(ix);
-            if order.refunds().iter().any(|it| it.payment == payment && it.is_due() && it.amount.is_none()) {
+            // The lines of an order with one payment are taken to add up to it, until their amounts show otherwise.
+            let is_open =
+                |it: &Refund| it.amount.is_none() && (it.is_due() || order.accepted().nth(1).is_none());
+            if order.refunds().iter().any(|it| it.payment == payment && is_open(it)) {
                 continue;
             }
             let account = order.accounts().into_iter().find(|it| *it.payment == payment && !it.is_empty());
             let shares =
                 Vec::from_iter(account.map(|it| (payment.clone(), it.rest.filter(|_| !it.has_unpriced))));
+            let first = order.refunds().len();
             let id = (unused_refund_id(order, hash_of(&payment)), hash_of(&payment));
             self.change_order(ix, |order| order.tagged.rests_owed.retain(|owed| *owed != payment));
             self.record_refunds(step, by, ix, id, Vec::new(), shares);
+            self.key_as_rests(ix, first);
         }
+    }
+
+    /// Keys the rests from position `first` on by their payments. Whether a rest goes back with the cancellation or later depends on
+    /// when an earlier amount was reported, which may differ when the requests are repeated after a restore.
+    fn key_as_rests(&mut self, ix: u32, first: usize) {
+        let rests = self.orders.get(ix).refunds()[first..]
+            .iter()
+            .filter(|it| it.amount.is_some() || it.lines.is_empty());
+        let key = |it: &Refund| RefundKey {
+            of: Owed::Refund(it.id.clone()),
+            hash: xxh3_128(&codec::encode(&("rest", &it.payment))),
+        };
+        let keys = Vec::from_iter(rests.map(key));
+        self.change_order(ix, |order| {
+            let known = &mut order.extension.get_or_insert_default().refund_keys;
+            known.retain(|old| keys.iter().all(|new| new.of != old.of));
+            known.extend(keys);
+        });
     }
 
     pub(crate) fn notify_of_cap(&self, step: &mut Step, ix: u32) {

@@ -71,11 +71,13 @@ pub fn share_lines(order: &Order, takes_all: bool, is_unfulfilled: bool) -> Resu
     }
     let comparable = |it: &&Account<'_>| it.rest.filter(|it| it.currency() == rest.currency());
     let largest = funded.iter().rev().max_by_key(comparable).unwrap_or(first);
-    // The lines of an order with one payment add up to that payment, so their recipient can go on pricing them.
-    if !takes_all || !is_unfulfilled || keeps_money(order) || (!is_shared && first.has_unpriced) {
+    if !takes_all || !is_unfulfilled || keeps_money(order) {
         return Ok(RefundPlan { shares: unpriced(largest), extent: lines });
     }
-    let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(|it| it.has_unpriced);
+    // The recipient goes on pricing the lines of a single payment, whether or not it has reported the earlier amounts yet.
+    let is_unpriced =
+        |it: &&Account<'_>| it.has_unpriced || (!is_shared && order.has_unpriced_cancellation());
+    let (later, now): (Vec<&Account<'_>>, Vec<_>) = funded.iter().partition(is_unpriced);
     Ok(RefundPlan {
         shares: if now.is_empty() { unpriced(largest) } else { rests(now) },
         extent: Extent::Everything { rests_owed: later.iter().map(|it| it.payment.clone()).collect() },

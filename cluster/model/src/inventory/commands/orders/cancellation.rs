@@ -112,7 +112,7 @@ impl Inventory {
             None if self.rules().derived_refund_keys => self.generated_refund_id(order, request, &lines),
             None => numbered_refund_id(order),
         };
-        let content = self.content(&request);
+        let (content, first) = (self.content(&request), order.refunds().len());
         if self.rules().derived_refund_keys && request.refund.is_some() {
             self.assign_refund_key(ix, Owed::Refund(id.clone()), request.merged_hash(&lines));
         }
@@ -120,7 +120,7 @@ impl Inventory {
         self.release_parts(step, by, hold, merged.as_deref(), EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         self.record_refunds(step, by, ix, (id, content), lines, shares);
-        self.follow_up_refunds(step, by, ix, extent);
+        self.follow_up_refunds(step, by, ix, extent, first);
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
     }

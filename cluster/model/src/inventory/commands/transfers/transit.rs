@@ -51,12 +51,8 @@ impl Inventory {
     ) -> Decision {
         let transfer = self.transfers.get(ix);
         let total = qty + transfer.excess();
-        // The receipt of the larger quantity may have overtaken the amendment, and ended the delivery.
-        let is_overtaken = transfer.received == transfer.qty
-            && self
-                .recent
-                .events_of(Topic::Document(ArchiveId::Transfer(transfer.id)).id())
-                .any(|(_, it)| it.is_pending);
+        // A receipt may have overtaken the amendment, and ended the delivery.
+        let is_overtaken = transfer.received == transfer.qty && self.live_row(transfer.to).is_some();
         if !transfer.is_delivery()
             || (transfer.status != TransferStatus::Shipped && !is_overtaken)
             || total < transfer.qty - transfer.in_transit()
