@@ -145,3 +145,16 @@ fn a_late_event_resolves_with_the_catalog_of_its_time() {
         assert_eq!([store.on_hand(), store.sync()], [expected; 2]);
     }
 }
+
+#[test]
+fn a_void_reserves_only_what_its_pending_hand_over_took() {
+    for (fulfillment, ordered, reserved) in [("IMMEDIATE", 2, 0), ("DEFERRED", 1, 1), ("DEFERRED", 3, 3)] {
+        let mut store = Store::new();
+        store.shop.order(ORDER, fulfillment, ordered);
+        store.sync();
+        let lines = json!([{"itemId": "mug", "qty": 2}]);
+        store.accept(&event("f", "FULFILLMENT", 1, json!({"orderId": ORDER, "lines": lines})));
+        store.accept(&void("v", "f"));
+        assert_eq!(store.view.row("mug").unwrap().unwrap().row.reserved, reserved);
+    }
+}

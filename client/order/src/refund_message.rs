@@ -15,6 +15,9 @@ use holdfast_sdk::model::{Amount, OrderId, PaymentId, PaymentState, RefundId};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+/// How much of a receiver's amount is logged.
+const MAX_LOGGED_CHARS: usize = 64;
+
 /// Identifies money that must be refunded.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Due {
@@ -49,8 +52,26 @@ impl Due {
         let (mut body, paid) =
             (self.settlement(), unpriced.and_then(|refund| reported_amount(refund, response)));
         (body.amount_minor, body.currency) = (paid.map(Amount::minor_units), paid.map(Amount::currency));
+        if paid.is_none()
+            && let Some((_, message)) = due_refunds(order).into_iter().flatten().find(|(due, _)| due == self)
+            && let Some(stated) = other_amount(&message, response)
+        {
+            tracing::warn!(order = %self.order, key = self.id(), stated, "the receiver stated an amount that is invalid, differs from the refund's or cannot be recorded; check what it paid");
+        }
         body
     }
+}
+
+/// The amount and currency in `response`, for the log, if it has an amount and they are not those of `message`.
+fn other_amount(message: &Value, response: &[u8]) -> Option<String> {
+    let response: Value = serde_json::from_slice(response).ok()?;
+    let (amount, currency) = (&response["amountMinor"], &response["currency"]);
+    let code = currency.as_str().map(str::to_ascii_uppercase);
+    let is_same = amount.is_number()
+        && amount.as_f64() == message["amountMinor"].as_f64()
+        && (currency.is_null() || code.as_deref() == message["currency"].as_str());
+    (!amount.is_null() && !is_same)
+        .then(|| format!("{amount} {currency}").chars().take(MAX_LOGGED_CHARS).collect())
 }
 
 /// A receiver may respond with anything, so a body without a valid amount states none. The currency defaults to that of the cap.
@@ -179,6 +200,22 @@ mod tests {
         }
         for response in ["", "OK", "{}", r#"{"amountMinor":null}"#, r#"{"amountMinor":-5}"#] {
             assert_eq!(reported_amount(&refund, response.as_bytes()), None, "{response}");
+        }
+    }
+
+    #[test]
+    fn an_invalid_or_different_amount_is_noticed() {
+        let message = json!({"amountMinor": 100, "currency": "GBP"});
+        for (response, differs) in [
+            ("OK", false),
+            ("[]", false),
+            ("{}", false),
+            (r#"{"amountMinor":100.0,"currency":"gbp"}"#, false),
+            (r#"{"amountMinor":40}"#, true),
+            (r#"{"amountMinor":"100"}"#, true),
+            (r#"{"amountMinor":100,"currency":"pounds"}"#, true),
+        ] {
+            assert_eq!(other_amount(&message, response.as_bytes()).is_some(), differs, "{response}");
         }
     }
 }

@@ -85,17 +85,17 @@ impl Letter {
     }
 }
 
-/// Whether the cluster itself raised a letter, to tell a person about an order. It holds nothing to replay.
+/// Whether the cluster itself raised a letter, to tell a person about an order or an event. It holds nothing to replay.
 #[must_use]
 pub fn is_notice(letter: &DeadLetter) -> bool {
     #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
     struct Notice {
         notice: String,
-        order_id: String,
     }
-    let notice = letter.body().ok().and_then(|body| serde_json::from_slice::<Notice>(&body).ok());
-    notice.is_some_and(|it| notice_id(&it.notice, &it.order_id).to_string() == letter.dead_letter_id)
+    let Ok(body) = letter.body() else { return false };
+    // A store can send the same body, but the ID of that letter is the body's hash.
+    serde_json::from_slice::<Notice>(&body).is_ok_and(|it| letter.reason.starts_with(&it.notice))
+        && letter_id(&[letter.store_id.as_bytes(), &body]).to_string() != letter.dead_letter_id
 }
 
 /// Returns how many of `letters` fit in one batch, which is at least one.
@@ -173,5 +173,22 @@ mod tests {
             let letter = Letter::conflict(&"S1".parse().unwrap(), event, Vec::new(), "why");
             assert_eq!(letter.id, letter_id(&[b"S1", b"conflict", "K\u{f6}ln".as_bytes()]));
         }
+    }
+
+    #[test]
+    fn a_notice_needs_no_order_and_cannot_come_from_a_store() {
+        let mut letter = DeadLetter {
+            dead_letter_id: notice_id("reinstated_conflict", "e").to_string(),
+            store_id: "S1".to_owned(),
+            direction: "FROM_STORE".to_owned(),
+            status: "DEAD".to_owned(),
+            reason: "reinstated_conflict: the event is no longer voided".to_owned(),
+            at: String::new(),
+            body_base64: "eyJub3RpY2UiOiJyZWluc3RhdGVkX2NvbmZsaWN0Iiwic2VxIjo2fQ==".to_owned(),
+        };
+        assert!(is_notice(&letter));
+        let body = br#"{"notice":"reinstated_conflict","seq":6}"#.to_vec();
+        letter.dead_letter_id = Letter::refused(&"S1".parse().unwrap(), body, "why").id.to_string();
+        assert!(!is_notice(&letter));
     }
 }

@@ -7,14 +7,15 @@ use crate::{ErrorCode as Code, Problem, order_status_name};
 
 impl From<Conflict> for Problem {
     fn from(conflict: Conflict) -> Self {
-        const SOLD: &str = "were booked as a plain sale: check the order and its payment. Only below model version 8, void this \
-                            event before the order sells the same units";
+        const SOLD: &str = "were booked as a plain sale: check the order and its payment. An early event settles by itself; \
+                            below model version 8, void it before the order sells the units";
         const RETURNED: &str = "were booked as a plain return: check the order";
-        const RECEIVED: &str = "were booked as a plain receipt and are on sale: block any that are damaged. Only below model \
-                                version 8, void this event before a transfer receives them";
+        const RECEIVED: &str = "were booked as a plain receipt and are on sale: block damaged ones. An early event settles by \
+                                itself; below model version 8, void it before a transfer receives them";
+        const SETTLES: &str = "From model version 8, an early event settles by itself";
         let (code, detail) = match conflict {
             Conflict::UnknownOrder => {
-                (Code::UnknownOrder, "there is no such order, so the units were booked without it".to_owned())
+                (Code::UnknownOrder, format!("there is no such order, so the units were booked without it. {SETTLES}"))
             }
             Conflict::OrderStatus(status) => {
                 let state = order_status_name(status);
@@ -29,7 +30,7 @@ impl From<Conflict> for Problem {
                 format!("the order was moved or has fewer open units in this store, so the others {SOLD}"),
             ),
             Conflict::OverReturn => {
-                (Code::OverReturn, format!("fewer units have left with the order, so the others {RETURNED}"))
+                (Code::OverReturn, format!("fewer units have left with the order, so the others {RETURNED}. {SETTLES}"))
             }
             Conflict::UnknownTransfer => {
                 (Code::UnknownTransfer, format!("there is no such transfer, so the units {RECEIVED}"))
@@ -42,7 +43,7 @@ impl From<Conflict> for Problem {
             }
             Conflict::ExceedsBlock => (
                 Code::ExceedsHold,
-                "the block has ended or has fewer units, so the others were booked as plain waste: check the block".to_owned(),
+                format!("the block has ended or has fewer units, so the others were booked as plain waste: check the block. {SETTLES}"),
             ),
             Conflict::VoidedAfterReturn => (
                 Code::NotReversible,
@@ -57,7 +58,7 @@ pub(crate) fn not_reversible(cause: Irreversible) -> Problem {
     let detail = match cause {
         Irreversible::Kind => {
             "only a sale, receipt, return, adjustment, write-off, shipment or fulfillment can be reversed; to undo a reversal, book \
-             the movement again"
+             the movement again. withdrawCount needs the count itself. After 16 chained voids, count the row"
         }
         Irreversible::Count => {
             "a count cannot be reversed; count again, or take back a row's last count with withdrawCount. An alreadyCounted \

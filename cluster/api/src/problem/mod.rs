@@ -399,21 +399,23 @@ impl From<&Refusal> for Problem {
                     OrderPart::Picks => return Self::new(Code::OrderConflict, "the order's picks have changed"),
                 };
                 let cause = if matches!(part, OrderPart::Refund(_) | OrderPart::Edit(_)) { "differs" } else { "differs or was reversed" };
-                Self::new(code, format!("the order already has a {what} {id} that {cause}; use a new id only for another {what}"))
+                let paid = if matches!(part, OrderPart::Refund(_)) { "to record it as paid, state its own amount or none; " } else { "" };
+                Self::new(code, format!("the order already has a {what} {id} that {cause}; {paid}use a new id only for another {what}"))
             }
             Refusal::UnknownRefund { refund } => {
                 Self::new(Code::UnknownRefund, format!("the order has no refund {refund}"))
             }
             Refusal::RefundExceedsPayment { remaining } => {
                 let (units, currency) = (remaining.minor_units(), remaining.currency().to_string());
-                let detail = format!("at most {units} minor units of {currency} can still be refunded");
+                let detail = format!("at most {units} minor units of {currency} can still be refunded; check both the amount and its currency");
                 Self::new(Code::RefundExceedsPayment, detail)
                     .with("remainingMinor", units)
                     .with("currency", currency)
             }
             Refusal::OrderHistoryFull => {
                 let detail = format!(
-                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds, returns and edits, and as many replacements"
+                    "an order can record {MAX_RECORDED_LINES} lines each of fulfillments, refunds, returns and edits, and as many replacements; \
+                     a refund can be requested only while it has fewer than 1000 refunds"
                 );
                 Self::new(Code::OrderHistoryFull, detail).with("limit", MAX_RECORDED_LINES)
             }
@@ -456,8 +458,8 @@ impl From<&Refusal> for Problem {
                     "the order has a deposit or a refund with an amount, so this refund needs amountMinor, or it could exceed a \
                      payment; a key that is scoped to stores needs all of the order's stores for that"
                 } else {
-                    "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment; from \
-                     model version 8, first record what that refund paid, with amountMinor in POST /orders/{orderId}/refund"
+                    "the order has a refund without an amount, so this one cannot have one, or they could exceed the payment; if that \
+                     refund shows maxAmountMinor, first record what it paid, with amountMinor in POST /orders/{orderId}/refund"
                 };
                 Self::new(Code::RefundExceedsPayment, detail)
                     .with("remainingMinor", remaining.minor_units())

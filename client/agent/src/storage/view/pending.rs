@@ -101,6 +101,10 @@ pub(super) struct Shelf {
     pub row: StockRow,
     pub events: usize,
     counted_ms: Option<i64>,
+    /// The units that pending hand-overs took beyond those committed. A void does not reserve them.
+    beyond_committed: u64,
+    /// The same for waste and blocked units.
+    beyond_blocked: u64,
 }
 
 impl Shelf {
@@ -118,12 +122,14 @@ impl Shelf {
             }
         }
         let held = match effect {
-            Effect::Committed => Some(&mut row.committed),
-            Effect::Blocked => Some(&mut row.blocked),
+            Effect::Committed => Some((&mut row.committed, &mut self.beyond_committed)),
+            Effect::Blocked => Some((&mut row.blocked, &mut self.beyond_blocked)),
             Effect::Free | Effect::Count => None,
         };
-        if let Some(held) = held {
-            let before = std::mem::replace(held, held.saturating_add_signed(qty).min(MAX_TOTAL));
+        if let Some((held, beyond)) = held {
+            let net = qty.saturating_add_unsigned(*held).saturating_sub_unsigned(*beyond);
+            *beyond = net.min(0).unsigned_abs();
+            let before = std::mem::replace(held, net.max(0).unsigned_abs().min(MAX_TOTAL));
             row.reserved = row.reserved.saturating_sub(before) + *held;
         }
         row.available = on_hand.saturating_sub_unsigned(row.reserved);
@@ -316,7 +322,7 @@ impl View {
             (change.occurred_ms, change.effect == Effect::Count, *number)
         });
         let counted_ms = if changes.is_empty() { None } else { self.counted_ms(item)? };
-        let mut shelf = Shelf { row, events: 0, counted_ms };
+        let mut shelf = Shelf { row, events: 0, counted_ms, beyond_committed: 0, beyond_blocked: 0 };
         if !withdrawn.is_empty() {
             let mut booked = self.booked_counts(item)?;
             for count in withdrawn {

@@ -192,9 +192,7 @@ impl Report<'_> {
         print_rows(out, changes, verb, &tally.changes)?;
         let why = match &self.as_of {
             Some(as_of) => format!("differ from the file because of movements or counts after {as_of}"),
-            None => {
-                "differ from the file and stay as they are; --mode set applies the file to them".to_owned()
-            }
+            None => "differ from the file after the import; --mode set applies the file to them".to_owned(),
         };
         print_rows(out, tally.differ, &why, &tally.differences)?;
         if let Some(catalog) = &self.catalog {

@@ -127,6 +127,9 @@ impl Report {
             self.refused,
             &self.refused_rows,
         )?;
+        if self.skipped > 0 {
+            out.note("a skipped row keeps the run's movements; if its later count is withdrawn, run this command again");
+        }
         if self.only_stores.is_some() {
             out.note(
                 "this key is limited to some stores; any rows of the run in other stores stay as they are",

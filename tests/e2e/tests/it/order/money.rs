@@ -81,3 +81,29 @@ async fn money_needs_all_of_an_orders_stores_and_its_current_version() {
         shop.post(&path, body).await.expect_problem(409, "version_conflict");
     }
 }
+
+#[tokio::test]
+async fn a_store_sees_its_refund_and_a_capped_one_waits_for_the_one_before() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let (node, key_file) = (cluster.leader_http().await, tempfile::NamedTempFile::new().unwrap());
+    std::fs::write(&key_file, ADMIN_KEY).unwrap();
+    let staff = node.with_key(Some(&key(&node, "staff", &["sell"], Some(&["S1"])).await));
+    create(&node, "S1", "A", 5).await;
+    let order = paid_order(&node, deferred(&[line("S1", "A", 2)])).await;
+    let requested = staff.post(&format!("{order}/refunds"), refund(0)).await.expect(200).body;
+    assert_fields(&requested, json!({"refundDue": true, "refunds": [{"refundId": "r0"}]}));
+
+    for id in ["first", "second"] {
+        let cancel = json!({"refundId": id, "lines": [line("S1", "A", 1)]});
+        node.post(&format!("{order}/cancel"), cancel).await.expect(200);
+    }
+    let refunder = Refunder::start(504).await;
+    let flags = ["--api-key-file", key_file.path().to_str().unwrap(), "--refund-url", &refunder.url];
+    let _service = OrderService::start(&cluster, &flags).await;
+    let attempts =
+        |id: &str| refunder.asked().into_values().flatten().filter(|it| it["refundId"] == id).count();
+    eventually("the first is retried", || async { (attempts("first") > 1).then_some(()) }).await;
+    assert_eq!(attempts("second"), 0);
+    refunder.answer(204);
+    eventually("the second is sent", || async { (attempts("second") > 0).then_some(()) }).await;
+}
