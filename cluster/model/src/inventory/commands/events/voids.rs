@@ -157,6 +157,10 @@ impl Inventory {
         if has_missed && !is_direct && last != Some(Seq(0)) {
             return Err(Refusal::StaleLookup);
         }
+        // It may be an early void that is no longer followed, whose event would then stay voided unnoticed.
+        if self.known_event(step, id).is_some_and(|known| known.outcome == StoredOutcome::wrote(Seq(0))) {
+            return Err(irreversible(Irreversible::TooOld));
+        }
         let Some(mut booked) = self.voided_originals(step, void, id)? else { return Ok(Followed::default()) };
         for original in &mut booked {
             let marker = self.known_event(step, reversal_id(original.seq));
