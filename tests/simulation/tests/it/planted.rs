@@ -36,6 +36,8 @@ fn expected(bug: Bug) -> &'static [&'static str] {
         | Bug::ReversalAddedAfterCount
         | Bug::ScopeCheckedOnlyByNode
         | Bug::DeliverySoldTwice
+        | Bug::RefundNotWithdrawn
+        | Bug::UnpricedRefundIgnored
         | Bug::RefundAfterChargeback => &["shelf"],
         Bug::ReadWithoutIndex | Bug::LeaseForgotten => &["real_time"],
         Bug::SkippedSequence => &["sequence", "replies"],

@@ -4,10 +4,9 @@ use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::requests::Conditions;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::inventory::tables::transfers::Transfer;
-use crate::{ArchiveId, Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
+use crate::{Cause, MAX_TOTAL, MovementKind, Refusal, TransferId, TransferStatus, UtcMillis};
 
 impl Inventory {
     /// Records on the movement that was just booked what transfer `ix` has left in transit. The feed's consumers need it, because
