@@ -57,7 +57,9 @@ mod tests {
         let order = json!({
             "orderId": "O-0197f1d2-5a3b-7c4d-8e9f-a0b1c2d3e4f5", "status": "PAID", "holdId": "H", "refundDue": true,
             "lines": [], "payments": [{"paymentId": "p2", "status": "REFUND_DUE"}],
-            "refunds": [{"refundId": "r1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7}],
+            "refunds": [{
+                "refundId": "r1", "paymentId": "p1", "status": "REFUND_DUE", "lines": [], "seq": 7, "maxAmountMinor": 200,
+            }],
         });
         let due = due_refunds(&serde_json::from_value(order).unwrap());
         let messages: Vec<Value> = due.into_iter().map(|one| one.unwrap().1).collect();

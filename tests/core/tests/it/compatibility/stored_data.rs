@@ -142,9 +142,17 @@ pub async fn check_retries(node: &Http, expected: &Value) {
     }
 }
 
+/// Advice in a recorded response that is wrong from model version 8, and its correction.
+const CORRECTED_ADVICE: (&str, &str) = (
+    "block them if they are damaged, and void this event before they are received from a transfer",
+    "block damaged ones. An early event settles by itself; below model version 8, void it before a transfer receives them",
+);
+
 async fn check_retry(http: &Http, recorded: &Value) {
     let request = &recorded["request"];
-    assert_contains(&format!("the retry of {request}"), &recorded["response"], &retry(http, request).await);
+    let expected = recorded["response"].to_string().replace(CORRECTED_ADVICE.0, CORRECTED_ADVICE.1);
+    let expected: Value = serde_json::from_str(&expected).expect("JSON");
+    assert_contains(&format!("the retry of {request}"), &expected, &retry(http, request).await);
 }
 
 pub async fn raise_model_version(fixture: &Fixture, cluster: &Cluster) {
