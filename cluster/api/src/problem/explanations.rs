@@ -72,8 +72,8 @@ pub(crate) fn not_reversible(cause: Irreversible) -> Problem {
         Irreversible::RowRemoved => "the row has been removed since; count the item instead",
         Irreversible::TooOld => {
             let detail = format!(
-                "the movement or its transfer is no longer retained, or its row has moved more than {MAX_LOOKUP_MOVEMENTS} times \
-                 since; count the item instead"
+                "the movement or its transfer is no longer retained, its row has moved more than {MAX_LOOKUP_MOVEMENTS} times \
+                 since, or it needs a count or void from before model version 8; count the item instead"
             );
             return Problem::new(Code::NotReversible, detail);
         }

@@ -6,6 +6,7 @@ use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
 use super::op::{HoldOp, Op, Operation, OrderOp, RowOp, Timing, TransferOp};
 use super::rows::stock::out_of_range;
 use crate::inventory::state::Inventory;
+use crate::inventory::tables::recent::Class;
 use crate::{Action, MAX_GROUP_STORES, Refusal, Request, Target};
 
 impl Inventory {
@@ -36,8 +37,10 @@ impl Inventory {
             step.link_movements(first);
             self.add_to_run(step, first, operation.tagged.run, operation.tagged.book_entry);
         }
-        if self.recent.has_pending() && step.records.len() > first {
+        if (self.recent.has_pending() || self.recent.weight(Class::Prepaid) > 0) && step.records.len() > first
+        {
             success.last = Some(self.clock.last_seq);
+            self.date_missed_goods(step, first);
             self.settle_pending(step, first);
         }
         Ok(success)

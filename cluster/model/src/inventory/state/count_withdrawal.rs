@@ -14,6 +14,7 @@ use crate::{CountTime, Movement, MovementKind, Original, Record, Seq, StatedCoun
 pub(super) fn look_up<E>(
     count: &Movement,
     head: RowHead,
+    is_void: bool,
     read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
 ) -> Result<Option<CountWithdrawal>, Stop<E>> {
     let (mut next, mut withdrawn, mut movements) = (head.last_seq, BTreeSet::from([count.seq]), Vec::new());
@@ -36,7 +37,9 @@ pub(super) fn look_up<E>(
             if withdrawn.contains(&next) {
                 oldest_withdrawn = position;
             } else if supersedes(&movement, count, head) {
-                return Ok(None);
+                // A late count from before model version 8 would take over, and has not recorded what it said.
+                let is_unknown = time.is_before(time_of(count), head.clock) && movement.qty == 0;
+                return if is_void && is_unknown { Err(Stop::OutOfReach) } else { Ok(None) };
             } else if latest.is_none_or(|(_, latest)| latest.is_before(time, head.clock)) {
                 latest = Some((position, time));
             }

@@ -140,7 +140,7 @@ impl ReversalQuery {
                     // A void also withdraws a count that has no effect, so that it never gets one again.
                     let idle =
                         CountWithdrawal { read_with: head.counts, correction: 0, previous: head.counts.1 };
-                    let found = count_withdrawal::look_up(movement, head, &mut read)?;
+                    let found = count_withdrawal::look_up(movement, head, is_void, &mut read)?;
                     original.withdrawal = found.or(is_void.then_some(idle)).map(Box::new);
                 }
                 if self.is_tagged {

@@ -52,6 +52,20 @@ impl Happening {
     }
 }
 
+/// Units that were handed over, and that the payment of their immediate order has sold.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PrepaidLine {
+    pub row: u32,
+    pub qty: u64,
+    /// The payment's movement on the row.
+    pub paid_seq: Seq,
+    pub paid_at: Option<UtcMillis>,
+    /// Whether the payment stated when it occurred.
+    pub is_dated: bool,
+    /// The sale at the time of the hand-over, once it has replaced that of the payment.
+    pub sale: Option<Original>,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Followed {
     /// `None` until an event arrives that has been voided already.
@@ -63,8 +77,8 @@ pub struct Followed {
     pub booked: Vec<Original>,
     /// The records of its first booking, by which callers know it. One without an item stands for all.
     pub first_booked: Vec<(Seq, Option<ItemId>)>,
-    /// The units that it has handed over for an immediate order, by row, and the sale that dates them if it is the earlier.
-    pub handed_over: Vec<(u32, u64, Option<Original>)>,
+    /// What it has handed over for an immediate order.
+    pub handed_over: Vec<PrepaidLine>,
     /// For a void, the id that it names.
     pub voided_id: Option<EventId>,
     pub is_pending: bool,

@@ -36,10 +36,12 @@ pub enum Class {
     Documents,
     /// These outlast the event window.
     Runs,
+    /// The kits in carts.
+    Carts,
 }
 
 impl Class {
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -48,13 +50,14 @@ impl Class {
         Self::Marks,
         Self::Documents,
         Self::Runs,
+        Self::Carts,
     ];
 
     /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid => 50_000,
-            Self::Catalog => 500_000,
+            Self::Catalog | Self::Carts => 500_000,
             Self::Marks | Self::Documents | Self::Runs => 100_000,
         }
     }
@@ -84,6 +87,8 @@ pub enum Memo {
     Time(UtcMillis),
     /// The blocked transfers with a [`Topic::Reference`]. They are not incoming, so their row does not list them.
     Blocked(Vec<TransferId>),
+    /// The kits as they were when a cart was filled.
+    Cart(Vec<(ItemId, Components)>),
 }
 
 /// What a record is about, or is found by.
@@ -105,6 +110,7 @@ pub enum Topic<'a> {
     /// The payment of an immediate order.
     Payment(OrderId),
     Departure(TransferId),
+    Cart(HoldId),
 }
 
 impl Topic<'_> {
@@ -133,6 +139,7 @@ impl Recent {
             Memo::Mark(_) | Memo::Preorder(_) => (Class::Marks, 1),
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
+            Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),
             Memo::Run(..) => (Class::Runs, 1),
         };
         (
@@ -163,7 +170,14 @@ fn topics_of(event: &Followed) -> Vec<u128> {
     if event.is_pending || !event.handed_over.is_empty() {
         topics.extend(event.report.iter().flat_map(awaited_topics));
     }
+    let unmoved = event.handed_over.iter().filter(|line| line.sale.is_none() && !line.is_dated);
+    topics.extend(unmoved.map(|line| payment_topic(line.row, line.paid_seq.0)));
     topics
+}
+
+/// Unlike the hash of a [`Topic`], this sorts by row and then by the payment's movement.
+fn payment_topic(row: u32, seq: u64) -> u128 {
+    (u128::from(row) << 64) | u128::from(seq)
 }
 
 /// The topics under which a report waits for its document.
@@ -212,6 +226,13 @@ impl RecentTable {
     pub fn events_of(&self, topic: u128) -> impl Iterator<Item = (u128, &Followed)> {
         self.by_topic
             .range((topic, 0)..=(topic, u128::MAX))
+            .filter_map(|&(_, id)| Some((id, self.event(id)?)))
+    }
+
+    /// The hand-overs on a row whose sale is still that of an undated payment after `seen`.
+    pub fn prepaid_after(&self, row: u32, seen: Seq) -> impl Iterator<Item = (u128, &Followed)> {
+        self.by_topic
+            .range((payment_topic(row, seen.0), u128::MAX)..=(payment_topic(row, u64::MAX), u128::MAX))
             .filter_map(|&(_, id)| Some((id, self.event(id)?)))
     }
 

@@ -9,9 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::inventory::commands::op::requests::{Basket, Terms};
 use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
+use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{
-    ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source, SourcedLine, StoreId,
-    UtcMillis,
+    HoldId, ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source, SourcedLine,
+    StoreId, UtcMillis,
 };
 
 #[derive(Default)]
@@ -120,7 +121,7 @@ impl Inventory {
         if placed.is_none() && past.is_empty() {
             return None;
         }
-        // A cart does not keep its kits, and may have been filled before the last change.
+        // The kits of its cart may have been forgotten, or be from before model version 8.
         let lines = || self.holds.get(self.hold_of(ix)).lines.iter();
         let has = |item: &ItemId, qty| {
             lines().any(|line| line.granted >= qty && self.items.text(self.rows.get(line.row).item) == item)
@@ -141,6 +142,26 @@ impl Inventory {
         }
         let kits = items.filter_map(|(item, _)| Some((item.clone(), self.catalog.components(item)?.clone())));
         BTreeMap::from_iter(kits).into_iter().collect()
+    }
+
+    /// Remembers the kits among a cart's new lines until its checkout.
+    #[inline]
+    pub(crate) fn keep_cart_kits<'a>(
+        &mut self,
+        hold: HoldId,
+        items: impl Iterator<Item = (&'a ItemId, u64)>,
+    ) {
+        let kits = self.ordered_kits(items);
+        if !kits.is_empty() {
+            self.set_memo(Topic::Cart(hold).id(), Some(Memo::Cart(kits)));
+        }
+    }
+
+    pub(crate) fn take_cart_kits(&mut self, hold: HoldId) -> Vec<(ItemId, Components)> {
+        let id = Topic::Cart(hold).id();
+        let Some(Memo::Cart(kits)) = self.recent.get(id).cloned() else { return Vec::new() };
+        self.set_memo(id, None);
+        kits
     }
 
     /// Records the kits among an order's new lines.

@@ -7,7 +7,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, Taking};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report};
+use crate::inventory::tables::followed::{Happening, PrepaidLine, Report};
 use crate::inventory::tables::recent::Topic;
 use crate::{
     ArchiveId, Conflict, FulfillmentId, HoldId, HoldKind, Line, OrderId, OrderStatus, Quantity, Refusal,
@@ -93,7 +93,7 @@ impl Inventory {
             return Some(hold.reserved_lines().collect());
         }
         let mut units = BTreeMap::from_iter(hold.lines.iter().map(|line| (line.row, line.confirmed)));
-        for (row, qty, _) in self
+        for PrepaidLine { row, qty, .. } in self
             .recent
             .events_of(Topic::Document(ArchiveId::Order(order.id)).id())
             .flat_map(|(_, it)| &it.handed_over)

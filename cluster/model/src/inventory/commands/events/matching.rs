@@ -49,6 +49,9 @@ impl Inventory {
 
     /// Settles what waits for the documents that the records from position `first` on have changed.
     pub(crate) fn settle_pending(&mut self, step: &mut Step, first: usize) {
+        if !self.recent.has_pending() {
+            return;
+        }
         let documents = BTreeSet::from_iter(step.records[first..].iter().filter_map(|record| match record {
             Record::Order(event) => Some(ArchiveId::Order(event.order)),
             Record::Movement(Movement { cause: Cause::Transfer { transfer }, .. }) => {
@@ -176,7 +179,7 @@ impl Inventory {
         let is_covered = event.uncovered().next().is_none();
         (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
         if let Some(report) = &mut event.report {
-            let prepaid = event.handed_over.iter().filter_map(|&(row, qty, _)| self.line_on(row, qty));
+            let prepaid = event.handed_over.iter().filter_map(|line| self.line_on(line.row, line.qty));
             report.goods = standing_goods(&event.booked);
             report.goods.extend(prepaid.map(|line| (line.item, line.qty)));
             if matches!(report.what, Happening::Count { .. }) {

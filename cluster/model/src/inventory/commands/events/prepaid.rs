@@ -1,7 +1,7 @@
 //! The hand-over of an immediate order, whose payment has taken the goods off the books already.
 //!
-//! It moves nothing, unless it occurred before the payment was reported. A count in between has then missed the goods, so the sale
-//! moves back to the time of the hand-over.
+//! It moves nothing, unless a count could miss the goods and also have their sale subtracted. That is so if they left before the
+//! payment was reported, or before a count whose sender had not seen the payment. The sale then moves to the time of the hand-over.
 
 use std::collections::BTreeMap;
 
@@ -11,11 +11,11 @@ use crate::inventory::commands::booking::live_row::LiveRow;
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::commands::op::lines::MergedLine;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::followed::{Followed, PrepaidLine, Report};
 use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::signed;
 use crate::types::ledger::reversal::TaggedOriginal;
-use crate::{Cause, MovementKind, Original, ReasonCode, Seq, UtcMillis};
+use crate::{Cause, CountTime, MovementKind, Original, ReasonCode, Seq, UtcMillis};
 
 impl Inventory {
     /// Returns [`Followed::handed_over`] for the covered `units` of `lines`.
@@ -26,54 +26,92 @@ impl Inventory {
         order: u32,
         (lines, units): (&[MergedLine<'_>], &[u64]),
         has_waited: bool,
-    ) -> Vec<(u32, u64, Option<Original>)> {
+    ) -> Vec<PrepaidLine> {
         let hold = self.holds.get(self.hold_of(order));
         // The payment has sold the lines in turn, and nothing has changed the hold since.
         let sold = Vec::from_iter(hold.lines.iter().filter(|line| line.confirmed > 0).map(|line| line.row));
         let sales = BTreeMap::from_iter(sold.into_iter().rev().zip((0..=hold.last_seq).rev().map(Seq)));
-        let times = report
-            .occurred_at
-            .zip(self.paid_at(order))
-            .filter(|(left, paid)| left < paid || (has_waited && left == paid));
+        let order = self.orders.get(order);
+        let stated = self.recent.time(&Topic::Payment(order.id));
+        let paid_at = stated.or(order.extension.as_ref().and_then(|it| it.paid_at));
+        let is_early = report.occurred_at < paid_at || (has_waited && report.occurred_at == paid_at);
         let mut handed_over = Vec::new();
         for (MergedLine { line, .. }, &qty) in lines.iter().zip(units).filter(|(_, qty)| **qty > 0) {
-            let slot = self.row_slot(&line.store, &line.item).expect("the order covers the line");
-            let can_move = self.rows.get(slot).sold.get() >= qty && self.can_redate(slot, qty);
-            let sale =
-                times.zip(self.live_row(slot).filter(|_| can_move)).map(|((left_at, paid_at), row)| {
-                    let sale = self.sell_at(step, report, row, qty, left_at);
-                    let mut at_payment = Original {
-                        seq: sales[&slot],
-                        kind: MovementKind::Confirmed,
-                        committed_at: paid_at,
-                        occurred_at: self.recent.time(&Topic::Payment(self.orders.get(order).id)),
-                        ..sale.clone()
-                    };
-                    at_payment.tagged.is_sale_on_books = true;
-                    self.take_back_sale(step, report, row, &at_payment);
-                    sale
-                });
-            handed_over.push((
-                slot,
+            let row = self.row_slot(&line.store, &line.item).expect("the order covers the line");
+            let mut line = PrepaidLine {
+                row,
                 qty,
-                sale.map(|sale| Original { tagged: TaggedOriginal::default(), ..sale }),
-            ));
+                paid_seq: sales[&row],
+                paid_at,
+                is_dated: stated.is_some(),
+                sale: None,
+            };
+            if is_early
+                || self.timeline.of_row(row).latest_count.is_some_and(|count| misses(count, report, &line))
+            {
+                line.sale = self.redate(step, report, &line);
+            }
+            handed_over.push(line);
         }
         handed_over
     }
 
-    /// Undoes [`Self::date_prepaid`].
+    /// Moves the sales whose goods the counts in `step.records[first..]` have missed.
+    pub(crate) fn date_missed_goods(&mut self, step: &mut Step, first: usize) {
+        let counts = Vec::from_iter(step.records[first..].iter().filter_map(|record| {
+            let movement = record.movement()?;
+            Some((movement.tagged()?.count?.time, self.find_row(&movement.store, &movement.item)?))
+        }));
+        for (count, row) in counts {
+            let CountTime::Seen { seen, .. } = count else { continue };
+            let missed = Vec::from_iter(self.recent.prepaid_after(row, seen).filter_map(|(id, event)| {
+                let report = event.report.as_ref()?;
+                let position = event
+                    .handed_over
+                    .iter()
+                    .position(|line| line.row == row && misses(count, report, line))?;
+                Some((id, event.clone(), report.clone(), position))
+            }));
+            for (id, mut event, report, position) in missed {
+                let first = step.records.len();
+                event.handed_over[position].sale = self.redate(step, &report, &event.handed_over[position]);
+                step.link_movements(first);
+                self.follow(step, id, event);
+            }
+        }
+    }
+
+    /// Replaces the payment's sale with one at the time of the hand-over, and returns that.
+    fn redate(&mut self, step: &mut Step, report: &Report, line: &PrepaidLine) -> Option<Original> {
+        let can_move = self.rows.get(line.row).sold.get() >= line.qty && self.can_redate(line.row, line.qty);
+        let (row, paid_at) = (self.live_row(line.row).filter(|_| can_move)?, line.paid_at?);
+        let sale = self.sell_at(step, report, row, line.qty, Some(report.occurred_at?));
+        let mut at_payment = Original {
+            seq: line.paid_seq,
+            kind: MovementKind::Confirmed,
+            committed_at: paid_at,
+            occurred_at: line.is_dated.then_some(paid_at),
+            ..sale.clone()
+        };
+        at_payment.tagged.is_sale_on_books = true;
+        self.take_back_sale(step, report, row, &at_payment);
+        Some(Original { tagged: TaggedOriginal::default(), ..sale })
+    }
+
+    /// Undoes [`Self::redate`].
     pub(crate) fn undate_prepaid(&mut self, step: &mut Step, event: &mut Followed) {
-        let Some(report @ Report { what: Happening::Sale(Some(order)), .. }) = &event.report else { return };
-        let paid_at = self.orders.find(*order).and_then(|ix| self.paid_at(ix));
-        for (slot, qty, sale) in event.handed_over.drain(..) {
-            if let Some((sale, paid_at)) = sale.zip(paid_at)
-                && let Ok(row) = self.row_of_original(&sale)
-                && self.can_redate(slot, qty)
-                && !self.is_reversed(step, &sale)
+        let Some(report) = &event.report else { return };
+        for line in event.handed_over.drain(..) {
+            if let Some(sale) = &line.sale
+                && let Ok(row) = self.row_of_original(sale)
+                && self.can_redate(line.row, line.qty)
+                && !self.is_reversed(step, sale)
             {
-                self.sell_at(step, report, row, qty, paid_at);
-                self.take_back_sale(step, report, row, &sale);
+                // An undated sale follows the count, as the payment did.
+                let is_unseen =
+                    self.timeline.of_row(line.row).latest_count.is_some_and(|count| subtracts(count, &line));
+                self.sell_at(step, report, row, line.qty, line.paid_at.filter(|_| !is_unseen));
+                self.take_back_sale(step, report, row, sale);
             }
         }
     }
@@ -84,23 +122,23 @@ impl Inventory {
             && self.check_overflow(row, signed(qty), 0).is_ok()
     }
 
-    fn paid_at(&self, order: u32) -> Option<UtcMillis> {
-        let order = self.orders.get(order);
-        self.recent.time(&Topic::Payment(order.id)).or(order.extension.as_ref()?.paid_at)
-    }
-
     fn sell_at(
         &mut self,
         step: &mut Step,
         report: &Report,
         row: LiveRow,
         qty: u64,
-        time: UtcMillis,
+        time: Option<UtcMillis>,
     ) -> Original {
         let first = step.records.len();
         let by = Attribution { code: Some(ReasonCode::Matched), ..report.by() };
         self.book(step, by, row, (MovementKind::Sold, signed(qty), Cause::Row));
-        self.date_movements(step, first, report.event.as_ref(), time);
+        self.date_movements_at(
+            step,
+            first,
+            report.event.as_ref(),
+            time.filter(|time| *time <= self.clock.utc().0),
+        );
         self.originals_in(step, first, self.clock.last_seq).remove(0)
     }
 
@@ -110,4 +148,14 @@ impl Inventory {
             self.cancel_counted(step, by, row, -original.delta);
         }
     }
+}
+
+/// Whether the sale at the payment is subtracted from a count, because its sender had not seen it.
+fn subtracts(count: CountTime, line: &PrepaidLine) -> bool {
+    !line.is_dated && matches!(count, CountTime::Seen { seen, .. } if seen < line.paid_seq)
+}
+
+/// Whether the goods had left before such a count.
+fn misses(count: CountTime, report: &Report, line: &PrepaidLine) -> bool {
+    subtracts(count, line) && report.occurred_at <= Some(count.recorded_utc())
 }

@@ -39,6 +39,9 @@ impl Inventory {
         self.grant(step, terms, &mut claims, false)?;
         let new_lines = self.with_history(ix, &claims)?;
         self.rebook(step, by, ix, &claims);
+        let hold = self.holds.get(ix).id;
+        self.take_cart_kits(hold);
+        self.keep_cart_kits(hold, lines.iter().map(|line| (&line.item, line.qty.get())));
         let last_seq = self.clock.last_seq.0;
         self.change_hold(ix, |hold| {
             (hold.lines, hold.last_seq) = (new_lines.into_iter().collect(), last_seq);

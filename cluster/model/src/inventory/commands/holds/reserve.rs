@@ -57,6 +57,7 @@ impl Inventory {
         #[cfg(feature = "planted-bugs")]
         let claims = &claims[..claims.len()
             - usize::from(crate::planted::is(crate::planted::Bug::LostLine) && claims.len() > 1)];
+        self.keep_cart_kits(request.hold, basket.items());
         let made = (self.content(&(request, basket)), self.deadline_of(request.ttl_ms));
         Ok(Success::applied(OutcomeRef::Hold(self.make_hold(step, by, request, made, claims))))
     }

@@ -118,6 +118,11 @@ impl Inventory {
     ) -> Success {
         let (seq, hold, terms) = (self.clock.last_seq.next(), request.hold.hold, request.basket.terms);
         let detail = |fulfillment| Box::new(OrderDetail { fulfillment, ..OrderDetail::default() });
+        let kits = if request.is_cart {
+            self.take_cart_kits(hold)
+        } else {
+            self.ordered_kits(request.basket.items())
+        };
         let mut order = Order {
             id: request.id,
             content: self.content(request),
@@ -129,7 +134,7 @@ impl Inventory {
             made_seq: seq.0,
             status_seq: seq.0,
             ended_at: None,
-            tagged: OrderTags { kits: self.ordered_kits(request.basket.items()), ..OrderTags::default() },
+            tagged: OrderTags { kits, ..OrderTags::default() },
             extension: self.rules().orders_queue.then(|| {
                 Box::new(OrderExtension {
                     created_at: Some(self.clock.utc().0),
