@@ -258,7 +258,6 @@ impl Inventory {
             // A void must find every movement of a kit.
             let is_resolved = command.fact().is_some_and(|fact| {
                 self.find_row(fact.store, fact.item).is_none()
-                    || step.moved_goods(first_record, reply.seq).nth(1).is_some()
                     || step.moved_goods(first_record, reply.seq).any(|it| it.item != *fact.item)
             });
             let outcome = if is_resolved { StoredOutcome::resolved(first_seq, reply.seq) } else { outcome };

@@ -121,11 +121,8 @@ impl ReversalQuery {
             Wanted::Record(seq) if seq > self.read_at => return Ok(ReversalLookup::NotYet),
             Wanted::Record(Seq(0)) | Wanted::Event(Seq(0), _) => Ok(Vec::new()),
             Wanted::Record(seq) => self.named_by(seq, &mut read),
-            Wanted::Event(first, last) if first == last => self.named_by(last, &mut read),
-            Wanted::Event(first, last) => (first.0..=last.0)
-                .filter_map(|seq| read(Seq(seq)).map(Record::into_movement).transpose())
-                .filter(|movement| movement.as_ref().map_or(true, |movement| movement.event().is_some()))
-                .collect(),
+            Wanted::Event(first, last) if first == last => self.event_ending_at(last, &mut read),
+            Wanted::Event(first, last) => event_movements(first, last, &mut read),
         };
         let originals = movements.and_then(|movements| {
             let original_of = |movement: &Movement| {
@@ -157,6 +154,20 @@ impl ReversalQuery {
             Err(Stop::OutOfReach) => Ok(ReversalLookup::OutOfReach),
             Err(Stop::Failed(error)) => Err(error),
         }
+    }
+
+    /// The movements of an event of which only the last record is stored. A receipt has two if it exceeds its delivery.
+    fn event_ending_at<E>(
+        &self,
+        last: Seq,
+        read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+    ) -> Result<Vec<Movement>, Stop<E>> {
+        let named = self.named_by(last, read)?;
+        let receipt = named.last().filter(|it| it.kind == MovementKind::Received);
+        let Some(first) = receipt.and_then(|it| it.tagged()?.first_seq) else { return Ok(named) };
+        let mut all = event_movements(first, last, read)?;
+        all.retain(|it| it.goods_moved() != 0);
+        Ok(if all.len() > 1 { all } else { named })
     }
 
     /// The movements that a record stands for. A command's response gives its last record, which may be an order event, or the
@@ -209,6 +220,17 @@ impl ReversalQuery {
             }
         })
     }
+}
+
+fn event_movements<E>(
+    first: Seq,
+    last: Seq,
+    read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
+) -> Result<Vec<Movement>, Stop<E>> {
+    (first.0..=last.0)
+        .filter_map(|seq| read(Seq(seq)).map(Record::into_movement).transpose())
+        .filter(|movement| movement.as_ref().map_or(true, |movement| movement.event().is_some()))
+        .collect()
 }
 
 /// The movements that one of model version 8 or later stands for.
