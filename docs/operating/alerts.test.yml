@@ -1297,6 +1297,27 @@ tests:
         eval_time: 10m
       - alertname: HoldfastDuplicateAgents
         eval_time: 10m
+  - name: a store's warning raises an alert unless it is brief
+    interval: 1m
+    input_series:
+      - series: 'holdfast_leader{job="holdfast-node",instance="n1"}'
+        values: '1x30'
+      - series: 'holdfast_store_warning{job="holdfast-node",instance="n1",store="S1"}'
+        values: '1x9 stale'
+      - series: 'holdfast_store_warning{job="holdfast-node",instance="n1",store="S2"}'
+        values: '1x2 stale'
+    alert_rule_test:
+      - alertname: HoldfastStoreWarning
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: ticket
+              store: S1
+            exp_annotations:
+              summary: "The agent of store S1 reports a problem: some of its events may be missing."
+              runbook: docs/operating/monitoring.md#alerts
+      - alertname: HoldfastStoreWarning
+        eval_time: 11m
   - name: duplicate agents raise one alert unless they overlap only briefly
     interval: 1m
     input_series:

@@ -322,6 +322,14 @@ groups:
         annotations:
           summary: "{{ $value }} stores are silent, more than half of those monitored: check the path from the stores to the cluster."
           runbook: docs/operating/monitoring.md#alerts
+      - alert: HoldfastStoreWarning
+        expr: max by (store) (holdfast_store_warning == 1 and on (instance) holdfast_leader == 1)
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The agent of store {{ $labels.store }} reports a problem: some of its events may be missing."
+          runbook: docs/operating/monitoring.md#alerts
       - alert: HoldfastDuplicateAgents
         expr: max by (store) (holdfast_store_duplicate_agents == 1 and on (instance) holdfast_leader == 1)
         for: 5m

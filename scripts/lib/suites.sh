@@ -21,7 +21,7 @@ install_tools_of() {
   local system=scripts/lib/system-packages tool=scripts/lib/tool language
   case $1 in
     lints) $system shellcheck; quietly $tool actionlint; quietly $tool cargo-deny; quietly scripts/lint-dashboard install ;;
-    e2e) $system curl ip postgres; quietly $tool moto; quietly $tool promtool ;;
+    e2e) $system curl ip mariadbd postgres; quietly $tool moto; quietly $tool promtool ;;
     browser) $system chromedriver; quietly $tool axe ;;
     brokers) $system kcat nats-server rabbitmq-server ;;
     chaos) $system ip ;;

@@ -15,6 +15,7 @@ use crate::clock::Clock;
 use crate::config::Config;
 use crate::metrics::Counters;
 use crate::storage::{Outbox, View};
+use crate::tills::write_back::WriteBackStatus;
 
 /// How late a heartbeat may be before the link counts as down.
 const LINK_TOLERANCE: Duration = Duration::from_secs(2);
@@ -34,6 +35,7 @@ pub struct Shared {
     pub view_turn: Arc<tokio::sync::Mutex<()>>,
     pub link: Mutex<LinkStatus>,
     pub sources: Mutex<BTreeMap<String, SourceStatus>>,
+    pub write_back: Mutex<Option<WriteBackStatus>>,
     /// The cluster's position at the last contact.
     pub position: watch::Sender<Option<ClusterPosition>>,
     /// Whether a backlog is being delivered.
@@ -46,7 +48,7 @@ pub struct Shared {
     pub bodies: MemoryBudget,
 }
 
-/// How the last exchanges with the cluster went.
+/// How the last exchanges with the cluster went, and what the next heartbeat has to tell.
 #[derive(Debug, Clone, Default)]
 pub struct LinkStatus {
     pub contact_at: Option<Instant>,
@@ -59,6 +61,10 @@ pub struct LinkStatus {
     pub has_duplicate: bool,
     /// Whether the feed has shown that the cluster may have lost events.
     pub must_check_epoch: bool,
+    /// The texts of [`App::set_warning`], by key.
+    pub warnings: BTreeMap<String, String>,
+    /// The number of batches that have added dead letters.
+    pub letter_batches: u64,
 }
 
 /// How the last poll of a source went.
@@ -120,6 +126,32 @@ impl App {
             self.fatal
                 .send_replace(Some(format!("the view is corrupt ({error}); the next start rebuilds it")));
         }
+    }
+
+    /// Sets or clears a condition that needs an operator, but does not make the store silent.
+    pub fn set_warning(&self, key: &str, text: Option<String>) {
+        let warnings = &mut self.link.lock().warnings;
+        let is_new = warnings.remove(key).is_none();
+        if let Some(text) = text {
+            if is_new {
+                tracing::warn!("{text}");
+            }
+            warnings.insert(key.to_owned(), text);
+        }
+    }
+
+    /// What both `GET /status` and heartbeats report, with the signs of missing events first.
+    pub fn warnings(&self, view: &View) -> Vec<String> {
+        let mut warnings = Vec::from_iter(view.state().lost_outbox.as_ref().map(|lost| lost.warning.clone()));
+        for (name, source) in self.sources.lock().iter() {
+            warnings.extend(source.error.as_ref().map(|error| format!("source {name}: {error}")));
+        }
+        warnings.extend(self.link.lock().warnings.values().cloned());
+        let waiting = view.state().delivery.waiting;
+        warnings.extend((waiting > 0).then(|| {
+            format!("{waiting} dead letters wait for a retry, because the cluster cannot store any more")
+        }));
+        warnings
     }
 
     pub fn is_online(&self) -> bool {

@@ -18,6 +18,7 @@ use serde::Deserialize;
 
 use crate::hours::{OpeningHours, time_zone};
 use crate::tills::config::{Source, load_sources};
+use crate::tills::write_back::WriteBack;
 
 const DEFAULT_ADDRESS: &str = "127.0.0.1:8084";
 /// The shortest key that a till may have. A shorter one could be guessed, because the agent does not limit attempts.
@@ -36,7 +37,8 @@ const MIN_TILL_KEY_BYTES: usize = 16;
 struct Cli {
     #[command(flatten)]
     settings: Settings,
-    /// Print the first events that each source would send, and exit. Nothing is stored or sent
+    /// Read all of each source, print its totals and first events, and exit. Nothing is stored or sent. With --endpoints,
+    /// quantities are read in the units of the catalog
     #[arg(long, conflicts_with = "repair")]
     preview: bool,
     /// Rebuild a corrupt outbox from what can be read of it and from the view's copies, and exit. The corrupt files are kept
@@ -95,7 +97,10 @@ settings! {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Task {
     Serve,
-    Preview,
+    /// The catalog is read only from a cluster that the settings name.
+    Preview {
+        reads_catalog: bool,
+    },
     Repair,
 }
 
@@ -114,6 +119,7 @@ pub struct Config {
     pub(crate) tls: Option<PathBuf>,
     pub(crate) cors: Option<Cors>,
     pub(crate) sources: Vec<Source>,
+    pub(crate) write_back: Option<WriteBack>,
     pub(crate) silent_after: Duration,
     pub(crate) opening_hours: Option<OpeningHours>,
     pub(crate) heartbeat: Duration,
@@ -133,12 +139,13 @@ impl Config {
 
     fn from_args(args: impl IntoIterator<Item = OsString>) -> Result<Self, ConfigError> {
         let (cli, matches) = parse_with_manual::<Cli>(args)?;
+        let settings = cli.settings.with_file(&matches)?;
         let task = match (cli.preview, cli.repair) {
-            (true, _) => Task::Preview,
+            (true, _) => Task::Preview { reads_catalog: settings.endpoints.is_some() },
             (_, true) => Task::Repair,
             _ => Task::Serve,
         };
-        Self::new(task, &cli.settings.with_file(&matches)?)
+        Self::new(task, &settings)
     }
 
     fn new(task: Task, settings: &Settings) -> Result<Self, ConfigError> {
@@ -161,6 +168,13 @@ impl Config {
         let zone = settings.time_zone.as_deref().map(time_zone).transpose().map_err(ConfigError)?;
         let hours = settings.opening_hours.as_deref().map(|text| OpeningHours::parse(text, zone));
         let dir = settings.dir.clone().unwrap_or_else(|| "holdfast-agent-data".into());
+        let (sources, write_back) = settings
+            .sources
+            .as_deref()
+            .map(load_sources)
+            .transpose()
+            .map_err(ConfigError)?
+            .unwrap_or_default();
         Ok(Self {
             task,
             store,
@@ -171,7 +185,8 @@ impl Config {
             till_keys,
             tls: settings.tls.clone(),
             cors: Cors::parse(settings.cors_origins.as_deref()).map_err(ConfigError)?,
-            sources: settings.sources.as_deref().map_or(Ok(Vec::new()), load_sources).map_err(ConfigError)?,
+            sources,
+            write_back,
             silent_after,
             opening_hours: hours
                 .transpose()

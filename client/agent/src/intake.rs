@@ -9,7 +9,6 @@ use holdfast_http::response::malformed;
 use holdfast_metrics::add;
 use holdfast_sdk::model::{StoreId, UtcMillis, fingerprint};
 use holdfast_service::events::{self, EventResult, EventStatus};
-use holdfast_service::letters::Letter;
 use serde::Serialize;
 use serde_json::value::{RawValue, to_raw_value};
 use xxhash_rust::xxh3::xxh3_64;
@@ -64,10 +63,10 @@ pub fn accept(app: &App, inputs: Vec<Input>) -> Result<Vec<Accepted>, Problem> {
         let warnings = warnings.remove(&entry.number).unwrap_or_default();
         add(&app.counters.promises_taken, u64::from(warnings.iter().any(Warning::is_about_promise)));
         let status = if is_new { EventStatus::Applied } else { EventStatus::Repeated };
+        let letter = entry.letter(store);
         let event_id = Some(entry.event_id).filter(|id| !id.is_empty());
         let mut result = EventResult { event_id, status, seq: None, dead_letter_id: None, problem: None };
-        if let Some(reason) = entry.fault {
-            let letter = Letter::refused(store, entry.body.into_bytes(), &reason);
+        if let Some((letter, reason)) = letter.zip(entry.fault) {
             (result.status, result.dead_letter_id) = (EventStatus::DeadLettered, Some(letter.id.to_string()));
             result.problem = Some(malformed(reason));
         }
@@ -94,8 +93,10 @@ fn entry(store: &StoreId, input: Input, now: Now, view: &View) -> Entry {
             Err(reason) => (event.get().to_owned(), events::id_of(&event), reason),
         },
         Input::Invalid { text, reason } => (text, None, reason),
+        Input::Notice { cause, body, detail } => return Entry::notice(cause, body, &detail, now.ms),
     };
-    let fingerprint = xxh3_64(text.as_bytes());
+    let row = event_id.is_none().then(|| id_and_row(&text)).flatten();
+    let fingerprint = xxh3_64(row.as_ref().unwrap_or(&text).as_bytes());
     let end = (0..=text.len().min(MAX_FAULT_BYTES)).rev().find(|&end| text.is_char_boundary(end));
     text.truncate(end.unwrap_or(0));
     let event_id = event_id.filter(|id| id.len() <= MAX_FAULT_BYTES).unwrap_or_default();
@@ -108,6 +109,12 @@ fn entry(store: &StoreId, input: Input, now: Now, view: &View) -> Entry {
         fault: Some(reason),
         basis: None,
     }
+}
+
+/// What identifies an invalid row of a source. Released agents stored nothing else of it, and must not have their letters raised again.
+fn id_and_row(text: &str) -> Option<String> {
+    let members: BTreeMap<String, &RawValue> = serde_json::from_str(text).ok()?;
+    Some(format!(r#"{{"eventId":{},"row":{}}}"#, members.get("eventId")?, members.get("row")?))
 }
 
 pub fn valid_entry(store: &StoreId, event: &RawValue, now: Now, view: &View) -> Result<Entry, String> {

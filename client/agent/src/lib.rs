@@ -4,6 +4,7 @@
 //! | module | job |
 //! |---|---|
 //! | `routes` | the HTTP API for tills |
+//! | `write_back` | gives the store's own system its current balances |
 //! | `sources` | polls the tills' folders and databases, and remembers how far it has read |
 //! | `link` | everything that talks to the cluster: delivery, heartbeats, the feed and the catalog |
 //! | `intake` | corrects an event's time and stores it |
@@ -31,6 +32,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod tills;
+mod write_back;
 
 pub use config::Config;
 pub use link::{BatchSize, is_backlog};

@@ -16,7 +16,7 @@ use crate::clock::Clock;
 use crate::config::{Config, Task};
 use crate::routes::router;
 use crate::storage::{self, DirectoryLock};
-use crate::{link, sources};
+use crate::{link, sources, write_back};
 
 /// The maximum number of concurrent connections, which is far more than a store has tills and scanners.
 const MAX_CONNECTIONS: usize = 512;
@@ -39,15 +39,25 @@ pub async fn run(config: Config) -> Outcome {
 pub fn run_command(config: &Config) -> Option<Outcome> {
     let report = match config.task {
         Task::Serve => return None,
-        Task::Preview => tokio::runtime::Builder::new_current_thread()
+        Task::Preview { reads_catalog } => tokio::runtime::Builder::new_current_thread()
             .enable_all()
             .build()
             .map_err(|error| format!("cannot start the async runtime: {error}"))
-            .and_then(|runtime| runtime.block_on(sources::preview(&config.store, &config.sources))),
+            .and_then(|runtime| runtime.block_on(preview(config, reads_catalog))),
         Task::Repair => storage::repair(&config.dir, &config.store),
     };
     let written = report.and_then(|text| write_stdout(text.as_bytes()).map_err(|error| error.to_string()));
     Some(written.map_or_else(Outcome::CannotStart, |()| Outcome::ShutDown))
+}
+
+/// Prints the report on the sources, and returns that on write-back.
+async fn preview(config: &Config, reads_catalog: bool) -> Result<String, String> {
+    let client = reads_catalog.then(|| client(config)).transpose()?;
+    sources::preview(&config.store, &config.sources, client.as_ref()).await?;
+    match &config.write_back {
+        Some(settings) => write_back::preview(settings).await,
+        None => Ok(String::new()),
+    }
 }
 
 async fn serve_store(config: Config) -> Result<Outcome, String> {
@@ -69,6 +79,7 @@ async fn serve_store(config: Config) -> Result<Outcome, String> {
     let mut tasks = JoinSet::new();
     sources::spawn(&app, &mut tasks);
     link::spawn(&app, &mut tasks);
+    write_back::spawn(&app, &mut tasks);
 
     let mut fatal = app.fatal.subscribe();
     let reason = tokio::select! {
@@ -95,11 +106,16 @@ async fn serve_store(config: Config) -> Result<Outcome, String> {
     Ok(Outcome::ShutDown)
 }
 
-fn build(config: Config) -> Result<App, String> {
+fn client(config: &Config) -> Result<Client, String> {
     let (ca, api_key) = (config.ca.clone(), config.api_key.clone());
     let options = Options { ca, api_key, connect_timeout: CONNECT_TIMEOUT, ..Options::default() };
     let client = Client::new(&config.endpoints, options).map_err(|error| error.to_string())?;
     client.set_probe_interval(PROBE_INTERVAL);
+    Ok(client)
+}
+
+fn build(config: Config) -> Result<App, String> {
+    let client = client(&config)?;
     let (outbox, view) = storage::open(&config.dir, &config.store)?;
     Ok(App::new(Shared {
         clock: Clock::resume(view.state().clock.as_ref(), outbox.last_accepted_ms()),
@@ -108,6 +124,7 @@ fn build(config: Config) -> Result<App, String> {
         view_turn: Default::default(),
         link: Mutex::default(),
         sources: Mutex::default(),
+        write_back: Mutex::default(),
         position: watch::Sender::new(None),
         is_draining: watch::Sender::new(false),
         has_news: Notify::new(),

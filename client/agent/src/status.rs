@@ -7,6 +7,7 @@ use serde::Serialize;
 
 use crate::app::{App, SourceStatus};
 use crate::metrics::{Counters, write_process_metrics};
+use crate::tills::write_back::WriteBackStatus;
 
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -17,12 +18,16 @@ pub struct Status {
     online: bool,
     backlog: u64,
     deferred: usize,
+    /// The part of `deferred` that waits for space in the dead-letter queue.
+    waiting_letters: usize,
     lag_ms: Option<u64>,
     clock_error_ms: Option<i64>,
     duplicate_agents: bool,
     /// Descriptions of the conditions that need an operator.
     problems: Vec<String>,
     sources: BTreeMap<String, SourceStatus>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    write_back: Option<WriteBackStatus>,
 }
 
 impl Status {
@@ -45,20 +50,19 @@ impl Status {
                 .then(|| format!("the cluster has no rows for store {}; check --store", app.config.store)),
             link.has_duplicate.then(|| "another agent reports for this store".to_owned()),
         ];
-        let of_sources = sources
-            .iter()
-            .filter_map(|(name, source)| Some(format!("source {name}: {}", source.error.as_ref()?)));
         Self {
             store_id: app.config.store.to_string(),
             ready: outbox.problem().is_none(),
             online,
             backlog: state.delivery.backlog(outbox.last_number().max(state.derived_through)),
-            deferred,
+            deferred: deferred + state.delivery.waiting,
+            waiting_letters: state.delivery.waiting,
             lag_ms: state.lag_ms(app.clock.now_ms()),
             clock_error_ms: app.clock.is_synchronised().then(|| app.clock.wall_clock_error_ms()),
             duplicate_agents: link.has_duplicate,
-            problems: problems.into_iter().flatten().chain(of_sources).collect(),
+            problems: problems.into_iter().flatten().chain(app.warnings(&view)).collect(),
             sources,
+            write_back: app.write_back.lock().clone(),
         }
     }
 
@@ -69,6 +73,9 @@ impl Status {
         out.gauge("holdfast_agent_ready", "Whether the agent can store events.", u8::from(self.ready));
         out.gauge("holdfast_agent_online", "Whether the cluster responds.", u8::from(self.online));
         out.gauge("holdfast_agent_backlog_events", "Events that have not been delivered.", self.backlog);
+        let about = "Dead letters that wait on the agent's disk, because the cluster cannot store any more.";
+        out.gauge("holdfast_agent_waiting_letters", about, self.waiting_letters);
+        out.gauge("holdfast_agent_problems", "Conditions that need an operator.", self.problems.len());
         let mut lag =
             out.gauges("holdfast_agent_lag_seconds", "Age of the local view. Absent until there is one.");
         if let Some(lag_ms) = self.lag_ms {
@@ -79,6 +86,23 @@ impl Status {
         for (name, source) in &self.sources {
             sources.value(&[("source", name)], u8::from(source.error.is_none()));
         }
+        let (differing, skipped, written, is_failing) = self
+            .write_back
+            .as_ref()
+            .map_or((0, 0, 0, false), |it| (it.differing, it.skipped, it.written, it.error.is_some()));
+        let about = "Rows whose balance in the store's own system differed at the last pass of write-back.";
+        out.gauge("holdfast_agent_write_back_differing_rows", about, differing);
+        out.gauge(
+            "holdfast_agent_write_back_skipped_rows",
+            "Rows that the last pass of write-back skipped.",
+            skipped,
+        );
+        out.counter("holdfast_agent_write_back_rows_total", "Rows that write-back has written.", written);
+        out.gauge(
+            "holdfast_agent_write_back_failing",
+            "Whether the last pass of write-back failed.",
+            u8::from(is_failing),
+        );
         write_process_metrics(counters, &mut out);
         out.into_string()
     }

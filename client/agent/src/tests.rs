@@ -225,3 +225,63 @@ fn delivery_resumes_only_at_a_checkpoint_of_this_outbox() {
         assert_eq!(ours.outbox.resume_after(unknown.as_ref()), 2, "{unknown:?}");
     }
 }
+
+#[test]
+fn a_waiting_event_leaves_local_reads_but_not_the_outbox() {
+    let mut store = Store::new();
+    for id in ["booked", "waits", "later"] {
+        store.accept(&event(id, "SALE", 1, json!({"itemId": "mug", "qty": 1})));
+    }
+    store.view.note_sent(Vec::new(), &[2], 0, |delivery| delivery.advance(3, 0));
+    assert_eq!(store.on_hand(), 20);
+    assert_eq!([1, 2, 3].map(|number| store.view.is_delivered(number)), [true, false, true]);
+    assert_eq!((store.view.tidy(1, 2), store.view.copies(1, 9).unwrap().len()), (Ok(1), 1));
+    store.view.remove_waiting(&[2]).unwrap();
+    assert_eq!(store.view.tidy(1, 2), Ok(3));
+}
+
+#[test]
+fn a_pending_void_reverses_an_edited_event_but_not_an_earlier_use_of_its_id() {
+    for (hour, expected) in [(1, 20), (2, 15)] {
+        let mut store = Store::new();
+        store.accept(&event("e", "SALE", 1, json!({"itemId": "mug", "qty": 5})));
+        store.accept(&event("e", "SALE", hour, json!({"itemId": "mug", "qty": 1})));
+        store.accept(&void("v", "e"));
+        assert_eq!(store.on_hand(), expected);
+    }
+}
+
+fn store_with_catalog(items: &Value, scale_labels: &Value) -> Store {
+    let mut store = Store::new();
+    let catalog = json!({"items": items, "scaleLabels": scale_labels, "catalogDigest": "d"});
+    store.view.start_stream(&"abc".parse().unwrap(), false, 0).unwrap();
+    store.view.apply_changes(line(2, catalog), 0, None).unwrap();
+    store
+}
+
+#[test]
+fn scans_resolve_as_in_the_shared_vectors() {
+    let vectors: Value = serde_json::from_str(include_str!("../../../tests/data/barcodes.json")).unwrap();
+    let store = store_with_catalog(&vectors["items"], &vectors["scaleLabels"]);
+    for scan in vectors["scans"].as_array().unwrap() {
+        let found = store.view.scan(scan["code"].as_str().unwrap(), true, None).unwrap();
+        let found = found.map_or(json!([null, null]), |found| json!([found.item, found.code_qty()]));
+        assert_eq!(found, json!([scan["itemId"], scan["qty"]]), "{scan}");
+    }
+}
+
+#[test]
+fn pending_events_follow_aliases_weights_and_untracked_items() {
+    let items = json!([
+        {"itemId": "cup", "codes": [], "components": [], "mergedInto": "mug"},
+        {"itemId": "bag", "codes": [], "components": [], "tracked": false},
+        {"itemId": "brie", "codes": [{"code": "4006381333931", "qty": 1}], "components": [], "unit": {"name": "kg", "decimals": 3}},
+    ]);
+    let mut store = store_with_catalog(&items, &json!([]));
+    assert!(store.view.row("brie").unwrap().is_none());
+    for (member, name) in [("itemId", "cup"), ("itemId", "bag"), ("code", "(01)04006381333931(3103)000500")] {
+        store.accept(&event(name, "SALE", 1, json!({member: name, "qty": 1})));
+    }
+    let on_hand = |item| store.view.row(item).unwrap().map(|local| local.row.on_hand());
+    assert_eq!(["mug", "cup", "bag", "brie"].map(on_hand), [Some(19), None, None, Some(-500)]);
+}

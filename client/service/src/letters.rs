@@ -3,12 +3,9 @@
 use holdfast_api::{BatchCommand, DeadLetter, MAX_BATCH_COMMANDS, Problem};
 use holdfast_sdk::model::{
     Command, DeadLetterId, Direction, EventId, IdError, LetterAction, LetterBody, Reason, Refusal, StoreId,
-    notice_id,
+    letter_id, notice_id,
 };
 use holdfast_sdk::{Client, Error};
-use serde::Deserialize;
-use uuid::Uuid;
-use xxhash_rust::xxh3::xxh3_128;
 
 /// The maximum length of the failure reason stored with a dead letter, in bytes.
 const MAX_REASON_BYTES: usize = 256;
@@ -55,14 +52,19 @@ impl Letter {
         Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
     }
 
+    /// Creates a notice. `body` is an object whose member `notice` is the cause, and `why` starts with that cause and a colon.
+    pub fn notice(store: &StoreId, body: Vec<u8>, why: &str) -> Self {
+        let id = letter_id(&[store.as_str().as_bytes(), b"notice", &body]);
+        Self { id, is_stored_once: true, ..Self::refused(store, body, why) }
+    }
+
     /// Copies a letter whose replay failed, so that it can be stored again with the new reason.
     ///
     /// # Errors
     /// Fails if the letter's ID, store ID or body is invalid.
     pub fn failed_again(letter: &DeadLetter, why: &str) -> Result<Self, Error> {
         let invalid_id = |error: IdError| Error::Protocol(error.to_string());
-        let direction =
-            if letter.direction == "FROM_STORE" { Direction::FromStore } else { Direction::ToStore };
+        let direction = if letter.is_from_store() { Direction::FromStore } else { Direction::ToStore };
         Ok(Self {
             id: letter.dead_letter_id.parse().map_err(invalid_id)?,
             store: StoreId::new(&letter.store_id).map_err(invalid_id)?,
@@ -85,19 +87,6 @@ impl Letter {
     }
 }
 
-/// Whether the cluster itself raised a letter, to tell a person about an order or an event. It holds nothing to replay.
-#[must_use]
-pub fn is_notice(letter: &DeadLetter) -> bool {
-    #[derive(Deserialize)]
-    struct Notice {
-        notice: String,
-    }
-    let Ok(body) = letter.body() else { return false };
-    // A store can send the same body, but the ID of that letter is the body's hash.
-    serde_json::from_slice::<Notice>(&body).is_ok_and(|it| letter.reason.starts_with(&it.notice))
-        && letter_id(&[letter.store_id.as_bytes(), &body]).to_string() != letter.dead_letter_id
-}
-
 /// Returns how many of `letters` fit in one batch, which is at least one.
 fn batch_len(letters: &[Letter]) -> usize {
     let mut size = 0;
@@ -106,12 +95,6 @@ fn batch_len(letters: &[Letter]) -> usize {
         size <= MAX_BATCH_BYTES
     });
     fits.count().max(1)
-}
-
-/// The ID of the letter that `parts` identify.
-#[must_use]
-pub fn letter_id(parts: &[&[u8]]) -> DeadLetterId {
-    DeadLetterId::from_uuid(Uuid::from_u128(xxh3_128(&parts.join(&0))))
 }
 
 /// Turns any text into a valid failure reason for a dead letter, by replacing control characters and truncating it.
@@ -147,6 +130,8 @@ pub async fn keep(client: &Client, letters: &[Letter]) -> Result<Vec<Result<(), 
 
 #[cfg(test)]
 mod tests {
+    use holdfast_sdk::model::{LetterKind, LetterSummary};
+
     use super::*;
 
     #[test]
@@ -176,19 +161,10 @@ mod tests {
     }
 
     #[test]
-    fn a_notice_needs_no_order_and_cannot_come_from_a_store() {
-        let mut letter = DeadLetter {
-            dead_letter_id: notice_id("reinstated_conflict", "e").to_string(),
-            store_id: "S1".to_owned(),
-            direction: "FROM_STORE".to_owned(),
-            status: "DEAD".to_owned(),
-            reason: "reinstated_conflict: the event is no longer voided".to_owned(),
-            at: String::new(),
-            body_base64: "eyJub3RpY2UiOiJyZWluc3RhdGVkX2NvbmZsaWN0Iiwic2VxIjo2fQ==".to_owned(),
-        };
-        assert!(is_notice(&letter));
-        let body = br#"{"notice":"reinstated_conflict","seq":6}"#.to_vec();
-        letter.dead_letter_id = Letter::refused(&"S1".parse().unwrap(), body, "why").id.to_string();
-        assert!(!is_notice(&letter));
+    fn a_notice_is_recognized_once_stored() {
+        let body = br#"{"notice":"row_changed","eventId":"e"}"#.to_vec();
+        let Letter { id, direction, reason, body, .. } =
+            Letter::notice(&"S1".parse().unwrap(), body, "row_changed: check the receipt");
+        assert_eq!(LetterSummary::of(id, "S1", direction, reason.as_str(), &body).kind, LetterKind::Notice);
     }
 }

@@ -242,6 +242,12 @@ pub struct Letter {
     pub status: String,
     /// When the letter was first stored, in RFC 3339 format.
     pub at: String,
+    /// `FAILURE` if the letter can be replayed, or `NOTICE` if it only asks for a decision.
+    #[schemars(with = "Option<String>")]
+    pub kind: holdfast_sdk::model::LetterKind,
+    /// The code by which letters are grouped, such as `unknown_item`.
+    #[schemars(with = "Option<String>")]
+    pub cause: String,
     /// Why the message or event failed.
     pub reason: String,
     /// The failed message or event: JSON if it parses as JSON, otherwise a string.

@@ -6,9 +6,9 @@ use futures_util::stream::{Stream, StreamExt};
 use holdfast_api::{
     DeadLetter, DeadLetterPage, ErrorCode, NewFilteredSubscription, Problem, letter_status_name,
 };
-use holdfast_sdk::model::{self, DeadLetterId, Direction, LetterStatus, StoreId, SubscriptionId};
+use holdfast_sdk::model::{self, DeadLetterId, Direction, LetterStatus, StoreId, SubscriptionId, letter_id};
 use holdfast_sdk::{Client, Error};
-use holdfast_service::letters::{self, Letter, letter_id, reason};
+use holdfast_service::letters::{self, Letter, reason};
 use serde::{Deserialize, Serialize};
 
 use crate::signature::Secret;

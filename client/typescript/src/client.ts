@@ -123,11 +123,12 @@ export class Client extends Methods {
     return this.read("GET /inventory/{storeId}/items/{itemId}", args, options) as Promise<api.RowAt>;
   }
 
-  /** Looks up a scanned barcode. Returns undefined if no item has it. */
+  /** Looks up a scanned barcode. Returns undefined if no item has it, or it lacks a weighed item's weight. */
   async itemWithCode(code: string, options?: ReadOptions): Promise<CodeMatch | undefined> {
     // An absent parameter would list the whole catalog, and its first entry would pass for the match.
     if (typeof code !== "string") throw new InvalidArgumentError(`code must be a string, got ${typeof code}`);
-    const { items, codeQty } = await this.read("GET /catalog", { query: { code } }, options);
+    const { items, codeQty, weightRequired } = await this.read("GET /catalog", { query: { code } }, options);
+    if (weightRequired === true) return undefined;
     return items[0] && { item: items[0], qty: codeQty ?? 1 };
   }
 

@@ -107,6 +107,24 @@ export class Methods extends BaseClient {
     return this.read("GET /catalog/{itemId}", { path: { itemId } }, options);
   }
 
+  /** Returns the rules by which scale labels are read. */
+  scaleLabels(options?: ReadOptions): Promise<api.ScaleLabels> {
+    return this.read("GET /scale-labels", {}, options);
+  }
+
+  /** Replaces the rules by which scale labels are read. */
+  setScaleLabels(body: api.NewScaleLabels, options?: WriteOptions): Promise<api.ScaleLabels> {
+    return this.write("PUT /scale-labels", { body }, "key", options);
+  }
+
+  /**
+   * Renames an item or merges it into another, and returns the target's entry. Calling it again resumes an
+   * interrupted merge.
+   */
+  mergeItem(itemId: string, body: api.ItemMerge, options?: WriteOptions): Promise<api.CatalogItem> {
+    return this.write("POST /catalog/{itemId}/merge", { path: { itemId }, body }, "key", options);
+  }
+
   /**
    * Deletes an item's catalog entry, and keeps its rows. With `correction`, late events do not use the entry
    * either.

@@ -31,7 +31,7 @@ families! {
     }
     /// Routes for the sync service's dead-letter queue.
     DlqRoute {
-        List: ("GET", "/dlq", ADMIN, Parameter),
+        List: ("GET", "/dlq", STOCK, Parameter),
         Remove: ("DELETE", "/dlq/{letterId}", ADMIN, AllStores),
         Replay: ("POST", "/dlq/{letterId}/replay", ADMIN, AllStores),
     }

@@ -59,11 +59,16 @@ pub use types::replies::refusal::{Refusal, ShortLine};
 pub use types::replies::view::{
     Digest, HoldLineView, HoldStatus, HoldView, OrderView, RowKey, RowView, TransferStatus, TransferView,
 };
+pub use types::scans::identify::{CodeIndex, Identified, PerScan, identify};
+pub use types::scans::scale_label::{MAX_SCALE_LABELS, ScaleLabel};
 pub use types::stores::catalog::{
     CatalogItem, CatalogRefusal, ItemRef, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
+    TaggedItem,
 };
 pub use types::stores::fact::{CountLookup, CountTime, Fact, FactKind, Occurred, PastCount, RowHistory};
 pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, StoreView};
+pub use types::stores::letter::{LetterKind, LetterSummary, letter_id};
+pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergeRefusal};
 pub use types::stores::stocktake::{
     CountResult, LineCursor, MAX_ITEM_TALLIES, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
     MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY,
@@ -96,6 +101,9 @@ pub use types::values::registry::{
 };
 pub use types::values::signal::{Signal, SignalBasis, SignalError, Signals};
 pub use types::values::time::{ClusterTime, UtcMillis};
+pub use types::values::unit::{
+    DecimalError, MAX_UNIT_DECIMALS, MAX_UNIT_NAME_BYTES, Unit, UnitError, to_decimal, to_whole,
+};
 pub use version::{
     ARCHIVE_VERSION, FULFILLMENT_VERSION, MODEL_VERSION, SHOP_FLOOR_VERSION, UNICODE_IDS_VERSION, VERSION_8,
 };

@@ -100,6 +100,8 @@ rules! {
     order_versions: 8,
     /// One account per payment decides every refund, and a chargeback withdraws those that are due.
     payment_accounts: 8,
+    /// A store's sale with the reference of an order is that order's hand-over.
+    sales_match_orders: 8,
     /// An immediate order cannot take incoming units.
     preorders_are_deferred: 8,
     /// A fact that arrives before its document settles it later, and any event can be voided.
@@ -110,4 +112,12 @@ rules! {
     large_chains: 8,
     /// Catalog changes are numbered, and a shipment of blocked goods names its destination, so that a store's copy can follow both.
     store_copies: 8,
+    /// Scans are read in every form that [`crate::identify`] knows, with their weights and counts.
+    labels_are_read: 8,
+    /// A fact about a catalog item creates its row in a store that exists.
+    facts_create_rows: 8,
+    /// Deleting the dead letter of a refused event uses up its id.
+    discards_use_event_ids: 8,
+    /// Spanish and Portuguese places, such as `Piso de venta`, name the sales floor too.
+    sales_floor_is_translated: 8,
 }

@@ -121,8 +121,8 @@ fn book_count(count: &Count, totals: &mut Totals, store: &StoreId, sign: i64) {
 fn book_loss(movement: &Movement, totals: &mut Totals, sign: i64) {
     let stated = movement.reason.as_ref().map_or("other", Reason::as_str);
     let (reason, units) = match movement.kind {
-        // A repair moves units between rows.
-        _ if movement.reason_code() == Some(ReasonCode::Repair) => return,
+        // These move units between rows.
+        _ if matches!(movement.reason_code(), Some(ReasonCode::Repair | ReasonCode::Merged)) => return,
         MovementKind::Adjusted if movement.qty < 0 => (stated, -movement.qty),
         MovementKind::WrittenOff => (stated, movement.qty),
         MovementKind::Shortfall => ("lost in transit", movement.qty),

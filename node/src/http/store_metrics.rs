@@ -9,11 +9,13 @@ use crate::http::App;
 
 pub fn write(out: &mut Text, app: &App) {
     let (mut monitored, mut backlog) = (0_u64, 0_u64);
-    let (mut silent, mut duplicated) = (Vec::<(StoreId, UtcMillis)>::new(), Vec::new());
+    let (mut silent, mut duplicated, mut warned) =
+        (Vec::<(StoreId, UtcMillis)>::new(), Vec::new(), Vec::new());
     app.replica().read(|inventory| {
         for (store, liveness) in inventory.monitored_stores(None) {
             (monitored, backlog) = (monitored + 1, backlog.saturating_add(liveness.backlog));
             silent.extend(liveness.silent_since.map(|since| (store.clone(), since)));
+            warned.extend(inventory.store_warning(store).map(|_| store.clone()));
             duplicated.extend(liveness.alternated_at.map(|_| store.clone()));
         }
     });
@@ -32,6 +34,11 @@ pub fn write(out: &mut Text, app: &App) {
     let mut family = out.gauges("holdfast_store_silent_since_timestamp_seconds", about);
     for (store, since) in silent {
         family.value(&[("store", store.as_str())], since.0 / 1000);
+    }
+    let about = "1 for a store whose last heartbeat had a warning. Other stores have no series.";
+    let mut family = out.gauges("holdfast_store_warning", about);
+    for store in warned {
+        family.value(&[("store", store.as_str())], 1);
     }
     let about = "1 for a store for which several agents send heartbeats. Other stores have no series.";
     let mut family = out.gauges("holdfast_store_duplicate_agents", about);

@@ -20,6 +20,8 @@ pub enum Requirement {
     Broker(&'static str),
     /// A PostgreSQL server and its client.
     Postgres,
+    /// A MariaDB server.
+    Mariadb,
     /// The S3 mock, which `scripts/lib/tool moto` installs.
     S3Mock,
     /// Prometheus's checker, which `scripts/lib/tool promtool` installs.
@@ -44,6 +46,7 @@ impl Requirement {
             Self::Browser => ("browser", "apt-get install chromium chromium-driver"),
             Self::Axe => ("axe", "install npm, then run scripts/lib/tool axe"),
             Self::Postgres => ("postgres", "apt-get install postgresql"),
+            Self::Mariadb => ("mariadb", "apt-get install mariadb-server-core mariadb-client-core"),
             Self::S3Mock => ("s3-mock", "install python3 with venv, then run scripts/lib/tool moto"),
             Self::Promtool => {
                 ("promtool", "put promtool on the PATH, or run scripts/lib/tool promtool on Debian")

@@ -7,13 +7,13 @@ use holdfast_service::letters::{self, Letter};
 use holdfast_service::of_cluster;
 use serde_json::value::RawValue;
 
-use super::{model_version, restored_counts};
+use super::{model_version, restored_counts, reused_ids};
 use crate::app::App;
 use crate::intake::Members;
 use crate::storage::{Entry, Report};
 
 /// A store has at most this many events at a time while it is in step with the cluster: a few baskets.
-const MAX_LIVE_EVENTS: usize = 50;
+pub const MAX_LIVE_EVENTS: usize = 50;
 /// How much of an event is kept if the cluster refuses its whole dead letter as too large, in bytes.
 const TRUNCATED_LETTER_BYTES: usize = 256;
 
@@ -29,6 +29,10 @@ pub struct Sent {
     pub seq: u64,
     /// The numbers of the entries that the cluster wants later, with the times at which they were accepted.
     pub deferred: Vec<(u64, i64)>,
+    /// The entries whose dead letters the cluster cannot store.
+    pub waiting: Vec<u64>,
+    /// The entries that the cluster has booked, now or before.
+    pub booked: Vec<u64>,
 }
 
 /// Sends `entries` to a cluster whose history is `epoch`. `later` is the number of events that wait behind them.
@@ -44,11 +48,12 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
         is_backlog: is_backlog(entries.len().saturating_add(later)),
     };
     let (mut valid, mut bodies, mut faults) = (Vec::new(), Vec::new(), Vec::new());
-    let has_last_seen =
-        entries.iter().any(|entry| entry.basis.is_some()) && model_version::has_version_8(app, epoch).await?;
+    let has_last_seen = entries.iter().any(|entry| entry.count_basis().is_some())
+        && model_version::has_version_8(app, epoch).await?;
+    let mut redirected = reused_ids::redirect_voids(app, to, entries).await?;
     for entry in entries {
-        match (&entry.fault, RawValue::from_string(entry.body.clone())) {
-            (Some(reason), _) => faults.push((entry, reason.clone())),
+        match (entry.letter(store), RawValue::from_string(entry.body.clone())) {
+            (Some(letter), _) => faults.push((entry, letter)),
             (None, Ok(body)) => {
                 // A void in the same batch uses up the count's id, so the count must not go ahead of it.
                 let voids =
@@ -58,7 +63,7 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
                         restored_counts::rebase(to, body, &basis, has_last_seen).await?
                     }
                     Some(basis) if has_last_seen => Members::of(&body).with_position(Some(basis.seq), true),
-                    _ => body,
+                    _ => redirected.remove(&entry.number).unwrap_or(body),
                 });
                 valid.push(entry);
             }
@@ -67,49 +72,64 @@ pub async fn send(app: &App, entries: &[Entry], later: usize, epoch: &Epoch) -> 
         }
     }
     let (mut sent, bodies): (_, Vec<&RawValue>) = (Sent::default(), bodies.iter().map(Box::as_ref).collect());
+    let mut has_letters = false;
     for (entry, result) in valid.into_iter().zip(events::apply(to, &bodies).await?) {
         sent.seq = sent.seq.max(result.seq.unwrap_or(0));
+        has_letters |= result.dead_letter_id.is_some();
         match (result.status, result.problem) {
-            (EventStatus::Applied | EventStatus::Repeated, _) => one(&app.counters.delivered),
+            (EventStatus::Applied | EventStatus::Repeated, _) => {
+                one(&app.counters.delivered);
+                sent.booked.push(entry.number);
+            }
             (EventStatus::DeadLettered, _) => one(&app.counters.dead_lettered),
             (EventStatus::Retry, Some(problem)) if problem.code == ErrorCode::DeadLetterTooLarge => {
-                faults.push((
-                    entry,
-                    "the event was refused or is in conflict, and is too large to keep".to_owned(),
-                ));
+                let reason = "the event was refused or is in conflict, and is too large to keep";
+                faults.push((entry, Letter::refused(store, entry.body.clone().into_bytes(), reason)));
             }
             (EventStatus::Retry, problem) => sent.defer(app, entry, problem),
         }
     }
-    for (entry, reason) in faults {
-        match keep_letter(to, entry.body.as_bytes(), &reason).await? {
+    let (faults, letters): (Vec<_>, Vec<_>) = faults.into_iter().unzip();
+    for (entry, kept) in faults.into_iter().zip(keep_or_truncate(to, &letters).await?) {
+        has_letters |= kept.is_ok();
+        match kept {
             Ok(()) => one(&app.counters.dead_lettered),
             Err(problem) => sent.defer(app, entry, Some(problem)),
         }
     }
+    app.link.lock().letter_batches += u64::from(has_letters);
     Ok(sent)
 }
 
 impl Sent {
     fn defer(&mut self, app: &App, entry: &Entry, problem: Option<Problem>) {
-        self.deferred.push((entry.number, entry.accepted_ms));
-        app.link.lock().deferral = problem.map(|problem| problem.detail);
+        if let Some(ErrorCode::DeadLettersFull | ErrorCode::StorageLow) = problem.as_ref().map(|it| it.code) {
+            self.waiting.push(entry.number);
+        } else {
+            self.deferred.push((entry.number, entry.accepted_ms));
+            app.link.lock().deferral = problem.map(|problem| problem.detail);
+        }
     }
 }
 
-async fn keep_letter(to: Destination<'_>, body: &[u8], reason: &str) -> Result<Result<(), Problem>, Problem> {
-    let mut kept = Ok(());
-    for length in [body.len(), body.len().min(TRUNCATED_LETTER_BYTES)] {
-        let letter = Letter::refused(to.store, body[..length].to_vec(), reason);
-        let result = letters::keep(to.letters, &[letter]).await.map_err(of_cluster);
-        kept = match result {
-            // The cluster takes events even while it has no space for letters.
-            Err(problem) if problem.code == ErrorCode::StorageLow => Err(problem),
-            result => result?.remove(0),
-        };
-        if !kept.as_ref().is_err_and(|problem| problem.code == ErrorCode::DeadLetterTooLarge) {
-            break;
+async fn keep_or_truncate(
+    to: Destination<'_>,
+    letters: &[Letter],
+) -> Result<Vec<Result<(), Problem>>, Problem> {
+    let mut results = keep(to, letters).await?;
+    for (letter, kept) in letters.iter().zip(&mut results) {
+        if kept.as_ref().is_err_and(|problem| problem.code == ErrorCode::DeadLetterTooLarge) {
+            let start = letter.body.iter().copied().take(TRUNCATED_LETTER_BYTES).collect();
+            *kept = keep(to, &[Letter::refused(to.store, start, letter.reason.as_str())]).await?.remove(0);
         }
     }
-    Ok(kept)
+    Ok(results)
+}
+
+async fn keep(to: Destination<'_>, letters: &[Letter]) -> Result<Vec<Result<(), Problem>>, Problem> {
+    match letters::keep(to.letters, letters).await.map_err(of_cluster) {
+        // The cluster takes events even while it has no space for letters.
+        Err(problem) if problem.code == ErrorCode::StorageLow => Ok(vec![Err(problem); letters.len()]),
+        result => result,
+    }
 }

@@ -10,7 +10,8 @@ use tokio::time::{Instant, timeout_at};
 use super::batch;
 use super::batch_size::BatchSize;
 use super::heartbeat::{self, Completeness};
-use super::{model_version, pause_after_failure, text};
+use super::waiting::Retries;
+use super::{gaps, model_version, pause_after_failure, text};
 use crate::app::App;
 use crate::storage::Entry;
 
@@ -26,6 +27,7 @@ pub async fn run(app: App) {
         batch_size: BatchSize::default(),
         tidy_at: Instant::now(),
         retried_through: 0,
+        waiting: Retries::default(),
         since_heartbeat: 0,
     };
     let agent_id = heartbeat::agent_id();
@@ -49,6 +51,7 @@ struct Courier<'a> {
     tidy_at: Instant,
     /// The last deferred event that was retried. Retries take turns, so that none is starved.
     retried_through: u64,
+    waiting: Retries,
     /// The number of events that no checkpoint covers yet, and that a restore would therefore repeat.
     since_heartbeat: usize,
 }
@@ -81,7 +84,10 @@ impl Courier<'_> {
                 self.retry_deferred(&epoch).await?;
                 self.tidy(&epoch).await;
             }
-            if completeness.is_idle {
+            if is_due || self.waiting.is_draining() {
+                self.waiting.retry(app, &epoch).await?;
+            }
+            if completeness.is_idle && !self.waiting.is_draining() {
                 // A timeout means that the next heartbeat is due.
                 let _ = timeout_at(heartbeat_at, app.has_news.notified()).await;
             }
@@ -121,9 +127,8 @@ impl Courier<'_> {
             .blocking(move |app| {
                 let mut view = app.view.lock();
                 if let Some((through, _)) = last {
-                    view.note(|state| {
-                        state.delivery.advance(through, sent.seq);
-                        state.delivery.deferred.extend(sent.deferred);
+                    view.note_sent(sent.deferred, &sent.waiting, read_ms, |delivery| {
+                        delivery.advance(through, sent.seq);
                     });
                 }
                 let deferred = &view.state().delivery.deferred;
@@ -156,10 +161,7 @@ impl Courier<'_> {
             let mut outbox = app.outbox.lock();
             let view = app.view.lock();
             let numbers = view.state().delivery.deferred.range(after + 1..).take(limit);
-            let read = |(number, _): (&u64, _)| {
-                outbox.read(number - 1, 1).ok().or_else(|| view.copies(number - 1, 1).ok())?.pop()
-            };
-            numbers.filter_map(read).collect::<Vec<Entry>>()
+            numbers.filter_map(|(number, _)| view.undelivered(&mut outbox, *number)).collect::<Vec<Entry>>()
         };
         let entries = self.app.blocking(read).await;
         self.retried_through =
@@ -168,10 +170,10 @@ impl Courier<'_> {
             return Ok(());
         }
         let sent = self.send(&entries, 0, epoch).await?;
+        let now_ms = self.app.clock.now_ms();
         let update = move |view: &mut crate::storage::View| {
-            view.note(|state| {
-                entries.iter().for_each(|entry| _ = state.delivery.deferred.remove(&entry.number));
-                state.delivery.deferred.extend(sent.deferred);
+            view.note_sent(sent.deferred, &sent.waiting, now_ms, |delivery| {
+                entries.iter().for_each(|entry| _ = delivery.deferred.remove(&entry.number));
             });
             Ok(())
         };
@@ -185,6 +187,7 @@ impl Courier<'_> {
         }
         self.tidy_at = Instant::now() + TIDY_INTERVAL;
         model_version::refresh(self.app, epoch).await;
+        gaps::clear_if_settled(self.app).await;
         let (app, now_ms) = (self.app, self.app.clock.now_ms());
         let keep_from_ms = now_ms - i64::from(app.config.keep_days) * DAY_MS;
         let through = match app.with_view(move |view| view.tidy(now_ms, keep_from_ms)).await {

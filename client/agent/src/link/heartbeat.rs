@@ -4,9 +4,10 @@ use holdfast_api::time::{self, rfc3339};
 use holdfast_api::{Epoch, ErrorCode, Heartbeat, MAX_SILENT_AFTER_SECONDS};
 use holdfast_sdk::Error;
 use holdfast_sdk::model::{Reference, UtcMillis};
+use holdfast_service::letters;
 use tokio::time::Instant;
 
-use super::text;
+use super::{gaps, text};
 use crate::app::App;
 
 /// How far the store's events have been delivered.
@@ -51,12 +52,18 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
         }
         _ => text(error),
     })?;
-    let position = status.cluster.ok_or("the cluster's response lacks its position")?;
+    let position = status.cluster.clone().ok_or("the cluster's response lacks its position")?;
     let now = time::parse(&position.now).ok_or("the cluster's response has an invalid time")?;
     app.clock.synchronise(now.0, started.elapsed());
     let (epoch, seq) = (position.epoch.clone(), position.seq);
     app.link.lock().contact_at = Some(Instant::now());
+    let is_first_contact = app.position.borrow().is_none();
+    let current = position.clone();
     let check = move |app: &App| {
+        if is_first_contact {
+            gaps::detect_lost_outbox(app, &status);
+        }
+        gaps::detect_restore(app, &current, is_first_contact);
         let mut outbox = app.outbox.lock();
         let mut view = app.view.lock();
         // A corrupt outbox cannot be sent again. The epoch stays as it is, so that it is sent after the repair.
@@ -78,6 +85,7 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
         }
         view.note(|state| {
             state.clock = app.clock.anchor();
+            state.is_new_directory = false;
             if state.seq_in(&epoch) >= Some(seq) {
                 state.current_at_ms = now.0;
             }
@@ -89,11 +97,19 @@ pub async fn contact(app: &App) -> Result<Epoch, String> {
     Ok(epoch)
 }
 
-/// How far the outbox has been delivered to the history `epoch`, if that can store it.
-fn checkpoint(app: &App, epoch: &Epoch) -> Option<Reference> {
+/// How far the outbox has been delivered to the history `epoch`, and what needs an operator, if that history can store them.
+fn checkpoint_and_warning(app: &App, epoch: &Epoch) -> (Option<Reference>, Option<Reference>) {
     let (mut outbox, view) = (app.outbox.lock(), app.view.lock());
-    let state = Some(view.state()).filter(|state| state.has_version_8_in(epoch))?;
-    outbox.checkpoint(state.delivery.delivered_through())
+    if !view.state().has_version_8_in(epoch) {
+        return (None, None);
+    }
+    let warning = match &app.warnings(&view)[..] {
+        [] => None,
+        [only] => Some(letters::reason(only)),
+        all => Some(letters::reason(&format!("{} problems: {}", all.len(), all.join("; ")))),
+    };
+    let checkpoint = outbox.checkpoint(view.state().delivery.delivered_through());
+    (checkpoint, warning.and_then(|text| Reference::new(text.as_str()).ok()))
 }
 
 /// Sends a heartbeat, unless the agent cannot tell what the store has sold. A refusal does not stop delivery.
@@ -120,7 +136,8 @@ pub async fn send(
     heartbeat.silent_after_seconds = Some(limit.as_secs().clamp(1, MAX_SILENT_AFTER_SECONDS));
     // The checkpoint would be false in any other history, which a retry could reach.
     let (client, epoch) = (app.client.in_epoch(epoch), epoch.clone());
-    heartbeat.checkpoint = app.blocking(move |app| checkpoint(app, &epoch)).await;
+    (heartbeat.checkpoint, heartbeat.warning) =
+        app.blocking(move |app| checkpoint_and_warning(app, &epoch)).await;
     match client.heartbeat(&app.config.store, heartbeat).await {
         Ok(status) => {
             let mut link = app.link.lock();

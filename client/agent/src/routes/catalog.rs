@@ -2,14 +2,14 @@
 
 use axum::extract::{Path, State};
 use axum::http::Uri;
-use holdfast_api::{CatalogPage, ErrorCode, Problem};
+use holdfast_api::{CatalogPage, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, JSON, json, with_body};
 use holdfast_sdk::Relay;
 use holdfast_sdk::model::{CatalogRefusal, Code, ItemId, Refusal};
 use holdfast_service::{of_cluster, successful_body};
 
-use super::{REQUEST_TIMEOUT, no_view, unreadable};
+use super::{REQUEST_TIMEOUT, check_online, no_view, unreadable};
 use crate::app::App;
 use crate::storage::View;
 
@@ -17,11 +17,12 @@ pub async fn find(State(app): State<App>, uri: Uri) -> HandlerResult {
     let code = Params::of(&uri, &["code", "limit"]).and_then(|params| params.id::<Code>("code"));
     let Ok(Some(code)) = code else { return relay(&app, &uri).await };
     let page = read(&app, move |view| {
-        let Some((item, qty)) = view.item_with_code(code.as_str(), None)? else {
+        let Some(found) = view.scan(code.as_str(), true, None)? else {
             return Ok(CatalogPage::new(Vec::new(), None));
         };
-        let mut page = CatalogPage::new(view.catalog_item(&item)?.into_iter().collect(), None);
-        page.code_qty = Some(qty);
+        let mut page = CatalogPage::new(view.catalog_item(found.item.as_str())?.into_iter().collect(), None);
+        page.code_qty = found.code_qty();
+        page.weight_required = page.code_qty.is_none();
         Ok(page)
     });
     Ok(json(200, &page.await?))
@@ -43,11 +44,7 @@ async fn read<T: Send + 'static>(
 }
 
 async fn relay(app: &App, uri: &Uri) -> HandlerResult {
-    if !app.is_online() {
-        let detail =
-            "the cluster is out of reach; until it responds, the agent finds items only by code or by id";
-        return Err(Problem::new(ErrorCode::NoLeader, detail).into());
-    }
+    check_online(app, "the agent finds items only by code or by id")?;
     let request =
         Relay::get(uri.path_and_query().map_or(uri.path(), |target| target.as_str()), REQUEST_TIMEOUT);
     let body = app.client.relay(&request).await.and_then(successful_body).map_err(of_cluster)?;

@@ -1,6 +1,7 @@
 //! The HTTP routes for tills. They have the paths and the bodies of the sync service's, for one store.
 
 mod catalog;
+mod dead_letters;
 mod events;
 mod health;
 mod stock;
@@ -11,7 +12,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::middleware::{self, Next};
 use axum::response::Response;
 use axum::routing::{get, post};
-use holdfast_api::routes::{AvailabilityRoute, EventRoute, HealthRoute, ViewRoute};
+use holdfast_api::routes::{AvailabilityRoute, EventRoute, HealthRoute, RegistryRoute, ViewRoute};
 use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::problem;
@@ -32,6 +33,8 @@ pub fn router(app: &App) -> Router {
         .route(AvailabilityRoute::Read.access().path, post(stock::availability))
         .route(ViewRoute::Catalog.access().path, get(catalog::find))
         .route(ViewRoute::CatalogItem.access().path, get(catalog::entry))
+        .route(RegistryRoute::ListLetters.access().path, get(dead_letters::list))
+        .route("/dead-letters/waiting", get(dead_letters::waiting))
         .route("/status", get(health::status))
         .route_layer(middleware::from_fn_with_state(app.clone(), authenticate))
         .route(HealthRoute::Live.access().path, get(health::live))
@@ -67,6 +70,17 @@ fn check_store(app: &App, store: &StoreId) -> Result<(), Problem> {
 
 fn check_store_in_path(app: &App, text: &str) -> Result<(), Problem> {
     check_store(app, &id(text)?)
+}
+
+/// Fails at once without the link. `offline` tells the caller what works meanwhile.
+fn check_online(app: &App, offline: &str) -> Result<(), Problem> {
+    if app.is_online() {
+        return Ok(());
+    }
+    Err(Problem::new(
+        ErrorCode::NoLeader,
+        format!("the cluster is out of reach; until it responds, {offline}"),
+    ))
 }
 
 fn unreadable(error: rusqlite::Error) -> Problem {

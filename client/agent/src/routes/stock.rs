@@ -6,7 +6,7 @@ use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
-use holdfast_sdk::model::{Code, ItemId, PairAvailability, StoreId, UtcMillis};
+use holdfast_sdk::model::{Code, ItemId, PairAvailability, StoreId, Unit, UtcMillis};
 use serde::Serialize;
 use serde_json::json;
 
@@ -29,6 +29,8 @@ struct RowBody {
     oversold: bool,
     incoming: u64,
     pending_events: usize,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    unit: Option<Unit>,
 }
 
 impl RowBody {
@@ -40,6 +42,7 @@ impl RowBody {
             oversold: local.row.is_oversold(),
             incoming: local.incoming(),
             pending_events: local.pending_events,
+            unit: local.entry.and_then(|entry| entry.unit),
             item_id: local.item,
             row: local.row,
         }
@@ -93,12 +96,17 @@ pub async fn row(
     };
     let find = move |view: &View| {
         let (item, _) = view.identify(&text, is_code, None)?;
-        let is_kit = view.catalog_item(&item)?.is_some_and(|entry| !entry.components.is_empty());
-        Ok((view.row(&item)?, item, is_kit))
+        let advice = match view.catalog_item(&item)? {
+            Some(entry) if !entry.components.is_empty() => {
+                "; it is a kit, so read it with POST /availability"
+            }
+            Some(entry) if !entry.tracked => "; it is untracked, so its events move nothing",
+            _ => "",
+        };
+        Ok((view.row(&item)?, item, advice))
     };
-    let (((row, item, is_kit), freshness), store) = (read(&app, find).await?, &app.config.store);
+    let (((row, item, advice), freshness), store) = (read(&app, find).await?, &app.config.store);
     let Some(row) = row else {
-        let advice = if is_kit { "; it is a kit, so read it with POST /availability" } else { "" };
         return Err(Problem::new(ErrorCode::UnknownItem, format!("not stocked: {store}/{item}{advice}"))
             .with("rows", json!([{"storeId": store, "itemId": item}]))
             .with("seq", freshness.seq)

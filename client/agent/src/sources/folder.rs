@@ -4,23 +4,30 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
-use std::time::{Instant, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
-use holdfast_api::time;
-use holdfast_sdk::model::UtcMillis;
-use holdfast_service::events;
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use serde_json::value::to_raw_value;
-use xxhash_rust::xxh3::{Xxh3, xxh3_128};
+use xxhash_rust::xxh3::Xxh3;
 
-use super::{store, view_error};
+use super::exports::{Doubt, Export, adopt, record_error};
+use super::{fault, store, units, view_error};
 use crate::app::App;
-use crate::input::Input;
+use crate::storage::FileRows;
 use crate::tills::config::{Folder, Source};
 use crate::tills::file::{MAX_LINE_BYTES, for_each_row};
+use crate::tills::row::{Row, void};
 
 /// The number of rows that are stored with one fsync.
 const ROWS_AT_ONCE: usize = 1000;
+/// The least number of days for which a booked row is recognised. By default the cluster refuses an event after 30.
+const RECORD_DAYS: u32 = 35;
+/// The opening time without a new file after which a source without `stale_after_seconds` warns. A nightly export may be late.
+const STALE_WARNING_AFTER: Duration = Duration::from_secs(26 * 3600);
+/// How long a doubt about a file is listed.
+const DOUBT_LIFETIME: Duration = Duration::from_secs(86_400);
+/// The part of the source that has the time when a file was last written. No file has such a name.
+const LAST_WRITTEN: &str = "/written";
 
 /// The size and the modification time of a file.
 type Version = (u64, Option<SystemTime>);
@@ -34,6 +41,9 @@ struct Position {
     rows: u64,
     /// The event of a last row without a line end. It is voided if the row turns out to have been incomplete.
     open_event: Option<String>,
+    /// Whether the rows are in the source's [`FileRows`], which release 0.3 did not keep.
+    #[serde(default)]
+    is_recorded: bool,
 }
 
 struct Watched {
@@ -49,11 +59,15 @@ pub struct Reader {
     source: Source,
     folder: Folder,
     files: BTreeMap<String, Watched>,
+    /// Open from the first poll on.
+    booked: Option<FileRows>,
+    /// By kind and file, with the time when each arose.
+    doubts: BTreeMap<(Doubt, String), (String, Instant)>,
 }
 
 impl Reader {
     pub const fn new(source: Source, folder: Folder) -> Self {
-        Self { source, folder, files: BTreeMap::new() }
+        Self { source, folder, files: BTreeMap::new(), booked: None, doubts: BTreeMap::new() }
     }
 
     /// Reads what is new. A file that cannot be read is reported, and does not hold up the others. This call blocks.
@@ -63,6 +77,12 @@ impl Reader {
             app.view.lock().forget_source_position(&self.source.name, name).map_err(view_error)?;
         }
         self.files.retain(|name, _| found.contains_key(name));
+        let booked = self.booked.take().map_or_else(|| self.open_record(app), Ok)?;
+        let mut found = Vec::from_iter(found);
+        // Known files come first, so that their rows are on record before a new file repeats them.
+        found.sort_by_cached_key(|(name, _)| {
+            !self.files.contains_key(name) && !self.position(app, name).is_ok_and(|known| known.bytes > 0)
+        });
         for (name, version) in found {
             let path = self.folder.path.join(&name);
             let bytes = match self.files.get(&name).filter(|known| known.version == version) {
@@ -74,100 +94,172 @@ impl Reader {
                 }
                 Some(_) => continue,
             };
-            let failure =
-                self.read(app, &name, bytes).err().map(|error| format!("{}: {error}", path.display()));
+            let failure = self
+                .read(app, &booked, &name, bytes)
+                .err()
+                .map(|error| format!("{}: {error}", path.display()));
             let is_read = bytes == version.0 && failure.is_none();
             self.files.insert(name, Watched { version, unchanged_since: Instant::now(), is_read, failure });
         }
-        self.files.values().find_map(|file| file.failure.clone()).map_or(Ok(()), Err)
+        self.booked = Some(booked);
+        self.list_doubts(app);
+        self.files.values().find_map(|file| file.failure.clone()).map_or_else(|| self.check_age(app), Err)
+    }
+
+    /// Opens the record of booked rows. A new one starts with what the outbox has.
+    fn open_record(&self, app: &App) -> Result<FileRows, String> {
+        let name = &self.source.name;
+        let booked =
+            FileRows::open(&app.config.dir.join(format!("files-{name}.db"))).map_err(record_error)?;
+        let mut next = booked.is_empty().map_err(record_error)?.then_some(0);
+        while let Some(after) = next {
+            let entries = app.outbox.lock().read(after, ROWS_AT_ONCE).map_err(|problem| problem.detail)?;
+            next = entries.last().map(|entry| entry.number);
+            entries.into_iter().try_for_each(|entry| adopt(&booked, name, entry)).map_err(record_error)?;
+        }
+        booked.commit().map(|()| booked).map_err(record_error)
+    }
+
+    /// Lists the latest doubt of each kind as a warning.
+    fn list_doubts(&mut self, app: &App) {
+        self.doubts.retain(|_, (_, since)| since.elapsed() < DOUBT_LIFETIME);
+        let source = &self.source.name;
+        for kind in [Doubt::LeftOut, Doubt::RepeatedId, Doubt::NoReference] {
+            let latest = self
+                .doubts
+                .iter()
+                .filter(|((doubt, _), _)| *doubt == kind)
+                .max_by_key(|(_, (_, since))| since);
+            let text = latest.map(|((_, file), (text, _))| format!("source {source}: {file}: {text}"));
+            app.set_warning(&format!("{source}/{kind:?}"), text);
+        }
+    }
+
+    /// Notices an export job that has stopped. That is an error after `stale_after_seconds`, and without that setting a warning.
+    fn check_age(&self, app: &App) -> Result<(), String> {
+        // Files are dated by the machine's clock, not by the agent's.
+        let (source, now_ms) = (&self.source.name, Timestamp::now().as_millisecond());
+        let times = self.files.values().filter_map(|file| Timestamp::try_from(file.version.1?).ok());
+        let newest_ms = times.map(|time| time.as_millisecond().min(now_ms)).max();
+        let stored_ms = app.view.lock().source_position(source, LAST_WRITTEN).map_err(view_error)?;
+        let written_ms = newest_ms.or(stored_ms).unwrap_or(now_ms);
+        if stored_ms != Some(written_ms) {
+            app.view.lock().set_source_position(source, LAST_WRITTEN, &written_ms).map_err(view_error)?;
+        }
+        let limit = self.folder.stale_after.unwrap_or(STALE_WARNING_AFTER);
+        let hours = app.config.opening_hours.as_ref();
+        let limit = hours.map_or(limit, |hours| hours.elapsed_until_open_for(written_ms, limit));
+        let stale = (Duration::from_millis((now_ms - written_ms).max(0).unsigned_abs()) > limit).then(|| {
+            let since = Timestamp::from_millisecond(written_ms).unwrap_or_default();
+            format!(
+                "the folder is stale: no file has been written since {since:.0}; check the till's export job"
+            )
+        });
+        if self.folder.stale_after.is_some() {
+            return stale.map_or(Ok(()), Err);
+        }
+        app.set_warning(&format!("{source}/stale"), stale.map(|text| format!("source {source}: {text}")));
+        Ok(())
+    }
+
+    fn position(&self, app: &App, name: &str) -> Result<Position, String> {
+        Ok(app.view.lock().source_position(&self.source.name, name).map_err(view_error)?.unwrap_or_default())
     }
 
     /// Reads the first `bytes` of a file. It works on a copy, so that a row that is being appended meanwhile is not read in part.
-    fn read(&self, app: &App, name: &str, bytes: u64) -> Result<(), String> {
-        let (source, path) = (&self.source, self.folder.path.join(name));
-        let known: Position =
-            app.view.lock().source_position(&source.name, name).map_err(view_error)?.unwrap_or_default();
+    fn read(&mut self, app: &App, booked: &FileRows, name: &str, bytes: u64) -> Result<(), String> {
+        let (path, known) = (self.folder.path.join(name), self.position(app, name)?);
         let hash_of = |path: &Path, bytes| hash_of_start(path, bytes).map_err(|error| error.to_string());
-        let has_grown = known.bytes <= bytes && hash_of(&path, known.bytes)? == known.hash;
+        let is_same_file = hash_of(&path, known.bytes)? == known.hash;
+        let known = if is_same_file { known } else { Position::default() };
         // The whole lines of a file may end before an open row that has been read.
-        let is_read = known.bytes >= bytes && hash_of(&path, known.bytes)? == known.hash;
-        if bytes == 0 || is_read {
+        let bytes = bytes.max(known.bytes);
+        if bytes == 0 || (bytes == known.bytes && known.is_recorded) {
             return Ok(());
         }
-        let copy = app.config.dir.join(format!("source-{}.tmp", source.name));
+        let copy = app.config.dir.join(format!("source-{}.tmp", self.source.name));
         let copied = File::open(&path)
             .and_then(|file| std::io::copy(&mut file.take(bytes), &mut File::create(&copy)?));
         let result = copied.map_err(|error| error.to_string()).and_then(|copied| {
             if copied < bytes {
                 return Err("the file was shortened while it was read".to_owned());
             }
-            let skipped = if has_grown { known.rows } else { 0 };
-            let (mut rows, mut inputs, mut last_event) = (0, Vec::new(), None);
-            for_each_row(source, &self.folder, (name, &copy), &mut |input| {
-                rows += 1;
-                if rows > skipped {
-                    last_event = input.as_ref().and_then(event_id);
-                }
-                if let Some(open) = known.open_event.as_ref().filter(|_| has_grown && rows == skipped + 1)
-                    && last_event.as_ref() != Some(open)
-                {
-                    inputs.push(void(source, open, app.clock.now_ms()));
-                }
-                inputs.extend(input.filter(|_| rows > skipped));
-                if inputs.len() >= ROWS_AT_ONCE {
-                    store(app, &source.name, std::mem::take(&mut inputs))?;
-                }
-                Ok(true)
-            })?;
-            store(app, &source.name, inputs)?;
+            let Some((rows, last_event)) = self.book(app, booked, (name, &copy), &known)? else {
+                return Ok(());
+            };
             // A last row without a line end is read again, in case it has grown.
             let is_open = rows > 0 && whole_lines(&copy, bytes) < bytes;
             let (rows, open_event) = (rows - u64::from(is_open), last_event.filter(|_| is_open));
-            let position = Position { bytes, hash: hash_of(&copy, bytes)?, rows, open_event };
-            app.view.lock().set_source_position(&source.name, name, &position).map_err(view_error)
+            let position =
+                Position { bytes, hash: hash_of(&copy, bytes)?, rows, open_event, is_recorded: true };
+            app.view.lock().set_source_position(&self.source.name, name, &position).map_err(view_error)
         });
         // A copy that stays is overwritten by the next one.
         let _ = std::fs::remove_file(&copy);
         result.map_err(|error| error.replace(&format!("{}: ", copy.display()), ""))
     }
-}
 
-fn event_id(input: &Input) -> Option<String> {
-    match input {
-        Input::Event(event) => events::id_of(event),
-        Input::Invalid { .. } => None,
-    }
-}
-
-fn void(source: &Source, event_id: &str, now_ms: i64) -> Input {
-    let void = serde_json::json!({
-        "eventId": format!("{}-{:032x}-void", source.name, xxh3_128(event_id.as_bytes())),
-        "occurredAt": time::rfc3339(UtcMillis(now_ms)),
-        "type": "VOID",
-        "voidsEventId": event_id,
-    });
-    Input::Event(to_raw_value(&void).expect("a value is JSON"))
-}
-
-/// The first `limit` events of the folder.
-pub fn preview(source: &Source, folder: &Folder, limit: usize) -> Result<Vec<Input>, String> {
-    let mut inputs = Vec::new();
-    for (name, _) in list(folder)?.into_iter().filter(|(_, (bytes, _))| *bytes > 0) {
-        let mut take = |input| {
-            inputs.extend(input);
-            Ok(inputs.len() < limit)
-        };
-        for_each_row(source, folder, (&name, &folder.path.join(&name)), &mut take)
-            .map_err(|error| format!("{name}: {error}"))?;
-        if inputs.len() >= limit {
-            break;
+    /// Stores the rows after the `known` ones, and returns the number of rows and the event that the last one booked. A file that
+    /// `only` leaves out has no result, so that it is read again once the setting is corrected.
+    fn book(
+        &mut self,
+        app: &App,
+        booked: &FileRows,
+        (name, path): (&str, &Path),
+        known: &Position,
+    ) -> Result<Option<(u64, Option<String>)>, String> {
+        let (source, now_ms) = (&self.source, app.clock.now_ms());
+        let kept_ms = i64::from(app.config.keep_days.max(RECORD_DAYS)) * 86_400_000;
+        // An attempt that failed has left rows on record that are not in the outbox.
+        booked.roll_back().and_then(|()| booked.prune(now_ms - kept_ms)).map_err(record_error)?;
+        let flush =
+            |inputs| store(app, &source.name, inputs).and_then(|()| booked.commit().map_err(record_error));
+        let mut export = Export::new(booked, &self.folder, name);
+        let (mut rows, mut inputs, mut last_event) = (0, Vec::new(), None);
+        for_each_row(source, &self.folder, (name, path), &mut |mut line| {
+            rows += 1;
+            export.count(&line);
+            if rows <= known.rows {
+                return if known.is_recorded {
+                    Ok(())
+                } else {
+                    export.record(&line, now_ms).map_err(record_error)
+                };
+            }
+            let booked_as = export.booked_as(&mut line).map_err(record_error)?;
+            let id = if let Row::Event(event) = &line.row { Some(&event.id) } else { None };
+            last_event = known.open_event.clone().filter(|_| rows == known.rows + 1);
+            if let Some(open) = last_event.take_if(|open| booked_as.as_ref().or(id) != Some(open)) {
+                inputs.push(void(&source.name, &open, now_ms));
+                booked.remove(&open).map_err(record_error)?;
+            }
+            if booked_as.is_none()
+                && let Some(input) = units::input(app, source, &line.row)?
+            {
+                if fault(&app.config.store, &input).is_none() {
+                    export.record(&line, now_ms).map_err(record_error)?;
+                    last_event = id.cloned();
+                }
+                inputs.push(input);
+            }
+            inputs.append(&mut export.notices);
+            if inputs.len() >= ROWS_AT_ONCE {
+                flush(std::mem::take(&mut inputs))?;
+            }
+            Ok(())
+        })?;
+        flush(inputs)?;
+        let result = (!export.is_left_out()).then_some((rows, last_event));
+        self.doubts.remove(&(Doubt::LeftOut, name.to_owned()));
+        for (doubt, text) in export.into_doubts() {
+            self.doubts.insert((doubt, name.to_owned()), (text, Instant::now()));
         }
+        Ok(result)
     }
-    Ok(inputs)
 }
 
 /// The files to read, by name. Hidden files and the lock files of spreadsheet programs are left out.
-fn list(folder: &Folder) -> Result<BTreeMap<String, Version>, String> {
+pub fn list(folder: &Folder) -> Result<BTreeMap<String, Version>, String> {
     let unreadable = |error| format!("{}: {error}", folder.path.display());
     let mut files = BTreeMap::new();
     for entry in std::fs::read_dir(&folder.path).map_err(unreadable)? {

@@ -4,20 +4,26 @@
 //! again, and their event ids make that harmless.
 
 mod database;
+mod exports;
 mod folder;
+mod preview;
+pub mod units;
 
-use std::fmt::Write;
+use std::time::Duration;
 
 use holdfast_sdk::model::StoreId;
 use tokio::task::JoinSet;
 
+pub use self::preview::preview;
 use crate::app::{App, SourceStatus};
 use crate::input::Input;
 use crate::intake::accept;
 use crate::tills::config::{Origin, Source};
 
-/// The number of events that a preview shows of each source.
-const PREVIEW_EVENTS: usize = 10;
+/// How often [`drained`] looks at the sources.
+const DRAINED_CHECK_INTERVAL: Duration = Duration::from_millis(20);
+/// The part of a source under which the view notes that it has produced a valid event. No file has this name.
+const HAS_WORKED: &str = "/worked";
 const ALL_INVALID: &str = "no row is a valid event, so check the source's settings";
 
 pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
@@ -29,7 +35,30 @@ pub fn spawn(app: &App, tasks: &mut JoinSet<()>) {
     }
 }
 
+/// Waits until every source has finished a poll that began after this call. It fails if a source cannot be read.
+pub async fn drained(app: &App) -> Result<(), String> {
+    let called_ms = app.clock.now_ms();
+    loop {
+        tokio::time::sleep(DRAINED_CHECK_INTERVAL).await;
+        let sources = app.sources.lock();
+        if let Some((name, _)) = sources.iter().find(|(_, status)| status.error.is_some()) {
+            return Err(format!("source {name} cannot be read"));
+        }
+        // A correction of the clock can put the time of the call in the future.
+        if app.clock.now_ms() < called_ms {
+            return Err("the agent's clock was set back".to_owned());
+        }
+        if sources.values().all(|status| status.current && status.read_through_ms > called_ms) {
+            return Ok(());
+        }
+    }
+}
+
 async fn run(app: App, source: Source) {
+    while let Err(error) = source.mapping.check_time_format() {
+        report(&app, &source, app.clock.now_ms(), Err(error)).await;
+    }
+    units::until_catalog(&app).await;
     match &source.origin {
         Origin::Folder(folder) => {
             let mut reader = folder::Reader::new(source.clone(), folder.clone());
@@ -41,10 +70,15 @@ async fn run(app: App, source: Source) {
             }
         }
         Origin::Database(database) => {
-            let mut reader = database::Reader::new(&source, database);
+            let mut reader = loop {
+                match database::Reader::open(&app, &source, database).await {
+                    Ok(reader) => break reader,
+                    Err(error) => report(&app, &source, app.clock.now_ms(), Err(error.to_string())).await,
+                }
+            };
             loop {
                 let started_ms = app.clock.now_ms();
-                let result = reader.poll(&app).await;
+                let result = reader.poll().await.map_err(|error| error.to_string());
                 report(&app, &source, started_ms, result).await;
             }
         }
@@ -75,22 +109,31 @@ async fn report(app: &App, source: &Source, started_ms: i64, result: Result<(), 
 }
 
 /// Stores events of a source in the outbox. This call blocks.
-///
+fn store(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
+    check_settings(app, source, &inputs)?;
+    append(app, source, inputs)
+}
+
 /// Until a source has produced a valid event, rows that are all invalid point to a mistake in its settings. They are then left
 /// unread, where they can be read again once that is corrected, instead of becoming dead letters.
-fn store(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
-    /// No file has this name, and the position of a database has the empty one.
-    const HAS_WORKED: &str = "/worked";
-    if inputs.is_empty() {
+fn check_settings(app: &App, source: &str, inputs: &[Input]) -> Result<(), String> {
+    let mut rows = inputs.iter().filter(|input| !matches!(input, Input::Notice { .. })).peekable();
+    if rows.peek().is_none() || has_worked(app, source)? {
         return Ok(());
     }
-    if app.view.lock().source_position::<bool>(source, HAS_WORKED).map_err(view_error)?.is_none() {
-        let faults: Option<Vec<String>> =
-            inputs.iter().map(|input| fault(&app.config.store, input)).collect();
-        if let Some(faults) = faults {
-            return Err(format!("{ALL_INVALID}: {}", faults[0]));
-        }
-        app.view.lock().set_source_position(source, HAS_WORKED, &true).map_err(view_error)?;
+    match rows.map(|input| fault(&app.config.store, input)).collect::<Option<Vec<String>>>() {
+        Some(faults) => Err(format!("{ALL_INVALID}: {}", faults[0])),
+        None => app.view.lock().set_source_position(source, HAS_WORKED, &true).map_err(view_error),
+    }
+}
+
+fn has_worked(app: &App, source: &str) -> Result<bool, String> {
+    Ok(app.view.lock().source_position::<bool>(source, HAS_WORKED).map_err(view_error)?.is_some())
+}
+
+fn append(app: &App, source: &str, inputs: Vec<Input>) -> Result<(), String> {
+    if inputs.is_empty() {
+        return Ok(());
     }
     let results = accept(app, inputs).map_err(|problem| problem.detail)?;
     if let Some(status) = app.sources.lock().get_mut(source) {
@@ -103,41 +146,10 @@ fn fault(store: &StoreId, input: &Input) -> Option<String> {
     match input {
         Input::Event(event) => crate::intake::check(store, event).err(),
         Input::Invalid { reason, .. } => Some(reason.clone()),
+        Input::Notice { .. } => None,
     }
 }
 
 fn view_error(error: rusqlite::Error) -> String {
     format!("the agent's view cannot be used: {error}")
-}
-
-/// Describes the first events that each source would produce if it had never been read.
-pub async fn preview(store: &StoreId, sources: &[Source]) -> Result<String, String> {
-    if sources.is_empty() {
-        return Err("--preview needs --sources".to_owned());
-    }
-    let mut text = String::new();
-    for source in sources {
-        let inputs = match &source.origin {
-            Origin::Folder(folder) => folder::preview(source, folder, PREVIEW_EVENTS),
-            Origin::Database(database) => {
-                database::Reader::new(source, database).preview(PREVIEW_EVENTS).await
-            }
-        };
-        let inputs = inputs.map_err(|error| format!("source {}: {error}", source.name))?;
-        let faults: Option<Vec<String>> = inputs.iter().map(|input| fault(store, input)).collect();
-        if let Some(first) = faults.as_ref().and_then(|faults| faults.first()) {
-            return Err(format!("source {}: {ALL_INVALID}: {first}", source.name));
-        }
-        let none = " no events; it has no rows, or start_after, since, only and SKIP leave all of them out";
-        let mut lines = vec![format!("source {}:{}", source.name, if inputs.is_empty() { none } else { "" })];
-        lines.extend(inputs.iter().take(PREVIEW_EVENTS).map(|input| match input {
-            Input::Event(event) => match crate::intake::check(store, event) {
-                Ok(()) => format!("  {event}"),
-                Err(reason) => format!("  invalid ({reason}): {event}"),
-            },
-            Input::Invalid { text, reason } => format!("  invalid ({reason}): {}", text.escape_debug()),
-        }));
-        writeln!(text, "{}", lines.join("\n")).expect("a string takes any text");
-    }
-    Ok(text)
 }

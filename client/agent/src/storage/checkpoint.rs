@@ -18,9 +18,20 @@ impl Outbox {
 
     /// The event after which delivery resumes in a cluster that reports `checkpoint`. All events follow one that is unknown.
     pub fn resume_after(&mut self, checkpoint: Option<&Reference>) -> u64 {
-        let number = checkpoint.and_then(|it| it.as_str().split_once('.')?.0.parse().ok());
-        number
+        checkpoint
+            .and_then(number_of)
             .filter(|&number| self.checkpoint(number).as_ref() == checkpoint)
             .unwrap_or(self.pruned_through())
     }
+
+    /// Whether a checkpoint certainly names an event that this outbox has never had.
+    pub fn is_foreign(&mut self, checkpoint: &Reference) -> bool {
+        number_of(checkpoint).is_some_and(|number| {
+            number > self.last_number() || self.checkpoint(number).is_some_and(|own| own != *checkpoint)
+        })
+    }
+}
+
+fn number_of(checkpoint: &Reference) -> Option<u64> {
+    checkpoint.as_str().split_once('.')?.0.parse().ok()
 }

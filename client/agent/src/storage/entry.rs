@@ -1,10 +1,12 @@
 //! An event as the outbox stores it. The view keeps its copies in the same form.
 
 use holdfast_api::Epoch;
-use holdfast_sdk::model::ItemId;
+use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_service::letters::Letter;
 use rusqlite::{Connection, Row, params};
 use serde::{Deserialize, Serialize};
-use xxhash_rust::xxh3::Xxh3;
+use serde_json::Value;
+use xxhash_rust::xxh3::{Xxh3, xxh3_64};
 
 use super::corrupt;
 
@@ -16,6 +18,8 @@ pub const SCHEMA: &str = "
 
 /// A read ends once it has this many bytes of events, which bounds the agent's memory and its requests.
 const MAX_READ_BYTES: usize = 1 << 20;
+/// The `basis` of a notice. Release 0.3 ignores it, and delivers the entry as a plain dead letter.
+const NOTICE: &str = "notice";
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Entry {
@@ -30,7 +34,7 @@ pub struct Entry {
     pub body: String,
     /// Why the body is no valid event. It is then delivered as a dead letter.
     pub fault: Option<String>,
-    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`].
+    /// For a count to which the agent added `asOfSeq`, the text of its [`CountBasis`]. For a notice, [`NOTICE`].
     pub basis: Option<String>,
 }
 
@@ -51,6 +55,28 @@ impl CountBasis {
 }
 
 impl Entry {
+    pub fn notice(cause: &str, mut body: Value, detail: &str, accepted_ms: i64) -> Self {
+        body["notice"] = cause.into();
+        let body = body.to_string();
+        Self {
+            fingerprint: xxh3_64(body.as_bytes()),
+            accepted_ms,
+            body,
+            fault: Some(format!("{cause}: {detail}")),
+            basis: Some(NOTICE.to_owned()),
+            ..Self::default()
+        }
+    }
+
+    /// The dead letter of an entry that is no valid event.
+    pub fn letter(&self, store: &StoreId) -> Option<Letter> {
+        let (fault, body) = (self.fault.as_ref()?, self.body.clone().into_bytes());
+        Some(match self.basis.as_deref() {
+            Some(NOTICE) => Letter::notice(store, body, fault),
+            _ => Letter::refused(store, body, &format!("malformed: {fault}")),
+        })
+    }
+
     pub fn count_basis(&self) -> Option<CountBasis> {
         serde_json::from_str(self.basis.as_ref()?).ok()
     }

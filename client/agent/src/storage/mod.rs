@@ -6,8 +6,10 @@
 
 mod checkpoint;
 mod entry;
+mod file_rows;
 mod outbox;
 mod repair;
+mod source_record;
 mod view;
 
 use std::fs::{File, TryLockError};
@@ -18,9 +20,11 @@ use rusqlite::config::DbConfig;
 use rusqlite::{Connection, ErrorCode};
 
 pub use self::entry::{CountBasis, Entry};
+pub use self::file_rows::{FileRow, FileRows};
 pub use self::outbox::Outbox;
 pub use self::repair::repair;
-pub use self::view::{Copy, LocalRow, Report, StockRow, View, Warning};
+pub use self::source_record::{RecordedRow, SourceRecord, Standing};
+pub use self::view::{Copy, LocalRow, LostOutbox, Report, StockRow, View, Warning};
 
 const OUTBOX_FILE: &str = "outbox.db";
 const VIEW_FILE: &str = "view.db";
@@ -49,6 +53,7 @@ impl DirectoryLock {
 pub fn open(dir: &Path, store: &StoreId) -> Result<(Outbox, View), String> {
     let path = dir.join(VIEW_FILE);
     let unusable = |error: &dyn std::fmt::Display| format!("{} cannot be used: {error}", path.display());
+    let is_new = !path.exists() && !dir.join(OUTBOX_FILE).exists();
     let view = match View::open(&path) {
         Err(error) if !is_corrupt(&error) => return Err(unusable(&error)),
         view => view,
@@ -74,6 +79,9 @@ pub fn open(dir: &Path, store: &StoreId) -> Result<(Outbox, View), String> {
             View::open(&path).map_err(|error| unusable(&error))?
         }
     };
+    if is_new {
+        view.note(|state| state.is_new_directory = true);
+    }
     if let Err(error) = view.catch_up(&mut outbox) {
         tracing::warn!(%error, "look-ups do not include the latest events, because the view cannot be written");
     }

@@ -199,10 +199,20 @@ impl Outbox {
     }
 
     /// The first valid event with this id.
-    pub(super) fn find(&mut self, event_id: &str) -> Option<Entry> {
+    pub fn find(&mut self, event_id: &str) -> Option<Entry> {
         let sql = "SELECT * FROM events WHERE event_id = ? AND fault IS NULL ORDER BY number";
         let find = |connection: &Connection, _| {
             connection.prepare_cached(sql)?.query_row([event_id], Entry::from_row).optional()
+        };
+        self.with_connection(find).ok().flatten()
+    }
+
+    /// The last valid event with this id before number `before`.
+    pub(super) fn find_last(&mut self, event_id: &str, before: u64) -> Option<Entry> {
+        let sql = "SELECT * FROM events INDEXED BY events_by_id
+                   WHERE event_id = ? AND number < ? AND fault IS NULL ORDER BY number DESC";
+        let find = |connection: &Connection, _| {
+            connection.prepare_cached(sql)?.query_row(params![event_id, before], Entry::from_row).optional()
         };
         self.with_connection(find).ok().flatten()
     }

@@ -127,7 +127,7 @@ fn copy_events(new: &Connection, old: Option<&Connection>, view: Option<&View>) 
 }
 
 fn placeholder(number: u64, view: Option<&View>, tally: &mut Tally) -> Entry {
-    if view.is_some_and(|view| view.state().delivery.is_delivered(number)) {
+    if view.is_some_and(|view| view.is_delivered(number)) {
         tally.delivered += 1;
         return Entry { number, ..Entry::default() };
     }

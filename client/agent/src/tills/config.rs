@@ -1,6 +1,7 @@
 //! Reads and validates the TOML file that lists the sources.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -8,8 +9,10 @@ use holdfast_files::FormatArgs;
 use holdfast_process::read_text;
 use serde::Deserialize;
 
+use super::database::{Server, command, mysql, postgres};
 use super::mapping::{Mapping, MappingSettings};
-use super::postgres;
+use super::row::Quantities;
+use super::write_back::{self, WriteBack};
 
 /// The longest name of a source. It is part of every event id that the agent makes up.
 const MAX_NAME_BYTES: usize = 32;
@@ -19,6 +22,7 @@ pub struct Source {
     pub name: String,
     pub origin: Origin,
     pub mapping: Mapping,
+    pub quantities: Option<Quantities>,
     pub poll: Duration,
 }
 
@@ -35,6 +39,8 @@ pub struct Folder {
     pub suffixes: Vec<String>,
     /// How long a file must stay unchanged before a last line without a line end is read.
     pub settle: Duration,
+    /// How long the folder may go without new data before the source fails.
+    pub stale_after: Option<Duration>,
     pub file_name_in_id: bool,
     pub format: FormatArgs,
 }
@@ -43,47 +49,62 @@ pub struct Folder {
 pub struct Database {
     pub server: Server,
     pub query: String,
-    pub start_after: i64,
+    /// The column by which new rows are found.
+    pub cursor: Option<String>,
+    pub start_after: Option<i64>,
     /// How long after a row with a higher id a row may still appear.
     pub overlap: Duration,
-}
-
-#[derive(Debug, Clone)]
-pub enum Server {
-    Sqlite(PathBuf),
-    Postgres(Box<postgres::Settings>),
+    /// The interval at which recent rows are compared with what was booked.
+    pub reconcile: Duration,
+    pub reconcile_days: u32,
+    /// Whether a changed or vanished row is voided, instead of raising a notice.
+    pub follow_changes: bool,
+    /// The most vanished rows that one pass voids. More than that are taken for a purge.
+    pub max_voids: usize,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct File {
-    source: Vec<Table>,
+    source: Option<Vec<Table>>,
+    write_back: Option<write_back::Table>,
 }
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Table {
     name: String,
-    poll_ms: Option<u64>,
+    poll_ms: Option<u32>,
 
     folder: Option<PathBuf>,
     suffixes: Option<Vec<String>>,
     settle_ms: Option<u64>,
+    stale_after_seconds: Option<u32>,
     file_name_in_id: Option<bool>,
     separator: Option<String>,
     encoding: Option<String>,
 
     sqlite: Option<PathBuf>,
     postgres: Option<String>,
+    #[serde(alias = "mariadb")]
+    mysql: Option<String>,
+    command: Option<Vec<String>>,
     password_file: Option<PathBuf>,
     ca: Option<PathBuf>,
     query: Option<String>,
     start_after: Option<i64>,
     overlap_seconds: Option<u32>,
+    cursor: Option<String>,
+    reconcile_seconds: Option<u32>,
+    reconcile_days: Option<u32>,
+    follow_changes: Option<bool>,
+    max_voids: Option<usize>,
 
     since: Option<toml::Value>,
     time_zone: Option<String>,
     time_format: Option<String>,
+    time_of_day: Option<String>,
+    quantities: Option<Quantities>,
     decimal_mark: Option<char>,
     event_id_prefix: Option<String>,
     #[serde(default)]
@@ -101,8 +122,8 @@ enum Columns {
     Several(Vec<String>),
 }
 
-/// Reads the sources from a file. Paths in it are relative to its directory.
-pub fn load_sources(path: &Path) -> Result<Vec<Source>, String> {
+/// Reads the sources and the write-back from a file. Paths in it are relative to its directory.
+pub fn load_sources(path: &Path) -> Result<(Vec<Source>, Option<WriteBack>), String> {
     let invalid = |why: String| format!("sources: {}: {why}", path.display());
     let text = read_text(path).map_err(|error| invalid(error.to_string()))?;
     // Only the message and the line number are shown, because the line may have a password.
@@ -110,6 +131,9 @@ pub fn load_sources(path: &Path) -> Result<Vec<Source>, String> {
         let line = error.span().map_or(1, |span| 1 + text[..span.start].matches('\n').count());
         invalid(format!("line {line}: {}", error.message()))
     })?;
+    if file.source.is_none() && file.write_back.is_none() {
+        return Err(invalid("it needs a [[source]] or a [write_back]".to_owned()));
+    }
     let (dir, mut names) = (path.parent().unwrap_or(path), BTreeSet::new());
     let source = |table: Table| {
         let name = table.name.clone();
@@ -120,7 +144,9 @@ pub fn load_sources(path: &Path) -> Result<Vec<Source>, String> {
         };
         source.map_err(|why| invalid(format!("source {name:?}: {why}")))
     };
-    file.source.into_iter().map(source).collect()
+    let sources: Vec<Source> = file.source.into_iter().flatten().map(source).collect::<Result<_, _>>()?;
+    let write_back = file.write_back.map(|table| table.validate(&sources, dir)).transpose();
+    Ok((sources, write_back.map_err(|why| invalid(format!("write_back: {why}")))?))
 }
 
 impl Table {
@@ -131,21 +157,10 @@ impl Table {
                 "name must have 1 to {MAX_NAME_BYTES} letters, digits, dots, hyphens or underscores"
             ));
         }
-        let origin = match (&self.folder, &self.sqlite, &self.postgres) {
-            (Some(folder), None, None) => Origin::Folder(self.folder(dir.join(folder))?),
-            (None, Some(file), None) => Origin::Database(self.database(Server::Sqlite(dir.join(file)))?),
-            (None, None, Some(url)) => {
-                let [password, ca] =
-                    [&self.password_file, &self.ca].map(|file| file.as_ref().map(|file| dir.join(file)));
-                let settings = postgres::Settings::new(url, password.as_deref(), ca)?;
-                Origin::Database(self.database(Server::Postgres(Box::new(settings)))?)
-            }
-            _ => return Err("it needs exactly one of folder, sqlite and postgres".to_owned()),
-        };
-        let poll_ms = self.poll_ms.unwrap_or(1000);
-        if !(10..=60_000).contains(&poll_ms) {
-            return Err(format!("poll_ms must be 10 to 60000, got {poll_ms}"));
-        }
+        let origin = self.origin(dir)?;
+        // A command connects anew and prints all of its rows each time.
+        let poll_ms = self.poll_ms.unwrap_or(if self.command.is_some() { 10_000 } else { 1000 });
+        let poll = Duration::from_millis(within("poll_ms", poll_ms, 10..=60_000)?.into());
         let columns = self.columns.into_iter().map(|(member, columns)| match columns {
             Columns::One(column) => (member, vec![column]),
             Columns::Several(columns) => (member, columns),
@@ -155,13 +170,46 @@ impl Table {
             since: self.since.map(|since| since.as_str().map_or_else(|| since.to_string(), str::to_owned)),
             time_zone: self.time_zone,
             time_format: self.time_format,
+            time_of_day: self.time_of_day,
             decimal_mark: self.decimal_mark,
             event_id_prefix: self.event_id_prefix.unwrap_or_default(),
             columns: columns.collect(),
             types: self.types,
             only: self.only,
         })?;
-        Ok(Source { name: self.name, origin, mapping, poll: Duration::from_millis(poll_ms) })
+        Ok(Source { name: self.name, origin, mapping, quantities: self.quantities, poll })
+    }
+
+    fn origin(&self, dir: &Path) -> Result<Origin, String> {
+        let ca = self.ca.as_ref().map(|file| dir.join(file));
+        let server = match (&self.folder, &self.sqlite, &self.postgres, &self.mysql, &self.command) {
+            (Some(folder), None, None, None, None) => {
+                return self.folder(dir.join(folder)).map(Origin::Folder);
+            }
+            (None, Some(file), None, None, None) => Server::Sqlite(dir.join(file)),
+            (None, None, Some(url), None, None) => {
+                Server::Postgres(Box::new(postgres::Settings::new(url, self.password(dir)?, ca)?))
+            }
+            (None, None, None, Some(url), None) => {
+                Server::Mysql(mysql::Settings::new(url, self.password(dir)?, ca)?)
+            }
+            (None, None, None, None, Some(command)) => {
+                check_unset(
+                    &[("password_file", self.password_file.is_some()), ("ca", ca.is_some())],
+                    "postgres and mysql",
+                )?;
+                let format = FormatArgs::parse(self.separator.as_deref(), self.encoding.as_deref())?;
+                Server::Command(Box::new(command::Settings::new(&self.name, command, dir, format)?))
+            }
+            _ => return Err("it needs exactly one of folder, sqlite, postgres, mysql and command".to_owned()),
+        };
+        self.database(server).map(Origin::Database)
+    }
+
+    fn password(&self, dir: &Path) -> Result<Option<String>, String> {
+        let Some(path) = self.password_file.as_ref().map(|file| dir.join(file)) else { return Ok(None) };
+        let text = read_text(&path).map_err(|error| format!("password_file: {}: {error}", path.display()))?;
+        Ok(Some(text.trim_end_matches(['\r', '\n']).to_owned()))
     }
 
     fn folder(&self, path: PathBuf) -> Result<Folder, String> {
@@ -169,6 +217,11 @@ impl Table {
             ("query", self.query.is_some()),
             ("start_after", self.start_after.is_some()),
             ("overlap_seconds", self.overlap_seconds.is_some()),
+            ("cursor", self.cursor.is_some()),
+            ("reconcile_seconds", self.reconcile_seconds.is_some()),
+            ("reconcile_days", self.reconcile_days.is_some()),
+            ("follow_changes", self.follow_changes.is_some()),
+            ("max_voids", self.max_voids.is_some()),
         ];
         check_unset(&of_database, "a database")?;
         let defaults = || [".csv", ".tsv", ".jsonl", ".ndjson"].map(str::to_owned).to_vec();
@@ -182,6 +235,7 @@ impl Table {
                 .map(|it| it.to_lowercase())
                 .collect(),
             settle: Duration::from_millis(self.settle_ms.unwrap_or(5000).min(3_600_000)),
+            stale_after: self.stale_after_seconds.map(seconds),
             file_name_in_id: self.file_name_in_id.unwrap_or(false),
             format: FormatArgs::parse(self.separator.as_deref(), self.encoding.as_deref())?,
         })
@@ -191,12 +245,17 @@ impl Table {
         let of_folder = [
             ("suffixes", self.suffixes.is_some()),
             ("settle_ms", self.settle_ms.is_some()),
+            ("stale_after_seconds", self.stale_after_seconds.is_some()),
             ("file_name_in_id", self.file_name_in_id.is_some()),
-            ("separator", self.separator.is_some()),
-            ("encoding", self.encoding.is_some()),
+            ("separator", self.separator.is_some() && self.command.is_none()),
+            ("encoding", self.encoding.is_some() && self.command.is_none()),
         ];
         check_unset(&of_folder, "a folder")?;
-        let query = self.query.as_deref().ok_or("it needs a query")?;
+        let query = self
+            .query
+            .as_deref()
+            .or(self.command.as_ref().map(|_| command::QUERY))
+            .ok_or("it needs a query")?;
         if self.start_after.is_none() && self.since.is_none() {
             let advice = "set start_after to the last id that is already booked, or since to a time";
             return Err(format!("it must say where to start, or old sales would be booked again: {advice}"));
@@ -204,10 +263,26 @@ impl Table {
         Ok(Database {
             server,
             query: query.trim().trim_end_matches(';').to_owned(),
-            start_after: self.start_after.unwrap_or(i64::MIN + 1),
-            overlap: Duration::from_secs(self.overlap_seconds.unwrap_or(900).into()),
+            cursor: self.cursor.clone(),
+            start_after: self.start_after,
+            overlap: seconds(self.overlap_seconds.unwrap_or(900)),
+            reconcile: seconds(within("reconcile_seconds", self.reconcile_seconds.unwrap_or(60), 1..=3600)?),
+            reconcile_days: within("reconcile_days", self.reconcile_days.unwrap_or(28), 1..=366)?,
+            follow_changes: self.follow_changes.unwrap_or(false),
+            max_voids: self.max_voids.unwrap_or(50),
         })
     }
+}
+
+fn seconds(count: u32) -> Duration {
+    Duration::from_secs(count.into())
+}
+
+fn within(name: &str, value: u32, range: RangeInclusive<u32>) -> Result<u32, String> {
+    if !range.contains(&value) {
+        return Err(format!("{name} must be {} to {}, got {value}", range.start(), range.end()));
+    }
+    Ok(value)
 }
 
 fn check_unset(settings: &[(&str, bool)], owner: &str) -> Result<(), String> {
@@ -232,6 +307,8 @@ mod tests {
             ("folder = 'in'\nsince = 2027-01-01T03:00:00", "time_zone"),
             ("folder = 'in'\ncolumns = { quantity = 'Menge' }", "qty"),
             ("folder = 'in'\ntypes = { S = 'SOLD' }", "SALE"),
+            ("mysql = 'mysql://pos:1?hunter2@db/pos'", "mysql must be a URL"),
+            ("command = []", "must list a program"),
             ("postgres = 'postgres://pos:hunter2@db/pos", "line 3"),
         ] {
             std::fs::write(&path, format!("[[source]]\nname = 'till'\n{settings}\n")).unwrap();

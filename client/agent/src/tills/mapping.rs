@@ -2,16 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_files::columns::{DecimalMark, TillField, is_total_label};
 use jiff::Timestamp;
-use serde_json::value::to_raw_value;
-use serde_json::{Map, Value};
+use serde_json::{Value, json};
 
-use super::values::{TimeReader, quantity};
+pub use super::row::Fields;
+use super::row::{Row, Skip, TillEvent};
+use super::values::{DECIMALS, Decimal, TimeReader};
 use crate::hours::time_zone;
-use crate::input::Input;
-
-/// The values of a row by column name.
-pub type Fields = Map<String, Value>;
 
 /// The members of an event that a column can supply.
 const MEMBERS: [&str; 14] = [
@@ -30,6 +28,8 @@ const MEMBERS: [&str; 14] = [
     "voidsEventId",
     "lines",
 ];
+/// A row needs one member of each of these groups.
+const REQUIRED: [&[&str]; 3] = [&["occurredAt"], &["itemId", "code"], &["qty", "counted"]];
 /// The types that a value of the `type` column can stand for.
 const TYPES: [&str; 8] = ["SALE", "RETURN", "RECEIPT", "COUNT", "WASTE", "FULFILLMENT", "VOID", "SKIP"];
 /// A row that is dated this long before `since`, which is ten years, comes from a clock that was reset.
@@ -39,6 +39,7 @@ pub struct MappingSettings {
     pub since: Option<String>,
     pub time_zone: Option<String>,
     pub time_format: Option<String>,
+    pub time_of_day: Option<String>,
     pub decimal_mark: Option<char>,
     pub event_id_prefix: String,
     pub columns: BTreeMap<String, Vec<String>>,
@@ -55,7 +56,7 @@ pub struct Mapping {
     types: BTreeMap<String, String>,
     only: BTreeMap<String, String>,
     times: TimeReader,
-    decimal_mark: Option<char>,
+    decimal_mark: Option<DecimalMark>,
     since: Option<Timestamp>,
     event_id_prefix: String,
 }
@@ -74,7 +75,7 @@ pub fn field<'a>(fields: &'a Fields, column: &str) -> Option<&'a Value> {
     fields.get(column).or_else(similar).filter(|value| !value.is_null())
 }
 
-fn text_of(fields: &Fields, column: &str) -> Option<String> {
+pub fn text_of(fields: &Fields, column: &str) -> Option<String> {
     let value = field(fields, column)?;
     Some(value.as_str().map_or_else(|| value.to_string(), |text| text.trim().to_owned()))
         .filter(|text| !text.is_empty())
@@ -94,60 +95,139 @@ impl Mapping {
         if let Some(unknown) = settings.types.values().find(|kind| !TYPES.contains(&kind.as_str())) {
             return Err(format!("types has {unknown:?}; expected {}", TYPES.join(", ")));
         }
-        if let Some(mark) = settings.decimal_mark.filter(|mark| !matches!(mark, '.' | ',')) {
-            return Err(format!("decimal_mark must be a dot or a comma, got {mark:?}"));
-        }
+        let decimal_mark = match settings.decimal_mark {
+            None => None,
+            Some('.') => Some(DecimalMark::Point),
+            Some(',') => Some(DecimalMark::Comma),
+            Some(mark) => return Err(format!("decimal_mark must be a dot or a comma, got {mark:?}")),
+        };
         let zone = settings.time_zone.as_deref().map(time_zone).transpose()?;
-        let since = settings.since.map(|text| TimeReader { zone: zone.clone(), format: None }.read(&text));
+        let iso = TimeReader::new(zone.clone(), None, Some("00:00"))?;
+        let since = settings.since.map(|text| iso.read(&text).map(|(time, _)| time));
         Ok(Self {
             columns,
             named,
             types: settings.types,
             only: settings.only,
-            times: TimeReader { zone, format: settings.time_format },
-            decimal_mark: settings.decimal_mark,
+            times: TimeReader::new(zone, settings.time_format, settings.time_of_day.as_deref())?,
+            decimal_mark,
             since: since.transpose().map_err(|error| format!("since: {error}"))?,
             event_id_prefix: settings.event_id_prefix,
         })
     }
 
-    /// Checks that a table with these columns can have events.
-    pub fn check_columns(&self, header: &[String]) -> Result<(), String> {
+    /// Refuses a format that would misdate sales. That stops the source but not the agent, which has other tills to serve and
+    /// must start with the settings of release 0.3.
+    pub fn check_time_format(&self) -> Result<(), String> {
+        self.times.check()
+    }
+
+    /// The mapping of a file with these columns. A required member that has none takes the only column with a usual name for it.
+    pub fn for_header(&self, header: &[String]) -> Result<Self, String> {
+        let mut mapping = self.clone();
+        for (member, usual) in [
+            ("occurredAt", TillField::Time),
+            ("itemId", TillField::Item),
+            ("code", TillField::Code),
+            ("qty", TillField::Quantity),
+        ] {
+            if mapping.lacking(header).iter().any(|members| members.contains(&member))
+                && let [column] = usual.columns(header)[..]
+            {
+                mapping.columns.insert(member, vec![header[column].clone()]);
+            }
+        }
+        mapping.check_columns(header).map(|()| mapping)
+    }
+
+    /// The groups of required members that have no column.
+    fn lacking(&self, header: &[String]) -> Vec<&'static [&'static str]> {
         let exists = |column: &String| header.iter().any(|name| is_same_name(name, column));
         let has = |member: &&str| !self.columns[member].is_empty() && self.columns[member].iter().all(exists);
-        let required: [&[&str]; 3] = [&["occurredAt"], &["itemId", "code"], &["qty", "counted"]];
-        let lacking = required.into_iter().find(|members| !members.iter().any(has));
-        match (self.named.iter().find(|column| !exists(column)), lacking) {
-            (Some(column), _) => Err(format!("there is no column {column:?} among {header:?}")),
-            (None, Some(members)) => Err(format!(
-                "no column of {header:?} is {}; name one in the source's columns",
-                members.join(" or ")
-            )),
-            (None, None) => Ok(()),
+        REQUIRED.into_iter().filter(|members| !members.iter().any(has)).collect()
+    }
+
+    /// Checks that a table with these columns can have events.
+    pub fn check_columns(&self, header: &[String]) -> Result<(), String> {
+        if let Some(column) =
+            self.named.iter().find(|column| !header.iter().any(|name| is_same_name(name, column)))
+        {
+            return Err(format!("there is no column {column:?} among {header:?}"));
+        }
+        let lacking: Vec<String> = self.lacking(header).iter().map(|members| members.join(" or ")).collect();
+        if lacking.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "no column of {header:?} is {}; name one in the source's columns",
+            lacking.join(", and none is ")
+        ))
+    }
+
+    /// The row's own event id, if it has one.
+    pub fn event_id(&self, fields: &Fields) -> Option<String> {
+        self.text(fields, "eventId", "-").map(|id| format!("{}{id}", self.event_id_prefix))
+    }
+
+    /// The row's `itemId` or `code`.
+    pub fn item_text(&self, fields: &Fields) -> Option<String> {
+        self.item(fields).map(|(_, text)| text)
+    }
+
+    /// The first column of `occurredAt`.
+    pub fn time_column(&self) -> Option<&str> {
+        self.columns["occurredAt"].first().map(String::as_str)
+    }
+
+    /// Reads a row. `default_id` makes up an id for a row without one.
+    pub fn row(&self, fields: &Fields, default_id: impl FnOnce() -> String) -> Row {
+        if self.excluded_by(fields).is_some() {
+            return Row::Skipped(Skip::Only);
+        }
+        let id = self.event_id(fields).unwrap_or_else(default_id);
+        let kind = match self.text(fields, "type", " ") {
+            Some(kind) => self.types.get(&kind).cloned().unwrap_or_else(|| kind.to_uppercase()),
+            None => "SALE".to_owned(),
+        };
+        if kind == "SKIP" {
+            return Row::Skipped(Skip::Type);
+        }
+        if self.is_total(fields) {
+            return Row::Skipped(Skip::Total);
+        }
+        self.event(fields, &id, kind).unwrap_or_else(|reason| Row::invalid(&id, fields.clone(), reason))
+    }
+
+    /// The sale that a row would be, whatever its type and `only` say.
+    pub fn as_sale(&self, fields: &Fields) -> Option<TillEvent> {
+        let Ok(Row::Event(event)) = self.event(fields, "", "SALE".to_owned()) else { return None };
+        Some(event)
+    }
+
+    /// The column for which `only` leaves a row out, the row's value, and the wanted one.
+    pub fn excluded_by(&self, fields: &Fields) -> Option<(&str, String, &str)> {
+        let mut values = self.only.iter().map(|(column, wanted)| {
+            (column.as_str(), text_of(fields, column).unwrap_or_default(), wanted.as_str())
+        });
+        values.find(|(_, value, wanted)| value != wanted)
+    }
+
+    /// Whether a row sums up others. A product may be called Total, so the label must stand in for the item or for the time.
+    fn is_total(&self, fields: &Fields) -> bool {
+        let is_label = |value: &Value| value.as_str().is_some_and(|text| is_total_label(text.trim()));
+        let mut times = self.columns["occurredAt"].iter().filter_map(|column| text_of(fields, column));
+        if times.any(|time| is_total_label(&time) || time.split(' ').any(is_total_label)) {
+            return true;
+        }
+        match self.item(fields) {
+            None => fields.values().any(is_label) && self.text(fields, "voidsEventId", "-").is_none(),
+            Some((_, item)) => is_total_label(&item) && self.occurred_ms(fields).is_none(),
         }
     }
 
-    /// Whether the row has an event id of its own.
-    pub fn has_event_id(&self, fields: &Fields) -> bool {
-        self.text(fields, "eventId", "-").is_some()
-    }
-
-    /// The event of a row, or `None` if the row is to be skipped. `default_id` makes up an id for a row without one.
-    pub fn input(&self, fields: &Fields, default_id: impl FnOnce() -> String) -> Option<Input> {
-        if self.only.iter().any(|(column, wanted)| text_of(fields, column).unwrap_or_default() != *wanted) {
-            return None;
-        }
-        let id = self
-            .text(fields, "eventId", "-")
-            .map_or_else(default_id, |id| format!("{}{id}", self.event_id_prefix));
-        match self.event(fields, &id) {
-            Ok(event) => event.map(|event| Input::Event(to_raw_value(&event).expect("a map is JSON"))),
-            // The id tells equal rows apart, so that each gets a dead letter.
-            Err(reason) => Some(Input::Invalid {
-                text: serde_json::json!({"eventId": id, "row": fields}).to_string(),
-                reason,
-            }),
-        }
+    /// Tills often record both the id and the code, and the cluster takes one.
+    fn item(&self, fields: &Fields) -> Option<(&'static str, String)> {
+        ["itemId", "code"].into_iter().find_map(|member| Some((member, self.text(fields, member, " ")?)))
     }
 
     fn text(&self, fields: &Fields, member: &str, separator: &str) -> Option<String> {
@@ -157,67 +237,76 @@ impl Mapping {
     }
 
     /// A value that is a number in its source has a dot for its decimals, whatever the till's texts have.
-    fn quantity(&self, fields: &Fields, member: &str) -> Option<Result<i64, String>> {
-        let is_number =
-            self.columns[member].iter().all(|column| field(fields, column).is_some_and(Value::is_number));
-        Some(quantity(
-            &self.text(fields, member, " ")?,
-            if is_number { Some('.') } else { self.decimal_mark },
-        ))
+    fn quantity(&self, fields: &Fields, member: &str) -> Option<Result<Decimal, String>> {
+        let text = self.text(fields, member, " ")?;
+        let float = match &self.columns[member][..] {
+            [column] => field(fields, column).filter(|value| value.is_f64()).and_then(Value::as_f64),
+            _ => None,
+        };
+        Some(match float {
+            // Rounding removes the error of floating point, as in 0.35000000000000003.
+            Some(float) => {
+                Decimal::read(&format!("{float:.*}", usize::from(DECIMALS)), Some(DecimalMark::Point))
+            }
+            None => Decimal::read(&text, self.decimal_mark),
+        })
     }
 
     /// The time of a row, if it can be read.
     pub fn occurred_ms(&self, fields: &Fields) -> Option<i64> {
-        self.times.read(&self.text(fields, "occurredAt", " ")?).ok().map(Timestamp::as_millisecond)
+        Some(self.times.read(&self.text(fields, "occurredAt", " ")?).ok()?.0.as_millisecond())
     }
 
-    fn event(&self, fields: &Fields, id: &str) -> Result<Option<Fields>, String> {
+    fn event(&self, fields: &Fields, id: &str, mut kind: String) -> Result<Row, String> {
         let text = |member| self.text(fields, member, " ");
-        let mut kind = match text("type") {
-            Some(kind) => self.types.get(&kind).cloned().unwrap_or_else(|| kind.to_uppercase()),
-            None => "SALE".to_owned(),
-        };
-        if kind == "SKIP" {
-            return Ok(None);
-        }
-        let occurred_at = self.times.read(&text("occurredAt").ok_or("the row has no occurredAt")?)?;
+        let (occurred_at, repeated_at) =
+            self.times.read(&text("occurredAt").ok_or("the row has no occurredAt")?)?;
         match self.since.map(|since| since.as_millisecond() - occurred_at.as_millisecond()) {
             Some(RESET_CLOCK_MS..) => {
                 return Err(format!(
                     "the row is dated {occurred_at}, over ten years before since; was the till's clock reset?"
                 ));
             }
-            Some(1..) => return Ok(None),
+            Some(1..) => return Ok(Row::Skipped(Skip::BeforeSince)),
             _ => {}
         }
         if !TYPES.contains(&kind.as_str()) {
             let kind = text("type").unwrap_or(kind);
             return Err(format!("the type {kind:?} is unknown; add it to the source's types"));
         }
-        let mut event = Fields::new();
+        let goods = |member: &str, qty: Decimal| {
+            let item = self.item(fields).map(|(member, item)| (member, item.into()));
+            item.into_iter().chain([(member, qty.to_json())]).collect::<Value>()
+        };
+        let lines =
+            self.columns["lines"].first().and_then(|column| field(fields, column)).filter(|it| it.is_array());
         let counted = self.quantity(fields, "counted").filter(|_| kind == "COUNT");
-        match (kind.as_str(), counted.or_else(|| self.quantity(fields, "qty"))) {
-            ("VOID" | "FULFILLMENT", _) => {}
+        let qty = counted.or_else(|| self.quantity(fields, "qty"));
+        let (mut members, quantity) = match (kind.as_str(), qty) {
+            ("VOID", _) => {
+                let voided =
+                    self.text(fields, "voidsEventId", "-").map(|id| format!("{}{id}", self.event_id_prefix));
+                (json!({"voidsEventId": voided}), None)
+            }
+            ("FULFILLMENT", _) if lines.is_some() => (json!({"lines": lines}), None),
+            ("FULFILLMENT", qty) => {
+                let qty =
+                    self.item(fields).and(qty).ok_or("a FULFILLMENT needs lines, or an item and qty")??;
+                (json!({"lines": [goods("qty", qty)]}), Some((qty, "/lines/0/qty")))
+            }
             (_, None) => return Err("the row has no qty".to_owned()),
-            ("COUNT", Some(counted)) => _ = event.insert("counted".into(), counted?.into()),
-            (_, Some(qty)) => {
-                let qty = qty?;
-                match kind.as_str() {
-                    _ if qty == 0 => return Ok(None),
-                    "SALE" | "RETURN" if qty < 0 => kind = "RETURN".to_owned(),
-                    _ if qty < 0 => return Err(format!("a {kind} cannot have the quantity {qty}")),
+            (_, Some(Err(reason))) => return Err(reason),
+            ("COUNT", Some(Ok(counted))) => (goods("counted", counted), Some((counted, "/counted"))),
+            (_, Some(Ok(qty))) => {
+                match (kind.as_str(), qty.signum()) {
+                    (_, 0) => return Ok(Row::Skipped(Skip::Zero)),
+                    ("SALE" | "RETURN", -1) => kind = "RETURN".to_owned(),
+                    (_, -1) => return Err(format!("a {kind} cannot have the quantity {}", qty.to_json())),
                     _ => {}
                 }
-                event.insert("qty".into(), qty.unsigned_abs().into());
+                (goods("qty", qty.abs()), Some((qty.abs(), "/qty")))
             }
-        }
-        if !matches!(kind.as_str(), "VOID" | "FULFILLMENT") {
-            // Tills often record both, and the cluster takes one.
-            let item = ["itemId", "code"]
-                .into_iter()
-                .find_map(|member| Some((member.to_owned(), text(member)?.into())));
-            event.extend(item);
-        }
+        };
         let of_kind: &[&str] = match kind.as_str() {
             "FULFILLMENT" | "RETURN" => &["orderId"],
             "RECEIPT" => &["transferId"],
@@ -225,43 +314,28 @@ impl Mapping {
             _ => &[],
         };
         for &member in of_kind.iter().chain(&["reason", "reference"]) {
-            event.extend(text(member).map(|value| (member.to_owned(), value.into())));
+            if let Some(value) = text(member) {
+                members[member] = value.into();
+            }
         }
-        if kind == "VOID" {
-            let voided =
-                self.text(fields, "voidsEventId", "-").map(|id| format!("{}{id}", self.event_id_prefix));
-            event.insert("voidsEventId".into(), voided.into());
-        } else if kind == "FULFILLMENT" {
-            event.insert("lines".into(), self.lines(fields)?);
-        }
-        let occurred_at =
-            holdfast_api::time::unclamped(holdfast_sdk::model::UtcMillis(occurred_at.as_millisecond()));
-        event.extend(
-            [("eventId", id), ("occurredAt", &occurred_at), ("type", &kind)]
-                .map(|(name, value)| (name.into(), value.into())),
-        );
-        Ok(Some(event))
-    }
-
-    /// The lines of a fulfillment: a list of its own, or else the row's item and quantity.
-    fn lines(&self, fields: &Fields) -> Result<Value, String> {
-        if let Some(lines) =
-            self.columns["lines"].first().and_then(|column| field(fields, column)).filter(|it| it.is_array())
-        {
-            return Ok(lines.clone());
-        }
-        let item =
-            ["itemId", "code"].into_iter().find_map(|member| Some((member, self.text(fields, member, " ")?)));
-        let ((member, item), qty) =
-            item.zip(self.quantity(fields, "qty")).ok_or("a FULFILLMENT needs lines, or an item and qty")?;
-        Ok(serde_json::json!([{member: item, "qty": qty?}]))
+        let (occurred_ms, repeated_ms) =
+            (occurred_at.as_millisecond(), repeated_at.map(Timestamp::as_millisecond));
+        members["occurredAt"] =
+            holdfast_api::time::unclamped(holdfast_sdk::model::UtcMillis(occurred_ms)).into();
+        members["type"] = kind.into();
+        Ok(Row::Event(TillEvent {
+            id: id.to_owned(),
+            occurred_ms,
+            repeated_ms,
+            quantity,
+            members,
+            fields: fields.clone(),
+        }))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
 
     fn mapping() -> Mapping {
@@ -273,6 +347,7 @@ mod tests {
             since: Some("2027-01-05 09:00:00".to_owned()),
             time_zone: Some("Europe/Berlin".to_owned()),
             time_format: None,
+            time_of_day: None,
             decimal_mark: None,
             event_id_prefix: String::new(),
             columns: columns
@@ -289,10 +364,10 @@ mod tests {
         let row = json!({"day": "2027-01-05", "time": "10:00:00", "ean": 4006381333931_u64, "kind": "S", "QTY": "2.00", "branch": 7});
         let mut row = row.as_object().unwrap().clone();
         row.extend(changes.as_object().unwrap().clone());
-        match mapping().input(&row, || "till-1".to_owned()) {
-            Some(Input::Event(event)) => serde_json::from_str(event.get()).unwrap(),
-            Some(Input::Invalid { reason, .. }) => reason.into(),
-            None => Value::Null,
+        match mapping().row(&row, || "till-1".to_owned()) {
+            Row::Event(event) => event.to_json(),
+            Row::Invalid { reason, .. } => reason.into(),
+            Row::Skipped(_) => Value::Null,
         }
     }
 
@@ -304,6 +379,7 @@ mod tests {
         assert_eq!(map(json!({"QTY": -1})), event("RETURN", "qty", 1));
         assert_eq!(map(json!({"kind": "count", "QTY": 0})), event("COUNT", "counted", 0));
         assert_eq!(map(json!({"event_id": "r-9"}))["eventId"], "r-9");
+        assert_eq!(map(json!({"QTY": 0.1 + 0.2, "name": "Total"}))["qty"], "0.3");
     }
 
     #[test]
@@ -313,6 +389,9 @@ mod tests {
             json!({"time": "08:59:59"}),
             json!({"kind": "Training"}),
             json!({"QTY": 0}),
+            json!({"day": "Total", "time": ""}),
+            json!({"day": "Total caja 2", "ean": ""}),
+            json!({"ean": "", "name": "Subtotal"}),
         ] {
             assert_eq!(map(changes.clone()), Value::Null, "{changes}");
         }
@@ -321,7 +400,7 @@ mod tests {
     #[test]
     fn an_invalid_row_says_why() {
         for (changes, part) in [
-            (json!({"QTY": 0.5}), "whole number"),
+            (json!({"QTY": "half"}), "whole number"),
             (json!({"kind": "x"}), "\"x\" is unknown"),
             (json!({"QTY": "1.000"}), "decimal_mark"),
             (json!({"day": "2001-01-01"}), "clock reset"),

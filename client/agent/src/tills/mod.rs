@@ -2,8 +2,9 @@
 //! uses the agent's state. `sources` decides what to read next and stores the events.
 
 pub mod config;
+pub mod database;
 pub mod file;
 pub mod mapping;
-pub mod postgres;
-pub mod sqlite;
-mod values;
+pub mod row;
+pub mod values;
+pub mod write_back;

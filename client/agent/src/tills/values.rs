@@ -1,29 +1,70 @@
 //! Reads times and quantities as old tills write them. What could mean two things is refused.
 
+use holdfast_files::columns::{DecimalMark, NumberError, scaled};
+use holdfast_sdk::model::to_decimal;
 use jiff::Timestamp;
-use jiff::civil::DateTime;
+use jiff::civil::{Date, DateTime, Time, date};
 use jiff::fmt::strtime;
-use jiff::tz::TimeZone;
+use jiff::tz::{AmbiguousOffset, TimeZone};
+use serde_json::Value;
 
 /// A number of this size is a Unix time in milliseconds, and a smaller one is in seconds. As seconds it would be in the year 5138.
 const MIN_UNIX_MS: i64 = 100_000_000_000;
+/// The most decimals that a unit has.
+pub const DECIMALS: u8 = 6;
+const NEEDS_TIME_OF_DAY: &str = "so its sales would come before the day's counts; add the time to occurredAt, \
+    or set the source's time_of_day, such as \"20:00\"";
 
 #[derive(Debug, Clone, Default)]
 pub struct TimeReader {
     /// The zone of the times that state no offset.
-    pub zone: Option<TimeZone>,
+    zone: Option<TimeZone>,
     /// A `strftime` format. Without one, times are ISO 8601 or Unix times.
-    pub format: Option<String>,
+    format: Option<String>,
+    /// The time of a row that has only a date.
+    time_of_day: Option<Time>,
 }
 
 impl TimeReader {
-    pub fn read(&self, text: &str) -> Result<Timestamp, String> {
+    pub fn new(
+        zone: Option<TimeZone>,
+        format: Option<String>,
+        time_of_day: Option<&str>,
+    ) -> Result<Self, String> {
+        let parse = |text: &str| {
+            Time::strptime("%H:%M", text)
+                .map_err(|_| format!("time_of_day must be a time such as \"20:00\", got {text:?}"))
+        };
+        let time_of_day = time_of_day.map(parse).transpose()?;
+        Ok(Self { zone, format, time_of_day })
+    }
+
+    /// Refuses a format that would misdate sales.
+    pub fn check(&self) -> Result<(), String> {
+        let Some(format) = &self.format else { return Ok(()) };
+        check_format(format, self.time_of_day.is_some())
+            .map_err(|fault| format!("the time_format {format:?} {fault}"))
+    }
+
+    /// The instant that a text names, and a second one if the clocks went back and showed that time again.
+    pub fn read(&self, text: &str) -> Result<(Timestamp, Option<Timestamp>), String> {
         let local = if let Some(format) = &self.format {
             let invalid =
                 |error| format!("the time {text:?} does not match the time_format {format:?}: {error}");
-            let parts = strtime::parse(format, text).map_err(invalid)?;
+            let mut parts = strtime::parse(format, text)
+                .or_else(|_| strtime::parse(format, plain(text)))
+                .map_err(invalid)?;
+            if let Some(year) = parts.year().filter(|year| *year < 1000) {
+                return Err(format!(
+                    "the time {text:?} would be in the year {year}; for a year of two digits, write %y in the time_format"
+                ));
+            }
+            if let Some(time) = self.time_of_day.filter(|_| parts.hour().is_none()) {
+                parts.set_hour(Some(time.hour())).map_err(invalid)?;
+                parts.set_minute(Some(time.minute())).map_err(invalid)?;
+            }
             if let Ok(time) = parts.to_timestamp() {
-                return Ok(time);
+                return Ok((time, None));
             }
             parts.to_datetime().map_err(invalid)?
         } else if let Ok(number) = text.parse::<i64>() {
@@ -34,11 +75,15 @@ impl TimeReader {
             });
             // Digits such as 20270105 or 20270105093000 are a date, and would be far from the present as a Unix time.
             let is_plausible = |time: &Timestamp| (900_000_000..4_200_000_000).contains(&time.as_second());
-            return time.ok().filter(is_plausible).ok_or_else(|| unknown_format(text));
+            return Ok((time.ok().filter(is_plausible).ok_or_else(|| unknown_format(text))?, None));
         } else if let Ok(time) = text.parse() {
-            return Ok(time);
+            return Ok((time, None));
+        } else if let Ok(day) = Date::strptime("%F", text).and_then(|_| text.parse::<Date>()) {
+            day.to_datetime(
+                self.time_of_day
+                    .ok_or_else(|| format!("{text:?} has no time of day, {NEEDS_TIME_OF_DAY}"))?,
+            )
         } else {
-            // A date alone would put every sale before the day's counts.
             text.parse::<DateTime>()
                 .ok()
                 .filter(|_| text.contains(':'))
@@ -47,8 +92,43 @@ impl TimeReader {
         let zone = self.zone.as_ref().ok_or_else(|| {
             format!("the time {text:?} has no offset; set the source's time_zone, such as \"Europe/London\" or \"UTC\"")
         })?;
-        zone.to_timestamp(local).map_err(|error| format!("the time {text:?} is out of range: {error}"))
+        let time = zone.to_ambiguous_timestamp(local);
+        let again = time.later().ok().filter(|_| matches!(time.offset(), AmbiguousOffset::Fold { .. }));
+        Ok((time.compatible().map_err(|error| format!("the time {text:?} is out of range: {error}"))?, again))
     }
+}
+
+/// Refuses a format that loses a part of the time, which shows when an evening is written with it and read back.
+fn check_format(format: &str, has_time_of_day: bool) -> Result<(), String> {
+    let evening = date(2027, 11, 28).at(18, 40, 0, 0).to_zoned(TimeZone::UTC).expect("the time exists");
+    // Any other mistake is reported with the first row, which makes a better example.
+    let Ok(text) = strtime::format(format, &evening) else { return Ok(()) };
+    let Ok(parts) = strtime::parse(format, &text) else { return Ok(()) };
+    let has_literal_marker = parts.meridiem().is_none() && plain(&text).to_lowercase().ends_with("pm");
+    match parts.hour() {
+        _ if parts.timestamp().is_some() => Ok(()),
+        None if !has_time_of_day => Err(format!("has no time of day, {NEEDS_TIME_OF_DAY}")),
+        Some(hour) if hour != evening.hour() || has_literal_marker => {
+            Err("cannot tell 06:40 from 18:40; write %I with %p, which reads PM and p. m., or %H for a 24-hour clock".to_owned())
+        }
+        Some(_) if parts.minute().is_none() && format.contains(":%m") => {
+            Err("has the month, %m, in place of the minutes, %M".to_owned())
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A time with ordinary spaces, and with `a. m.` and `p.m.` as `%p` reads them.
+fn plain(text: &str) -> String {
+    let mut text = text.replace(['\u{a0}', '\u{202f}'], " ");
+    for half in ['a', 'p'] {
+        for ending in [". m.", ".m.", ". m", ".m", "m."] {
+            if let Some(at) = text.to_ascii_lowercase().find(&format!("{half}{ending}")) {
+                text.replace_range(at + 1..=at + ending.len(), "m");
+            }
+        }
+    }
+    text
 }
 
 fn unknown_format(text: &str) -> String {
@@ -57,61 +137,143 @@ fn unknown_format(text: &str) -> String {
     )
 }
 
-/// Reads a whole number, which may have decimal zeros and a minus at either end. With a `decimal_mark`, the other of dot and comma
-/// separates thousands.
-pub fn quantity(text: &str, decimal_mark: Option<char>) -> Result<i64, String> {
-    let not_whole = || format!("the quantity {text:?} is not a whole number");
-    let signed = text.strip_suffix('-').map_or_else(|| text.to_owned(), |digits| format!("-{digits}"));
-    let is_mark = |letter: char| decimal_mark.map_or(matches!(letter, '.' | ','), |mark| letter == mark);
-    let (whole, fraction) = signed.split_once(is_mark).unwrap_or((&signed, ""));
-    let groups: Vec<&str> = whole.split(['.', ',']).collect();
-    if fraction.bytes().any(|digit| digit != b'0') || groups[1..].iter().any(|group| group.len() != 3) {
-        return Err(not_whole());
+/// A quantity as a till wrote it.
+#[derive(Debug, Clone, Copy)]
+pub struct Decimal {
+    millionths: i64,
+    /// Whether it was written with decimals, if only zeros.
+    pub has_decimals: bool,
+}
+
+impl Decimal {
+    pub fn read(text: &str, mark: Option<DecimalMark>) -> Result<Self, String> {
+        let marks: &[char] = match mark {
+            Some(DecimalMark::Point) => &['.'],
+            Some(DecimalMark::Comma) => &[','],
+            None => &['.', ','],
+        };
+        let number = text.strip_suffix(marks).unwrap_or(text);
+        let millionths = scaled(number, mark, DECIMALS).map_err(|error| {
+            let fault = match error {
+                NumberError::Ambiguous => {
+                    "could be in thousands or have decimals; set the source's decimal_mark"
+                }
+                NumberError::Invalid if mark.is_some() => "is not a number with the source's decimal_mark",
+                NumberError::Invalid => "is not a whole number or a decimal",
+                NumberError::Fraction => "has too many decimals",
+                NumberError::OutOfRange | NumberError::Rounded => "is too large",
+            };
+            format!("the quantity {text:?} {fault}")
+        })?;
+        Ok(Self { millionths, has_decimals: marks.iter().any(|&mark| number.matches(mark).count() == 1) })
     }
-    let number: i64 = groups.concat().parse().map_err(|_| not_whole())?;
-    if decimal_mark.is_none() && fraction.len() == 3 && (1..1000).contains(&number.unsigned_abs()) {
-        return Err(format!("the quantity {text:?} could be in thousands; set the source's decimal_mark"));
+
+    pub const fn signum(self) -> i64 {
+        self.millionths.signum()
     }
-    Ok(number)
+
+    pub const fn abs(self) -> Self {
+        Self { millionths: self.millionths.abs(), ..self }
+    }
+
+    /// The quantity times ten to the power of `decimals`, if that is whole.
+    pub fn to_whole(self, decimals: u8) -> Option<i64> {
+        let divisor = 10_i64.pow(DECIMALS.checked_sub(decimals)?.into());
+        (self.millionths % divisor == 0).then_some(self.millionths / divisor)
+    }
+
+    /// A whole quantity as a number, and any other as text, which is exact.
+    pub fn to_json(self) -> Value {
+        self.to_whole(0)
+            .map_or_else(|| to_decimal(self.millionths, DECIMALS).trim_end_matches('0').into(), Value::from)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn in_berlin(format: Option<&str>, time_of_day: Option<&str>, text: &str) -> Result<String, String> {
+        let reader =
+            TimeReader::new(TimeZone::get("Europe/Berlin").ok(), format.map(Into::into), time_of_day)?;
+        reader.check()?;
+        Ok(reader.read(text)?.0.to_string())
+    }
+
     #[test]
     fn times_are_read_in_their_offset_or_in_the_sources_zone() {
-        let berlin = TimeReader { zone: Some(TimeZone::get("Europe/Berlin").unwrap()), format: None };
-        for text in [
-            "2027-07-01T10:00:00Z",
-            "2027-07-01 12:00:00",
-            "2027-07-01 11:00:00+01",
-            "1814436000",
-            "1814436000000",
+        for (format, text) in [
+            (None, "2027-07-01T10:00:00Z"),
+            (None, "2027-07-01 12:00:00"),
+            (None, "2027-07-01 11:00:00+01"),
+            (None, "1814436000"),
+            (None, "1814436000000"),
+            (Some("%s"), "1814436000"),
+            (Some("%d.%m.%Y %H:%M"), "01.07.2027 12:00"),
+            (Some("%F %H:%M %p"), "2027-07-01 12:00 PM"),
+            (Some("%F %H"), "2027-07-01 12"),
+            (Some("%D %T"), "07/01/27 12:00:00"),
         ] {
-            assert_eq!(berlin.read(text).unwrap().to_string(), "2027-07-01T10:00:00Z", "{text}");
+            assert_eq!(in_berlin(format, None, text).unwrap(), "2027-07-01T10:00:00Z", "{text}");
         }
-        let formatted = TimeReader { format: Some("%d.%m.%Y %H:%M".to_owned()), ..berlin.clone() };
-        assert_eq!(formatted.read("01.07.2027 12:00").unwrap().to_string(), "2027-07-01T10:00:00Z");
-        for text in ["2027-07-01", "20270701", "20270701120000", "01/07/2027 12:00", ""] {
-            assert!(berlin.read(text).unwrap_err().contains("time_format"), "{text}");
+        for text in ["20270701", "20270701120000", "01/07/2027 12:00", ""] {
+            assert!(in_berlin(None, None, text).unwrap_err().contains("time_format"), "{text}");
         }
         assert!(TimeReader::default().read("2027-07-01 12:00:00").unwrap_err().contains("time_zone"));
     }
 
     #[test]
-    fn a_quantity_is_whole_and_unambiguous() {
-        assert_eq!(
-            ["2", "-2", "2-", "2.0", "2,00"].map(|text| quantity(text, None).unwrap()),
-            [2, -2, -2, 2, 2]
-        );
-        for text in ["0.5", "2,000", "2.000", "1,200", "two", "", "1e3", "-2-"] {
-            assert!(quantity(text, None).is_err(), "{text}");
+    fn every_spelling_of_the_half_day_is_read() {
+        for marker in [" PM", "pm", " p. m.", " P.M.", "\u{202f}p.\u{a0}m.", " p.m"] {
+            let time = in_berlin(Some("%F %I:%M %p"), None, &format!("2027-07-01 6:40{marker}"));
+            assert_eq!(time.unwrap(), "2027-07-01T16:40:00Z", "{marker}");
         }
         assert_eq!(
-            ["2,000", "2.000", "1.200,00"].map(|text| quantity(text, Some(',')).unwrap()),
-            [2, 2000, 1200]
+            in_berlin(Some("%F %I:%M %p"), None, "2027-07-02 12:05 a. m.").unwrap(),
+            "2027-07-01T22:05:00Z"
         );
-        assert!(quantity("2.0", Some(',')).is_err());
+    }
+
+    #[test]
+    fn a_format_that_would_misdate_sales_is_refused() {
+        for (format, text, advice) in [
+            ("%F %I:%M", "2027-07-01 6:40", "%p"),
+            ("%F %-l:%M", "2027-07-01 6:40", "%p"),
+            ("%F %H:%M p. m.", "2027-07-01 6:40 p. m.", "%p"),
+            ("%F %H:%m", "2027-07-01 18:05", "%M"),
+            ("%F 00:00", "2027-07-01 00:00", "time_of_day"),
+            ("%d/%m/%Y %R%z", "01/07/27 18:40+0200", "%y"),
+        ] {
+            assert!(in_berlin(Some(format), None, text).unwrap_err().contains(advice), "{format}");
+        }
+    }
+
+    #[test]
+    fn a_date_alone_needs_a_time_of_day() {
+        for (format, text) in [(None, "2027-07-01"), (Some("%d/%m/%Y"), "01/07/2027")] {
+            assert!(in_berlin(format, None, text).unwrap_err().contains("time_of_day"));
+            assert_eq!(in_berlin(format, Some("20:00"), text).unwrap(), "2027-07-01T18:00:00Z");
+        }
+    }
+
+    #[test]
+    fn a_quantity_is_exact_and_unambiguous() {
+        let whole = |text, mark, decimals| Decimal::read(text, mark).unwrap().to_whole(decimals);
+        assert_eq!(
+            ["2", "-2", "2-", "2.0", "2,00", "2."].map(|text| whole(text, None, 0)),
+            [2, -2, -2, 2, 2, 2].map(Some)
+        );
+        assert_eq!([0, 1, 3].map(|decimals| whole("0,350", None, decimals)), [None, None, Some(350)]);
+        for text in ["two", "", "-2-"] {
+            assert!(Decimal::read(text, None).is_err(), "{text}");
+        }
+        let comma = Some(DecimalMark::Comma);
+        for (text, mark) in [("2,000", None), ("2.000", None), ("1,200", None), ("2.0", comma)] {
+            assert!(Decimal::read(text, mark).unwrap_err().contains("decimal_mark"), "{text}");
+        }
+        assert_eq!(
+            ["2,000", "2.000", "1.200,00"].map(|text| whole(text, comma, 0)),
+            [2, 2000, 1200].map(Some)
+        );
     }
 }

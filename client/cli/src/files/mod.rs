@@ -2,5 +2,6 @@
 
 pub mod export;
 pub mod import;
+pub mod known_items;
 pub mod paths;
 pub mod rejects;

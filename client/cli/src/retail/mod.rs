@@ -8,6 +8,7 @@ pub mod dead_letters;
 pub mod groups;
 pub mod holds;
 pub mod line_args;
+mod merge;
 pub mod movements;
 pub mod occurred;
 pub mod order_list;

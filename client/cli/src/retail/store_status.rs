@@ -100,8 +100,9 @@ fn table(stores: &[StoreStatus]) -> Table {
             or_blank(store.last_heartbeat_at.as_ref()),
             or_blank(store.silent_since.as_ref()),
             or_blank(store.duplicate_agents.then_some("yes")),
+            or_blank(store.warning.as_ref()),
         ]
     };
     let always = ["store", "state", "backlog", "complete through", "limit", "last heartbeat"];
-    sparse_table(&always, &["silent since", "duplicate agents"], stores.iter().map(line).collect())
+    sparse_table(&always, &["silent since", "duplicate agents", "warning"], stores.iter().map(line).collect())
 }

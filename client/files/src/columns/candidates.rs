@@ -1,41 +1,58 @@
 //! Decides which columns of a stock file hold the store, the item and the quantity. `--column` decides first, then the layout.
 //! Without either, two plausible columns for a field are an error.
 
-use super::catalog::{CatalogColumns, KIT};
+use super::catalog::CatalogColumns;
 use super::content::Sampler;
-use super::header::{Field, Header, ITEM_NAME, Names, SKU, STORE, STORE_NAME, STORE_NAMES, is_listed};
+use super::header::{Field, Header, Names, STORE_NAMES, is_listed};
 use super::layout::Layout;
 use super::vocabulary::{Likelihood, likelihood};
+use super::words::{
+    AVAILABLE, AVAILABLE_ES_PT, BARCODE, BARCODE_ES_PT, IN_STOCK_ES_PT, KIT, ON_HAND, PIECES_ES_PT, PRODUCT,
+    PRODUCT_ES_PT, QUANTITY, QUANTITY_ES_PT, RECORD_ID, REFERENCE, REFERENCE_ES_PT, SHOP, SITE, SKU,
+    SKU_ES_PT, STOCK, STOCK_ES_PT, STORE_NAME, VAGUE_QUANTITY,
+};
 
-pub const ON_HAND: &str = "onhand onhandcurrent onhandquantity onhandqty quantityonhand qtyonhand stockonhand \
-    unitsonhand qoh soh";
-pub const AVAILABLE: &str = "available availablenoteditable availablequantity availableqty quantityavailable \
-    qtyavailable availablestock stockavailable";
-pub const QUANTITY: &str = "quantity qty stock stockquantity stockqty stocklevel quantityinstock qtyinstock \
-    unitsinstock currentstock currentquantity inventory inventoryquantity inventoryqty variantinventoryqty \
-    bestand lagerbestand menge";
-/// These often mean something else, such as a unit of measure or a yes or no.
-pub const VAGUE_QUANTITY: &str = "count units instock inventoriedquantity onhandnew";
 /// Quantity columns that other files use for a yes or no.
-const FLAG_OR_QUANTITY: &str = "available instock stock";
-/// These hold either the item's code or the number of its record in another database.
-const RECORD_ID: &str = "itemid productid";
-/// These hold either the item's code or that of a document.
-const REFERENCE: &str = "reference référence ref productreference itemreference";
+const FLAG_OR_QUANTITY: &str =
+    "available instock stock disponible disponivel inventario eninventario emestoque";
+/// These identify an item only if nothing better does.
+const VAGUE_ITEM: &[&str] = &[PRODUCT, BARCODE, REFERENCE];
 
 const ITEM_NAMES: Names = Names {
     field: Field::Item,
     exact: "itemId",
-    tiers: &[&["itemid"], &[SKU, "productid"], &[ITEM_NAME, REFERENCE]],
+    tiers: &[
+        &["itemid"],
+        &[SKU, "productid"],
+        &[SKU_ES_PT],
+        &[REFERENCE_ES_PT],
+        VAGUE_ITEM,
+        &[BARCODE_ES_PT],
+        &[PRODUCT_ES_PT],
+    ],
 };
-const QUANTITY_NAMES: Names =
-    Names { field: Field::Quantity, exact: "", tiers: &[&[ON_HAND, AVAILABLE, QUANTITY], &[VAGUE_QUANTITY]] };
+const QUANTITY_NAMES: Names = Names {
+    field: Field::Quantity,
+    exact: "",
+    tiers: &[
+        &[ON_HAND, AVAILABLE, QUANTITY, STOCK],
+        &[VAGUE_QUANTITY],
+        &[STOCK_ES_PT, QUANTITY_ES_PT],
+        &[AVAILABLE_ES_PT, IN_STOCK_ES_PT, PIECES_ES_PT],
+    ],
+};
 const HOLDFAST_QUANTITY_NAMES: Names =
     Names { field: Field::Quantity, exact: "onHand available", tiers: &[&[ON_HAND], &["available"]] };
 
 /// Returns whether a row is the header of a stock file. The store is not required, because `--store` can supply it.
 pub fn is_header(header: &Header) -> bool {
     (header.offers(&ITEM_NAMES) && header.offers(&QUANTITY_NAMES)) || Layout::of(header) != Layout::Plain
+}
+
+/// Returns the required fields for which the header offers no column.
+pub fn missing(header: &Header, has_store: bool) -> Vec<Field> {
+    let required = [ITEM_NAMES, QUANTITY_NAMES].into_iter().chain((!has_store).then_some(STORE_NAMES));
+    required.filter(|names| !header.offers(names)).map(|names| names.field).collect()
 }
 
 /// Returns whether a row is the header of a file that describes items, with or without their stock.
@@ -66,7 +83,7 @@ pub fn store(header: &Header, layout: Layout) -> Result<Option<usize>, String> {
         if !has_holdfast_name(header, "storeId") {
             // `Store name` describes the same thing as `Store ID`, but `Location` may not.
             let subjects: Vec<&str> = found.iter().map(|column| subject(header.key(*column))).collect();
-            let mut rivals = header.unclaimed(&[STORE, STORE_NAME]);
+            let mut rivals = header.unclaimed(&[SHOP, SITE, STORE_NAME]);
             rivals.retain(|column| !subjects.contains(&subject(header.key(*column))));
             found.extend(rivals);
         }
@@ -84,6 +101,13 @@ pub fn item(header: &Header, layout: Layout) -> Result<usize, String> {
         let is_record_id = |column: &usize| is_listed(RECORD_ID, header.key(*column));
         if found.iter().any(is_record_id) && !has_holdfast_name(header, "itemId") {
             found = header.unclaimed(&[RECORD_ID, SKU, REFERENCE]);
+        }
+        // Earlier releases read such a file by its English column. Other IDs would import its stock a second time.
+        let english = header.unclaimed(VAGUE_ITEM);
+        let has_english_quantity =
+            header.is_chosen(Field::Quantity) || !header.best(&QUANTITY_NAMES.tiers[..2]).is_empty();
+        if has_english_quantity && english.len() == 1 && !header.has(SKU) && !header.has(RECORD_ID) {
+            found = english;
         }
     }
     header.pick(Field::Item, found)?.ok_or_else(|| header.missing(Field::Item, "itemId"))

@@ -7,8 +7,23 @@ use super::number::{NumberError, is_digits, whole};
 /// The number of records that are summarised. The file is read a second time for them.
 pub const SAMPLE_RECORDS: usize = 10_000;
 
-const YES_OR_NO: [&str; 10] =
-    ["yes", "no", "y", "n", "true", "false", "ja", "nein", "in stock", "out of stock"];
+const YES_OR_NO: [&str; 15] = [
+    "yes",
+    "no",
+    "y",
+    "n",
+    "true",
+    "false",
+    "ja",
+    "nein",
+    "sí",
+    "si",
+    "sim",
+    "não",
+    "nao",
+    "in stock",
+    "out of stock",
+];
 
 /// Returns the content of each of the given columns. A pipe cannot be read twice, so its columns all appear empty.
 pub type Sampler<'a> = &'a dyn Fn(&[usize]) -> Vec<Content>;

@@ -3,63 +3,29 @@
 use std::path::Path;
 
 use clap::Args;
-use holdfast_model::{Code, ItemId, Place, StoreId};
+use holdfast_model::{Code, Identified, ItemId, ItemRef, PerScan, Place, StoreId};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
 use super::catalog::read_code;
-use super::header::{ColumnChoice, Field, Header, Names, SKU};
-use super::layout::Layout;
+use super::count_columns::{CountColumns, is_header, match_columns};
+use super::header::{ColumnChoice, Field};
+use super::layout::UNTRACKED;
 use super::number::DecimalMark;
-use super::source::{Mapping, Source, TOTAL_ROW};
+use super::source::{Source, TOTAL_ROW};
 use super::warnings::quoted;
-use super::{ImportArgs, StockArgs};
+use super::{ImportArgs, KnownItems, StockArgs, units};
 use crate::FileError;
 use crate::input::{CellKind, FormatArgs};
 
 /// The label of lines whose quantity was left empty, as on a printed list of which only a part was counted.
 const NOT_COUNTED: &str = "not counted";
 
-/// Unlike in a stock file, a location is a place within the store.
-const STORE: Names = Names {
-    field: Field::Store,
-    exact: "storeId",
-    tiers: &[&["storeid"], &["store storecode storenumber storeno branch branchid shop shopid filiale"]],
-};
-const ITEM: Names = Names { field: Field::Item, exact: "itemId", tiers: &[&["itemid"], &[SKU, "productid"]] };
-/// These hold a name if the sheet also has barcodes.
-const VAGUE_ITEM: Names = Names { field: Field::Item, exact: "", tiers: &[&["item product article"]] };
-const CODE: Names = Names {
-    field: Field::Code,
-    exact: "code",
-    tiers: &[&["barcode variantbarcode ean ean13 upc gtin"], &["code"]],
-};
-/// Names such as `On hand` are missing on purpose: on a count sheet, they hold what the books say.
-const QUANTITY: Names = Names {
-    field: Field::Quantity,
-    exact: "",
-    tiers: &[
-        &[
-            "counted count countedqty countedquantity qtycounted quantitycounted countqty physicalcount actual",
-            "actualqty actualquantity tally gezählt physical physicalqty physicalquantity found stocktake recount",
-        ],
-        &["quantity qty menge"],
-        &["units"],
-    ],
-};
-/// With one of these columns, the quantity may not be the number of single units.
-const PACKAGING: &str = "cases cartons packs uom unitofmeasure";
-const PLACE: Names = Names {
-    field: Field::Place,
-    exact: "place",
-    tiers: &[&["place"], &["location area zone bin binlocation aisle lagerplatz"]],
-};
-
 /// The options that say how to read a count sheet.
 #[derive(Debug, Clone, Args)]
 pub struct CountArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are item, barcode,
-    /// quantity, place and store
+    /// quantity, unit, place and store
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
     /// Decimal mark of the file's numbers, which decides values such as 1,200 [default: the one that the file's other
@@ -69,6 +35,9 @@ pub struct CountArgs {
     /// Take IDs exactly as written, and write the reject file without protection against spreadsheet formulas
     #[arg(long)]
     pub raw: bool,
+    /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
+    #[arg(long)]
+    whole_numbers: bool,
     #[command(flatten)]
     format: FormatArgs,
 }
@@ -91,8 +60,6 @@ pub struct CountLine {
     pub qty: u64,
     /// Where they were found, if the line says so.
     pub place: Option<Place>,
-    /// The barcode of a line that also names its item. The caller must check that it stands for one unit of that item.
-    pub other_code: Option<Code>,
 }
 
 /// The result of parsing one record of a count sheet.
@@ -104,16 +71,6 @@ pub enum CountOutcome {
     Skipped(&'static str),
     /// The record cannot be used, for this reason.
     Rejected(String),
-}
-
-/// The columns of a count sheet. At least one of `item` and `code` is set.
-#[derive(Clone, Copy)]
-struct CountColumns {
-    store: Option<usize>,
-    item: Option<usize>,
-    code: Option<usize>,
-    quantity: usize,
-    place: Option<usize>,
 }
 
 /// Streams the lines of a count sheet in any supported format.
@@ -128,11 +85,24 @@ impl CountReader {
     ///
     /// # Errors
     /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
-    pub fn open(path: &Path, args: &CountArgs, store: StoreId, bar: &ProgressBar) -> Result<Self, FileError> {
-        let CountArgs { columns, decimal_mark, raw, format } = args.clone();
-        let args =
-            StockArgs { columns, store: None, decimal_mark, raw, format, import: ImportArgs::default() };
+    pub fn open(
+        path: &Path,
+        args: &CountArgs,
+        store: StoreId,
+        items: KnownItems,
+        bar: &ProgressBar,
+    ) -> Result<Self, FileError> {
+        let CountArgs { columns, decimal_mark, raw, whole_numbers, format } = args.clone();
+        let args = StockArgs {
+            columns,
+            store: None,
+            decimal_mark,
+            raw,
+            format,
+            import: ImportArgs { whole_numbers, ..ImportArgs::default() },
+        };
         let mut source = Source::open(path, &args, is_header, bar)?;
+        source.items = items;
         let columns = match_columns(&mut source)?;
         Ok(Self { source, columns, store })
     }
@@ -159,12 +129,9 @@ impl CountReader {
         } else if self.is_left_blank() {
             CountOutcome::Skipped(NOT_COUNTED)
         } else {
-            match self.line() {
-                Ok(line) => CountOutcome::Counted(line),
-                Err(reason) => self
-                    .source
-                    .non_data_label()?
-                    .map_or(CountOutcome::Rejected(reason), CountOutcome::Skipped),
+            match self.goods() {
+                Ok(goods) => self.outcome_of(goods)?,
+                Err(reason) => self.unusable(reason)?,
             }
         };
         Ok(Some((self.source.record.line(), outcome)))
@@ -195,10 +162,62 @@ impl CountReader {
         cell.is_none_or(|cell| cell.kind != CellKind::Uncalculated && cell.text.trim().is_empty())
     }
 
-    fn line(&mut self) -> Result<CountLine, String> {
+    fn outcome_of(&mut self, goods: CountedGoods) -> Result<CountOutcome, FileError> {
+        let source = &self.source;
+        let found = source.items.identify(&match goods.clone() {
+            CountedGoods::Item(item) => ItemRef::Id(item),
+            CountedGoods::Code(code) => ItemRef::Code(code),
+        });
+        if found.as_ref().is_some_and(|found| source.items.is_untracked(&found.item)) {
+            return Ok(CountOutcome::Skipped(UNTRACKED));
+        }
+        let with_unit = found.filter(|found| source.unit_of(&found.item).is_some());
+        let must_be_each = with_unit.is_none() && !source.header.is_chosen(Field::Quantity);
+        let stated = units::stated(source, self.columns.quantity);
+        let unconvertible = stated.filter(|name| must_be_each && !units::is_each(name)).map(quoted);
+        match (self.line(goods, with_unit), unconvertible) {
+            (Ok(_), Some(name)) => {
+                let line = self.source.record.line();
+                Err(self.source.failure(&format!(
+                    "line {line} is counted in {name}, but its item has no unit in the catalog; if each is one unit of the item, confirm the column with --column quantity=HEADER"
+                )))
+            }
+            (Ok(line), _) => Ok(CountOutcome::Counted(line)),
+            (Err(reason), _) => self.unusable(reason),
+        }
+    }
+
+    fn unusable(&self, reason: String) -> Result<CountOutcome, FileError> {
+        Ok(self.source.non_data_label()?.map_or(CountOutcome::Rejected(reason), CountOutcome::Skipped))
+    }
+
+    /// Reads the quantity and the place of `goods`. `with_unit` is their meaning, if their item has a unit.
+    fn line(&mut self, mut goods: CountedGoods, with_unit: Option<Identified>) -> Result<CountLine, String> {
+        let (source, column) = (&mut self.source, self.columns.quantity);
+        // Beside the barcode of a pack or the label of a scale, a plain number counts the packs.
+        let is_measured = units::may_have_fraction(source.text(column))
+            || units::stated(source, column).and_then(units::measure).is_some();
+        let qty = match with_unit {
+            Some(Identified { item, per_scan: PerScan::Units(1), .. }) => {
+                units::unsigned(source, column, &item)?
+            }
+            Some(Identified { item, .. }) if is_measured => {
+                goods = CountedGoods::Item(item.clone());
+                units::unsigned(source, column, &item)?
+            }
+            Some(Identified { item, per_scan: PerScan::Unweighed, .. }) => {
+                return Err(format!("the label has no weight; name the item {item} and state its weight"));
+            }
+            _ => source.unsigned(column)?,
+        };
+        let place = self.columns.place.filter(|column| !source.text(*column).is_empty());
+        let place = place.map(|column| Place::new(source.unescaped(column))).transpose();
+        Ok(CountLine { goods, qty, place: place.map_err(|error| error.to_string())? })
+    }
+
+    fn goods(&mut self) -> Result<CountedGoods, String> {
         let (source, columns) = (&mut self.source, self.columns);
-        let qty = source.unsigned(columns.quantity)?;
-        let [store, item, code, place] = [columns.store, columns.item, columns.code, columns.place]
+        let [store, item, code] = [columns.store, columns.item, columns.code]
             .map(|column| column.filter(|column| !source.text(*column).is_empty()));
         if let Some(column) = store {
             let named = source.unescaped(column);
@@ -210,57 +229,18 @@ impl CountReader {
                 ));
             }
         }
-        let goods = match (item, code) {
-            (Some(column), _) => {
-                source.check_names_something(column)?;
-                CountedGoods::Item(source.item(column)?)
-            }
-            (None, Some(column)) => {
-                source.check_names_something(column)?;
-                CountedGoods::Code(read_code(source, column)?)
-            }
-            (None, None) => return Err("the line has a quantity, but no item and no barcode".to_owned()),
-        };
-        let other_code =
-            code.filter(|_| item.is_some()).and_then(|column| Code::new(source.text(column).trim()).ok());
-        let place = place.map(|column| Place::new(source.unescaped(column))).transpose();
-        Ok(CountLine { goods, qty, other_code, place: place.map_err(|error| error.to_string())? })
+        let column = item.or(code).ok_or("the line has a quantity, but no item and no barcode")?;
+        source.check_names_something(column)?;
+        if item.is_none() {
+            return read_code(source, column).map(CountedGoods::Code);
+        }
+        let item = source.item(column)?;
+        match code.and_then(|column| source.items.owner(&Code::new(source.text(column)).ok()?)) {
+            Some((owner, units)) if units.get() != 1 || owner != source.items.target(&item) => Err(format!(
+                "the barcode stands for {} of {owner}; clear either the item or the barcode",
+                units.get()
+            )),
+            _ => Ok(CountedGoods::Item(item)),
+        }
     }
-}
-
-fn is_header(header: &Header) -> bool {
-    [&ITEM, &VAGUE_ITEM, &CODE].iter().any(|names| header.offers(names)) && header.offers(&QUANTITY)
-}
-
-/// Finds the columns in the current header, and tells `source` which they are.
-fn match_columns(source: &mut Source) -> Result<CountColumns, FileError> {
-    let found = find_columns(&source.header).map_err(|reason| source.failure(&reason))?;
-    let fields = [
-        (Field::Store, found.store),
-        (Field::Item, found.item),
-        (Field::Code, found.code),
-        (Field::Quantity, Some(found.quantity)),
-        (Field::Place, found.place),
-    ];
-    let columns = fields.into_iter().filter_map(|(field, column)| Some((field, column?, None))).collect();
-    source.mapping = Mapping { layout: Layout::Plain.name(), columns };
-    Ok(found)
-}
-
-fn find_columns(header: &Header) -> Result<CountColumns, String> {
-    header.check_choices(&[Field::Store, Field::Item, Field::Code, Field::Quantity, Field::Place])?;
-    let code = header.find(&CODE)?;
-    let item = match (header.find(&ITEM)?, code) {
-        (None, None) => Some(header.require(&VAGUE_ITEM, "itemId or barcode")?),
-        (item, _) => item,
-    };
-    let quantity = header.require(&QUANTITY, "counted")?;
-    if let Some(column) = header.position(PACKAGING).filter(|_| !header.is_chosen(Field::Quantity)) {
-        return Err(format!(
-            "the column {} is not read, so cases would be lost or counted as single units; if one column has the whole \
-             quantity, name it with --column quantity=HEADER",
-            quoted(header.name(column))
-        ));
-    }
-    Ok(CountColumns { store: header.find(&STORE)?, item, code, quantity, place: header.find(&PLACE)? })
 }

@@ -2,28 +2,22 @@
 
 use std::str::FromStr;
 
-use super::vocabulary::likelihood;
+use holdfast_model::Unit;
+
+use super::vocabulary::{likelihood, words};
 use super::warnings::quoted;
+use super::words::{PARTICLES, SHOP, SHOP_ES_PT, SITE, SITE_ES_PT, STORE_NAME, STORE_NAME_ES_PT};
 use crate::input::is_separator;
 
 /// The most column names that an error message lists.
 const MAX_LISTED_COLUMNS: usize = 30;
 
-/// Keys of columns that identify a store. Like every list of keys, it is separated by spaces.
-pub const STORE: &str = "store storecode storenumber storeno location locationid locationcode warehouse warehouseid \
-    warehousecode site siteid sitecode branch branchid branchcode shop shopid outlet outletid sourcecode filiale";
-/// Keys of columns that identify a store only if nothing better does.
-pub const STORE_NAME: &str = "storename locationname warehousename sitename branchname shopname outletname";
-/// Keys of columns that identify an item.
-pub const SKU: &str = "sku skuid skucode skunumber variantsku itemsku productsku itemcode itemnumber itemno \
-    productcode productnumber productno articlenumber articleno articlecode partnumber partno stockcode \
-    internalreference defaultcode artikelnummer";
-/// Keys of columns that identify an item only if nothing better does. Beside a SKU, they hold a name or a barcode.
-pub const ITEM_NAME: &str = "item product article barcode variantbarcode ean upc gtin";
-
 /// The names of the store's column, in stock files and in basket files.
-pub const STORE_NAMES: Names =
-    Names { field: Field::Store, exact: "storeId store_id", tiers: &[&["storeid"], &[STORE], &[STORE_NAME]] };
+pub const STORE_NAMES: Names = Names {
+    field: Field::Store,
+    exact: "storeId store_id",
+    tiers: &[&["storeid"], &[SHOP, SITE], &[STORE_NAME], &[SHOP_ES_PT], &[STORE_NAME_ES_PT], &[SITE_ES_PT]],
+};
 
 /// A value that a column can hold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,7 +31,9 @@ pub enum Field {
     Retired,
     Basket,
     Place,
+    Unit,
     Name,
+    Tracked,
     Code,
     CodeQty,
     CaseCode,
@@ -48,7 +44,9 @@ pub enum Field {
 
 impl Field {
     /// The fields of an item's catalog entry.
-    pub const CATALOG: [Self; 7] = [
+    pub const CATALOG: [Self; 9] = [
+        Self::Unit,
+        Self::Tracked,
         Self::Name,
         Self::Code,
         Self::CodeQty,
@@ -70,6 +68,8 @@ impl Field {
             Self::Retired => "retired",
             Self::Basket => "basket",
             Self::Place => "place",
+            Self::Unit => "unit",
+            Self::Tracked => "tracked",
             Self::Name => "name",
             Self::Code => "barcode",
             Self::CodeQty => "barcodeQty",
@@ -104,6 +104,8 @@ impl FromStr for ColumnChoice {
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
             "place" => Field::Place,
+            "unit" | "uom" => Field::Unit,
+            "tracked" => Field::Tracked,
             "name" => Field::Name,
             "barcode" | "barcodes" | "code" | "codes" => Field::Code,
             "barcodeqty" | "codeqty" => Field::CodeQty,
@@ -113,7 +115,7 @@ impl FromStr for ColumnChoice {
             "componentqty" => Field::ComponentQty,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket or place"
+                    "{field:?} is not a field; use store, item, quantity, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket or place"
                 ));
             }
         };
@@ -134,6 +136,8 @@ pub struct Names {
 pub struct Header {
     names: Vec<String>,
     keys: Vec<String>,
+    /// The keys without [`PARTICLES`], under which the table of words lists a Spanish or Portuguese name.
+    stems: Vec<String>,
     choices: Vec<ColumnChoice>,
 }
 
@@ -142,6 +146,7 @@ impl Header {
         Self {
             names: names.iter().map(|name| name.trim().to_owned()).collect(),
             keys: names.iter().map(|name| key(name)).collect(),
+            stems: names.iter().map(|name| stem(name)).collect(),
             choices: choices.to_vec(),
         }
     }
@@ -160,7 +165,12 @@ impl Header {
 
     /// Returns the first column that has one of the `keys`.
     pub fn position(&self, keys: &str) -> Option<usize> {
-        self.keys.iter().position(|key| is_listed(keys, key))
+        (0..self.width()).find(|column| self.is_named(*column, keys))
+    }
+
+    /// Returns whether `column` has one of the `keys`.
+    fn is_named(&self, column: usize, keys: &str) -> bool {
+        keys.split_ascii_whitespace().any(|key| key == self.keys[column] || key == self.stems[column])
     }
 
     /// Returns whether a column has one of the `keys`.
@@ -177,7 +187,7 @@ impl Header {
     pub fn unclaimed(&self, lists: &[&str]) -> Vec<usize> {
         let taken: Vec<usize> = self.choices.iter().flat_map(|choice| self.named(&choice.header)).collect();
         self.columns(|column| {
-            lists.iter().any(|keys| is_listed(keys, &self.keys[column])) && !taken.contains(&column)
+            lists.iter().any(|keys| self.is_named(column, keys)) && !taken.contains(&column)
         })
     }
 
@@ -269,6 +279,18 @@ impl Header {
         )
     }
 
+    /// Adds to the `reason` why a file is refused the other required fields that have no column, so that one message has every flag.
+    pub fn with_other_missing(&self, reason: String, missing: &[Field]) -> String {
+        if missing.len() < 2 || self.unused_separator().is_some() {
+            return reason;
+        }
+        let flags = missing.iter().map(|field| match field {
+            Field::Store => "--column store=HEADER (or --store STORE)".to_owned(),
+            _ => format!("--column {}=HEADER", field.name()),
+        });
+        format!("{reason}. In all, this file needs {}", Vec::from_iter(flags).join(" "))
+    }
+
     /// Returns the character that seems to separate the fields of a header that was read as one column.
     fn unused_separator(&self) -> Option<char> {
         let [name] = &self.names[..] else { return None };
@@ -302,15 +324,19 @@ impl Header {
         if let Some(header) = self.choice(names.field) {
             return self.named(header);
         }
-        for tier in names.tiers {
-            let found = self.unclaimed(tier);
-            let exact: Vec<usize> =
-                found.iter().copied().filter(|column| is_listed(names.exact, &self.names[*column])).collect();
-            if !found.is_empty() {
-                return if exact.is_empty() { found } else { exact };
-            }
+        let mut found = self.best(names.tiers);
+        if found.is_empty() && names.field == Field::Quantity {
+            let bare = |name: &String| split_measure(name).map_or("", |(bare, _)| bare).to_owned();
+            found = Self::new(&Vec::from_iter(self.names.iter().map(bare)), &[]).best(names.tiers);
         }
-        Vec::new()
+        let exact: Vec<usize> =
+            found.iter().copied().filter(|column| is_listed(names.exact, &self.names[*column])).collect();
+        if exact.is_empty() { found } else { exact }
+    }
+
+    /// Returns the unclaimed columns of the first of the `tiers` that has any.
+    pub fn best(&self, tiers: &[&[&str]]) -> Vec<usize> {
+        tiers.iter().map(|tier| self.unclaimed(tier)).find(|found| !found.is_empty()).unwrap_or_default()
     }
 
     /// Returns the columns that are spelled like `header` or, if there are none, those that have its key.
@@ -334,14 +360,44 @@ pub fn is_listed(list: &str, word: &str) -> bool {
     list.split_ascii_whitespace().any(|listed| listed == word)
 }
 
-/// Reduces a name to the key by which it is compared: its letters and digits, in lower case.
+/// Reduces a name to the key by which it is compared: its letters and digits, in lower case and without accents.
 pub fn key(name: &str) -> String {
     key_chars(name).collect()
 }
 
+/// Splits a name such as `Stock (kg)` into its start and its measure.
+pub fn split_measure(name: &str) -> Option<(&str, &str)> {
+    let parts = name.strip_suffix(')')?.rsplit_once('(');
+    parts.filter(|(_, unit)| Unit::new(unit, 0).is_ok_and(|unit| unit.is_measure()))
+}
+
+/// Returns the key of a name without the particles between its words.
+fn stem(name: &str) -> String {
+    // `words` drops digits, by which `Qty 2` differs from `Qty`.
+    if name.contains(char::is_numeric) {
+        return key(name);
+    }
+    let words = words(name);
+    let is_kept = |at: &usize| *at == 0 || at + 1 == words.len() || !is_listed(PARTICLES, &words[*at]);
+    (0..words.len()).filter(is_kept).map(|at| words[at].as_str()).collect()
+}
+
 /// Yields the characters of a name's key.
 pub fn key_chars(name: &str) -> impl Iterator<Item = char> {
-    name.chars().map(half_width).filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase)
+    name.chars().map(half_width).filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase).map(unaccented)
+}
+
+fn unaccented(c: char) -> char {
+    match c {
+        'à'..='å' | 'ª' => 'a',
+        'ç' => 'c',
+        'è'..='ë' => 'e',
+        'ì'..='ï' => 'i',
+        'ñ' => 'n',
+        'ò'..='ö' | 'º' => 'o',
+        'ù'..='ü' => 'u',
+        _ => c,
+    }
 }
 
 /// Maps the full-width form of an ASCII character, which East Asian keyboards type, to that character.

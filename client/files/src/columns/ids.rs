@@ -5,7 +5,7 @@ use std::collections::HashMap;
 
 use holdfast_model::StoreId;
 
-use super::header::key;
+use super::header::{is_listed, key};
 use super::number::is_digits;
 use super::warnings::{Warnings, quoted};
 use crate::input::{Cell, CellKind, UNCALCULATED};
@@ -30,7 +30,9 @@ const MISSING_VALUES: [&str; 12] = [
     "\\n",
 ];
 /// The labels that a total row has in place of the IDs that it sums over.
-pub const ALL_LABELS: [&str; 9] = [
+pub const ALL_LABELS: [&str; 11] = [
+    "todos",
+    "todas",
     "all",
     "(all)",
     "alle",
@@ -41,21 +43,30 @@ pub const ALL_LABELS: [&str; 9] = [
     "all locations",
     "overall",
 ];
-const TOTAL_LABELS: [&str; 13] = [
-    "grand totals",
-    "grand total:",
-    "sub-total",
-    "sub total",
-    "gesamtergebnis",
+/// The labels of total rows, and the starts of longer ones.
+const TOTAL_LABELS: [&str; 17] = [
     "total",
     "totals",
-    "total:",
     "grand total",
+    "grand totals",
     "subtotal",
+    "sub-total",
+    "sub total",
     "sum",
     "summe",
     "gesamt",
+    "gesamtergebnis",
+    "totales",
+    "totais",
+    "gran total",
+    "suma total",
+    "soma total",
+    "valor total",
 ];
+/// The keys of the words that may follow such a label. With any other, the text may be a product's name.
+const TOTAL_WORDS: &str = "general generales geral gerais global final of de del do dos en em item items itens \
+    products productos produtos articulos artigos records registros rows lines lineas linhas units unidades piezas \
+    pecas stock inventory inventario existencias estoque sales ventas vendas day dia";
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
@@ -168,8 +179,23 @@ pub fn is_placeholder(text: &str) -> bool {
     is_one_of(&MISSING_VALUES, text) || (!text.is_empty() && text.chars().all(is_filler))
 }
 
+/// Returns whether `text` labels a total row, as `Total`, `Total geral` and `TOTAL: 2 itens` do, but `Total 500` does not.
 pub fn is_total_label(text: &str) -> bool {
-    is_one_of(&TOTAL_LABELS, text)
+    let rest = |label: &&str| {
+        Some(text.split_at_checked(label.len()).filter(|(start, _)| start.eq_ignore_ascii_case(label))?.1)
+    };
+    TOTAL_LABELS.iter().filter_map(rest).any(|rest| {
+        let mut words = rest.split_whitespace().map(key).filter(|word| !is_digits(word)).peekable();
+        let is_phrase = words.peek().is_some() && words.all(|word| is_listed(TOTAL_WORDS, &word));
+        rest.is_empty()
+            || (rest.starts_with([' ', ':'])
+                && (is_phrase || rest.ends_with(':') || rest.trim_start().starts_with(": ")))
+    })
+}
+
+/// Returns whether `text` is a store's name as a pivot table writes it on that store's total.
+pub fn is_subtotal_label(text: &str) -> bool {
+    text.ends_with(" Total") || text.starts_with("Total ") || text.starts_with("TOTAL ")
 }
 
 /// Returns the code in Odoo's `[CODE] name`.

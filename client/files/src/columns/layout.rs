@@ -1,8 +1,8 @@
 //! Recognises the product that wrote a stock file from its header, and states how that product's files are read.
 
-use super::candidates::{AVAILABLE, ON_HAND, QUANTITY, VAGUE_QUANTITY};
-use super::header::{Header, STORE};
+use super::header::Header;
 use super::locations::Locations;
+use super::words::{AVAILABLE, ON_HAND, QUANTITY, SHOP, SITE, STOCK, VAGUE_QUANTITY};
 
 /// The label of records that stand for a group of variants.
 pub const PARENT: &str = "parent product";
@@ -88,7 +88,7 @@ impl Layout {
             Self::Holdfast => all("storeid itemid onhand reserved lastseq"),
             Self::HoldfastCatalog => {
                 ["itemId", "codes", "components"].iter().all(|name| header.has_spelling(name))
-                    && ![ON_HAND, AVAILABLE, QUANTITY].into_iter().any(any)
+                    && ![ON_HAND, AVAILABLE, QUANTITY, STOCK].into_iter().any(any)
             }
             Self::ShopifyInventory => {
                 all("handle sku location")
@@ -97,8 +97,8 @@ impl Layout {
             Self::ShopifyLocations => {
                 all("handle sku")
                     && (all("title option1value") || all("hscode coo"))
-                    && ![ON_HAND, AVAILABLE, QUANTITY].into_iter().any(any)
-                    && !(any(STORE) && any(VAGUE_QUANTITY))
+                    && ![ON_HAND, AVAILABLE, QUANTITY, STOCK].into_iter().any(any)
+                    && !((any(SHOP) || any(SITE)) && any(VAGUE_QUANTITY))
                     && has_locations()
             }
             Self::ShopifyProducts => {
@@ -110,7 +110,10 @@ impl Layout {
             Self::MagentoProducts => {
                 all("sku producttype") && any("attributesetcode storeviewcode managestock")
             }
-            Self::WooCommerce => all("type sku stock") && any("instock published regularprice"),
+            Self::WooCommerce => {
+                (all("type sku stock") && any("instock published regularprice"))
+                    || (all("tipo sku publicado") && any("inventario estoque stock"))
+            }
             Self::Square => {
                 (all("token itemname") || (any("token itemname") && any("variationname"))) && has_locations()
             }
@@ -220,7 +223,7 @@ impl Layout {
             | Self::WooCommerce
             | Self::Loyverse
             | Self::LightspeedX
-            | Self::PrestaShopProducts => &["name"],
+            | Self::PrestaShopProducts => &["name", "nombre nome"],
         })
     }
 
@@ -240,8 +243,8 @@ impl Layout {
             Self::ShopifyProducts => &["variantinventoryqty inventoryquantity"],
             Self::MagentoSources | Self::PrestaShopProducts | Self::PrestaShopCombinations => &["quantity"],
             Self::MagentoProducts => &["qty"],
-            Self::WooCommerce => &["stock"],
-            Self::Odoo => &[ON_HAND, QUANTITY, "inventoriedquantity"],
+            Self::WooCommerce => &["stock", "inventario estoque"],
+            Self::Odoo => &[ON_HAND, QUANTITY, STOCK, "inventoriedquantity"],
             Self::LightspeedR => &[ON_HAND, "qty remaining"],
             Self::PrestaShopStock => &["physicalquantity"],
             Self::Plain
@@ -264,8 +267,8 @@ impl Layout {
                 (&[("managestock", OneOf(&["0"])), ("useconfigmanagestock", OneOf(&["0"]))], UNTRACKED),
             ],
             Self::WooCommerce => &[
-                (&[("type", OneOf(&["variable", "variable-subscription", "grouped"]))], PARENT),
-                (&[("stock", OneOf(&["parent"]))], UNTRACKED),
+                (&[("type tipo", OneOf(&["variable", "variable-subscription", "grouped"]))], PARENT),
+                (&[("stock inventario estoque", OneOf(&["parent"]))], UNTRACKED),
             ],
             // Further components have a record each, without a SKU. An item that is made by production has stock of its own.
             Self::Loyverse => &[

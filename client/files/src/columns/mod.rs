@@ -4,9 +4,11 @@
 mod candidates;
 mod catalog;
 mod content;
+mod count_columns;
 mod counts;
 mod header;
 mod ids;
+mod known;
 mod layout;
 mod locations;
 mod number;
@@ -16,8 +18,11 @@ mod source;
 mod stock;
 #[cfg(test)]
 mod tests;
+mod till;
+mod units;
 mod vocabulary;
 mod warnings;
+mod words;
 
 use clap::Args;
 use holdfast_model::{ItemId, StoreId};
@@ -25,18 +30,21 @@ use holdfast_model::{ItemId, StoreId};
 pub use self::catalog::CatalogLine;
 pub use self::counts::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use self::header::ColumnChoice;
-pub use self::ids::similarity_key;
-use self::number::DecimalMark;
+pub use self::header::key;
+pub use self::ids::{is_total_label, similarity_key};
+pub use self::known::KnownItems;
+pub use self::number::{DecimalMark, NumberError, scaled};
 pub use self::sales::{SaleOutcome, SaleReader};
 pub use self::stock::StockReader;
+pub use self::till::TillField;
 use crate::input::FormatArgs;
 
 /// The options of `import` and `replay` that say how to read the input file.
 #[derive(Debug, Clone, Args)]
 pub struct StockArgs {
     /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are store, item and
-    /// quantity; also safetyStock, backorderLimit, lowStockAt, retired, name, barcode, barcodeQty, caseBarcode, caseQty, component
-    /// and componentQty for import, and basket for replay
+    /// quantity; also unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode,
+    /// caseQty, component and componentQty for import, and basket for replay
     #[arg(long = "column", value_name = "FIELD=HEADER")]
     columns: Vec<ColumnChoice>,
     /// Store of every row, for a file that does not name one or that calls its only store something else
@@ -68,6 +76,9 @@ pub struct ImportArgs {
     /// Import only stock, even if the file has names, barcodes or kits
     #[arg(long)]
     no_catalog: bool,
+    /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
+    #[arg(long)]
+    whole_numbers: bool,
 }
 
 /// The stock of one item in one store, as a file states it.
@@ -75,8 +86,10 @@ pub struct ImportArgs {
 pub struct StockRow {
     /// The store.
     pub store: StoreId,
-    /// The item.
+    /// The item, which is never an alias.
     pub item: ItemId,
+    /// The ID in the file, if that has been merged into `item`.
+    pub alias: Option<ItemId>,
     /// The units on hand. Negative if the row is oversold or backordered.
     pub on_hand: i64,
     /// The safety stock. It is `None` if the file has no such column or the cell is empty, as are the fields below.

@@ -1,4 +1,4 @@
-//! Reads whole numbers as people and programs write them. The arithmetic is exact: no value passes through floating point.
+//! Reads numbers as people and programs write them. The arithmetic is exact: no value passes through floating point.
 
 use std::borrow::Cow;
 
@@ -22,7 +22,7 @@ pub enum DecimalMark {
 }
 
 impl DecimalMark {
-    pub fn name(self) -> &'static str {
+    pub(super) fn name(self) -> &'static str {
         match self {
             Self::Point => "point",
             Self::Comma => "comma",
@@ -33,9 +33,13 @@ impl DecimalMark {
 /// The reason why a text is not a usable whole number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum NumberError {
+    /// It is not a number.
     Invalid,
+    /// It has more decimals than its unit.
     Fraction,
+    /// It is too large for a quantity.
     OutOfRange,
+    /// It is in the exponent notation in which a spreadsheet drops digits.
     Rounded,
     /// The value depends on the decimal mark, as that of `1,200` does.
     Ambiguous,
@@ -43,10 +47,12 @@ pub enum NumberError {
 
 impl NumberError {
     /// Completes a sentence that starts with the column and the value.
-    pub fn explanation(self) -> &'static str {
+    pub(super) fn explanation(self) -> &'static str {
         match self {
             Self::Invalid => "is not a whole number",
-            Self::Fraction => "has a fraction, but stock is counted in whole units",
+            Self::Fraction => {
+                "has a fraction, but is counted in whole units; give a weighed item its unit with holdfast catalog put --unit"
+            }
             Self::OutOfRange => "is too large",
             Self::Rounded => "was rounded by a spreadsheet; write all its digits",
             Self::Ambiguous => {
@@ -56,16 +62,25 @@ impl NumberError {
     }
 }
 
-/// Reads a whole number. Without a `mark`, accepts only a text that has a single possible value.
+/// Reads a whole number.
 pub fn whole(text: &str, mark: Option<DecimalMark>) -> Result<i64, NumberError> {
-    if let Ok(value) = text.parse::<i64>() {
+    scaled(text, mark, 0)
+}
+
+/// Reads a number and moves its decimal mark to the right, so that `0,35` with 3 `decimals` is 350.
+///
+/// # Errors
+/// Fails unless the result is whole and, without a `mark`, is the text's only possible value.
+pub fn scaled(text: &str, mark: Option<DecimalMark>, decimals: u8) -> Result<i64, NumberError> {
+    let decimals = i64::from(decimals);
+    if let (0, Ok(value)) = (decimals, text.parse::<i64>()) {
         return if value.unsigned_abs() <= MAX_TOTAL { Ok(value) } else { Err(NumberError::OutOfRange) };
     }
     let text = to_ascii(text);
     if let Some(mark) = mark {
-        return read(&text, mark);
+        return read(&text, mark, decimals);
     }
-    match (read(&text, DecimalMark::Point), read(&text, DecimalMark::Comma)) {
+    match (read(&text, DecimalMark::Point, decimals), read(&text, DecimalMark::Comma, decimals)) {
         (Err(NumberError::Invalid), only) | (only, Err(NumberError::Invalid)) => only,
         (point, comma) if point == comma => point,
         _ => Err(NumberError::Ambiguous),
@@ -75,7 +90,7 @@ pub fn whole(text: &str, mark: Option<DecimalMark>) -> Result<i64, NumberError> 
 /// Returns the decimal mark that `text` proves, by being a number with that mark and not with the other.
 pub fn proven_mark(text: &str) -> Option<DecimalMark> {
     let text = to_ascii(text);
-    let is_number = |mark| read(&text, mark) != Err(NumberError::Invalid);
+    let is_number = |mark| read(&text, mark, 0) != Err(NumberError::Invalid);
     match (is_number(DecimalMark::Point), is_number(DecimalMark::Comma)) {
         (true, false) => Some(DecimalMark::Point),
         (false, true) => Some(DecimalMark::Comma),
@@ -97,7 +112,7 @@ fn to_ascii(text: &str) -> Cow<'_, str> {
     Cow::Owned(text.chars().map(replace).collect())
 }
 
-fn read(text: &str, mark: DecimalMark) -> Result<i64, NumberError> {
+fn read(text: &str, mark: DecimalMark, decimals: i64) -> Result<i64, NumberError> {
     let (decimal, grouping) = match mark {
         DecimalMark::Point => ('.', ','),
         DecimalMark::Comma => (',', '.'),
@@ -121,12 +136,12 @@ fn read(text: &str, mark: DecimalMark) -> Result<i64, NumberError> {
     if exponent >= ROUNDED_FROM_EXPONENT && exponent > fraction.len() as i64 {
         return Err(NumberError::Rounded);
     }
-    let units = scaled(integer, fraction, exponent)?;
+    let units = shifted(integer, fraction, exponent + decimals)?;
     Ok(if negated.is_some() { -units } else { units })
 }
 
 /// Computes `integer.fraction` times ten to the power of `exponent`, ignoring group separators.
-fn scaled(integer: &str, fraction: &str, exponent: i64) -> Result<i64, NumberError> {
+fn shifted(integer: &str, fraction: &str, exponent: i64) -> Result<i64, NumberError> {
     let mut whole_digits = integer.bytes().filter(u8::is_ascii_digit).count() as i64 + exponent;
     let mut units: u64 = 0;
     let append = |units: u64, digit: u8| {

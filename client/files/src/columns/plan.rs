@@ -3,14 +3,16 @@
 use holdfast_model::StoreId;
 
 use super::StockArgs;
-use super::candidates::{self, AVAILABLE, ON_HAND, QUANTITY};
+use super::candidates;
 use super::catalog::CatalogColumns;
 use super::content::Sampler;
 use super::header::{Field, Header, Names, STORE_NAMES};
 use super::layout::{Condition, Layout, RuleByKeys};
 use super::locations::{Locations, positions};
+use super::units;
 use super::vocabulary::{Likelihood, is_attribute, likelihood};
 use super::warnings::quoted;
+use super::words::{AVAILABLE, CASES, ON_HAND, PIECES_ES_PT, QUANTITY, SKU, SKU_ES_PT, STOCK};
 
 const SAFETY_STOCK: Names =
     Names { field: Field::SafetyStock, exact: "safetyStock", tiers: &[&["safetystock"]] };
@@ -99,6 +101,8 @@ pub struct Plan {
     pub item_fallback: Option<usize>,
     /// Empty if only the catalog is read.
     pub slots: Vec<Slot>,
+    /// The column that states the unit of each record's quantities.
+    pub unit: Option<usize>,
     pub safety_stock: Option<usize>,
     /// In Holdfast's own export, the columns of the planned safety stock and of its buffer.
     pub planned: Option<(usize, usize)>,
@@ -127,14 +131,18 @@ impl Plan {
     pub fn new(header: &Header, args: &StockArgs, sample: Sampler<'_>) -> Result<Self, String> {
         use Field::{BackorderLimit, Item, LowStockAt, Quantity, Retired, SafetyStock, Store};
         let stock = [Store, Item, Quantity, SafetyStock, BackorderLimit, LowStockAt, Retired];
-        header.check_choices(&[stock, Field::CATALOG].concat())?;
+        header.check_choices(&[&stock[..], &Field::CATALOG].concat())?;
         let layout = Layout::of(header);
         if args.import.catalog_only {
             return Self::for_catalog(header, layout);
         }
         let mut plan = match Self::for_stock(header, layout, args, sample) {
             Ok(plan) => plan,
-            Err(reason) => {
+            Err(mut reason) => {
+                if layout == Layout::Plain {
+                    reason =
+                        header.with_other_missing(reason, &candidates::missing(header, args.store.is_some()));
+                }
                 let plan = Self::for_catalog(header, layout).ok().filter(|_| !args.import.no_catalog);
                 let Some(plan) = plan else { return Err(reason) };
                 if args.store.is_some() || plan.may_have_stock(header, sample) {
@@ -182,6 +190,7 @@ impl Plan {
             item,
             item_fallback: item_fallback(header, layout, item),
             slots: Vec::new(),
+            unit: None,
             safety_stock: None,
             planned: None,
             backorder_limit: None,
@@ -204,7 +213,7 @@ impl Plan {
         let used = self.catalog.fields();
         let is_unread = |column: &usize| *column != self.item && used.iter().all(|(_, used)| used != column);
         let mut unread: Vec<usize> = (0..header.width()).filter(is_unread).collect();
-        let quantities = header.unclaimed(&[ON_HAND, AVAILABLE, QUANTITY]);
+        let quantities = header.unclaimed(&[ON_HAND, AVAILABLE, QUANTITY, STOCK]);
         if header.offers(&STORE_NAMES)
             || header.is_chosen(Field::Quantity)
             || quantities.iter().any(is_unread)
@@ -246,6 +255,11 @@ impl Plan {
             // A missing store is reported last: --store, which its message suggests, would not repair the other faults.
             let quantity = candidates::quantity(header, layout, sample)?;
             let item = candidates::item(header, layout)?;
+            if header.unclaimed(&["units", PIECES_ES_PT]).contains(&quantity)
+                && let Some(cases) = header.position(CASES)
+            {
+                return Err(units::unread_cases(header, cases));
+            }
             let column = candidates::store(header, layout)?;
             if layout.is_prestashop() && store.is_none() && column.is_none() {
                 return Err(
@@ -270,6 +284,7 @@ impl Plan {
             layout,
             item,
             item_fallback: item_fallback(header, layout, item),
+            unit: units::column(header, Some(slots[0].quantity))?,
             safety_stock: header.find(&SAFETY_STOCK)?,
             planned: header.position("plannedsafetystock").zip(header.position("plannedbuffer")),
             backorder_limit: header.find(&BACKORDER_LIMIT)?,
@@ -280,7 +295,8 @@ impl Plan {
             replaced_store,
             new_counts,
             balance: header.position("available").zip(header.position("reserved")).filter(|_| is_balanced),
-            unread_warning: unread_warning(header, &locations, slots[0].quantity),
+            unread_warning: unread_warning(header, &locations, slots[0].quantity)
+                .or_else(|| unread_id_warning(header, item)),
             doubtful: locations.doubtful,
             catalog: CatalogColumns::default(),
             reads_name_from_item: false,
@@ -332,11 +348,22 @@ fn unread_warning(header: &Header, locations: &Locations<'_>, quantity: usize) -
             header.listed(positions(&locations.attributes).into_iter())
         ));
     }
-    let rival = *header.unclaimed(&[QUANTITY]).first().filter(|_| header.name(quantity) == "available")?;
+    if let Some(cases) = header.position(CASES) {
+        return Some(units::unread_cases(header, cases));
+    }
+    let rival =
+        *header.unclaimed(&[QUANTITY, STOCK]).first().filter(|_| header.name(quantity) == "available")?;
     Some(format!(
         "the quantity was read from \"available\", which is Holdfast's name for it, and not from {}",
         quoted(header.name(rival))
     ))
+}
+
+fn unread_id_warning(header: &Header, item: usize) -> Option<String> {
+    let is_certain = header.is_chosen(Field::Item) || header.has(SKU) || header.has("itemid");
+    let rival = *header.unclaimed(&[SKU_ES_PT]).first().filter(|rival| !is_certain && **rival != item)?;
+    let [item, rival] = [item, rival].map(|column| quoted(header.name(column)));
+    Some(format!("items are identified by {item}, and not by {rival}; --column item=HEADER chooses"))
 }
 
 fn uncarried(header: &Header) -> Vec<Uncarried> {

@@ -8,33 +8,43 @@ use indicatif::ProgressBar;
 use serde_json::Value;
 
 use super::StockArgs;
-use super::header::{Field, Header, ITEM_NAME, Names, SKU, STORE_NAMES};
+use super::header::{Field, Header, Names, STORE_NAMES};
 use super::layout::Layout;
 use super::plan::StoreSource;
 use super::source::{Mapping, Source};
+use super::words::{
+    self, BARCODE, BARCODE_ES_PT, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECEIPT,
+    RECEIPT_ES_PT, RECEIPT_ID, SKU, SKU_ES_PT, SOLD, SOLD_ES_PT,
+};
 use crate::FileError;
 
 const BASKET: Names = Names {
     field: Field::Basket,
     exact: "basket_id",
-    tiers: &[
-        &["basketid"],
-        &[
-            "basket basketno basketnumber cartid orderid orderno ordernumber transactionid transactionno",
-            "transactionnumber receiptid receiptno receiptnumber invoiceid invoiceno invoicenumber",
-        ],
-        &["cart order transaction receipt invoice"],
-    ],
+    tiers: &[&["basketid"], &[RECEIPT_ID], &[RECEIPT], &[RECEIPT_ES_PT]],
 };
 const ITEM: Names = Names {
     field: Field::Item,
     exact: "product_id",
-    tiers: &[&["productid"], &[SKU, "itemid"], &[ITEM_NAME]],
+    tiers: &[
+        &["productid"],
+        &[SKU, "itemid"],
+        &[PRODUCT, BARCODE],
+        &[SKU_ES_PT],
+        &[BARCODE_ES_PT],
+        &[PRODUCT_ES_PT],
+    ],
 };
 const QUANTITY: Names = Names {
     field: Field::Quantity,
     exact: "quantity",
-    tiers: &[&["quantity"], &["qty quantitysold qtysold unitssold qtyordered menge"], &["units count"]],
+    tiers: &[
+        &["quantity"],
+        &[words::QUANTITY, SOLD],
+        &["units count"],
+        &[QUANTITY_ES_PT, SOLD_ES_PT],
+        &[PIECES_ES_PT],
+    ],
 };
 
 /// The result of parsing one record of a basket file.

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, StoreId, Unit};
 use indicatif::ProgressBar;
 use serde_json::{Value, json};
 
@@ -13,10 +13,12 @@ use super::StockArgs;
 use super::content::{Content, SAMPLE_RECORDS};
 use super::header::{ColumnChoice, Field, Header, key_chars};
 use super::ids::{
-    ALL_LABELS, IdRules, Stores, is_one_of, is_placeholder, is_total_label, product_code, text_formula,
+    ALL_LABELS, IdRules, Stores, is_one_of, is_placeholder, is_subtotal_label, is_total_label, product_code,
+    text_formula,
 };
+use super::known::KnownItems;
 use super::layout::Layout;
-use super::number::{DecimalMark, NumberError, proven_mark, whole};
+use super::number::{DecimalMark, NumberError, proven_mark, scaled};
 use super::plan::StoreSource;
 use super::warnings::{Warnings, quoted};
 use crate::FileError;
@@ -38,7 +40,7 @@ pub struct Mapping {
 }
 
 impl Mapping {
-    fn columns_of(&self, fields: &'static [Field]) -> impl Iterator<Item = usize> {
+    pub fn columns_of(&self, fields: &'static [Field]) -> impl Iterator<Item = usize> {
         self.columns.iter().filter(move |(field, ..)| fields.contains(field)).map(|(_, column, _)| *column)
     }
 
@@ -65,6 +67,9 @@ pub struct Source {
     file_mark: Option<Option<DecimalMark>>,
     /// Whether the layout says that `12.000` is twelve.
     pub has_three_decimals: bool,
+    /// Whether quantities are whole numbers as in the API, whatever their item's unit.
+    pub has_whole_numbers: bool,
+    pub items: KnownItems,
     pub header: Header,
     pub record: Record,
     pub mapping: Mapping,
@@ -91,6 +96,8 @@ impl Source {
             given_mark: args.decimal_mark,
             file_mark: None,
             has_three_decimals: false,
+            has_whole_numbers: args.import.whole_numbers,
+            items: KnownItems::default(),
             header: Header::new(table.header(), &args.columns),
             record: Record::default(),
             mapping: Mapping::default(),
@@ -103,6 +110,10 @@ impl Source {
     /// Builds an error about the whole file.
     pub fn failure(&self, reason: &str) -> FileError {
         FileError::new(&self.path, &reason)
+    }
+
+    pub fn path(&self) -> &Path {
+        &self.path
     }
 
     /// Returns whether spreadsheets commonly save this format.
@@ -173,19 +184,32 @@ impl Source {
         build(self.id_rules.check(Cell { text: &text, kind }, name, line, &mut self.warnings)?)
     }
 
+    /// Returns the unit to which the file's quantities of `item` refer.
+    pub fn unit_of(&self, item: &ItemId) -> Option<&Unit> {
+        self.items.unit_of(item).filter(|_| !self.has_whole_numbers)
+    }
+
     /// Reads a cell as a whole number.
     pub fn whole(&mut self, column: usize) -> Result<i64, String> {
+        self.scaled(column, 0)
+    }
+
+    /// Reads a cell with up to `decimals` decimals, as a whole number of its last decimal place.
+    pub fn scaled(&mut self, column: usize, decimals: u8) -> Result<i64, String> {
         self.check_calculated(column)?;
-        let mut result = self.whole_with(column, self.given_mark);
+        let mut result = self.scaled_with(column, self.given_mark, decimals);
         if result == Err(NumberError::Ambiguous) {
             let is_decided = self.has_three_decimals && self.text(column).contains('.');
             let mark = if is_decided { Some(DecimalMark::Point) } else { self.file_mark() };
-            result = self.whole_with(column, mark);
+            result = self.scaled_with(column, mark, decimals);
         }
         result.map_err(|error| {
             let (name, text) = (self.header.name(column), self.text(column));
             match (error, self.given_mark) {
                 _ if text.is_empty() => format!("{name} is missing"),
+                (NumberError::Invalid | NumberError::Fraction, _) if decimals > 0 => {
+                    format!("{name} {} is not a number with at most {decimals} decimals", quoted(text))
+                }
                 (NumberError::Invalid, Some(mark)) => {
                     format!(
                         "{name} {} is not a whole number with --decimal-mark {}",
@@ -201,16 +225,48 @@ impl Source {
     /// Reads a cell as a number that is not negative.
     pub fn unsigned(&mut self, column: usize) -> Result<u64, String> {
         let value = self.whole(column)?;
-        u64::try_from(value)
-            .map_err(|_| format!("{} must not be negative, got {value}", self.header.name(column)))
+        self.not_negative(column, value)
+    }
+
+    /// Checks the `value` that was read from `column`.
+    pub fn not_negative(&self, column: usize, value: i64) -> Result<u64, String> {
+        u64::try_from(value).map_err(|_| {
+            format!("{} must not be negative, got {}", self.header.name(column), self.text(column))
+        })
     }
 
     /// Reads a cell as true or false.
     pub fn flag(&self, column: usize) -> Result<bool, String> {
         self.check_calculated(column)?;
         match self.text(column) {
-            text if is_one_of(&["true", "yes", "y", "t", "1", "1.0", "wahr"], text) => Ok(true),
-            text if is_one_of(&["false", "no", "n", "f", "0", "0.0", "falsch"], text) => Ok(false),
+            text if is_one_of(
+                &[
+                    "true",
+                    "yes",
+                    "y",
+                    "t",
+                    "1",
+                    "1.0",
+                    "wahr",
+                    "sí",
+                    "si",
+                    "sim",
+                    "s",
+                    "verdadero",
+                    "verdadeiro",
+                ],
+                text,
+            ) =>
+            {
+                Ok(true)
+            }
+            text if is_one_of(
+                &["false", "no", "n", "f", "0", "0.0", "falsch", "não", "nao", "falso"],
+                text,
+            ) =>
+            {
+                Ok(false)
+            }
             text => Err(format!("{} must be true or false, got {}", self.header.name(column), quoted(text))),
         }
     }
@@ -269,8 +325,7 @@ impl Source {
             )));
         }
         let lacks_id = self.mapping.id_columns().any(|column| self.text(column).is_empty());
-        let is_subtotal =
-            self.mapping.columns_of(&[Field::Store]).any(|at| self.text(at).ends_with(" Total"));
+        let is_subtotal = self.mapping.columns_of(&[Field::Store]).any(|at| is_subtotal_label(self.text(at)));
         let is_total = lacks_id && (is_subtotal || cells().any(|cell| is_total_label(self.text(cell))));
         Ok(is_total.then_some(TOTAL_ROW))
     }
@@ -295,6 +350,16 @@ impl Source {
             if records < SAMPLE_RECORDS { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         });
         contents
+    }
+
+    /// Returns whether any record has a value in `column`.
+    pub fn has_values(&self, column: usize) -> bool {
+        let mut is_found = false;
+        let _ = self.scan(|record| {
+            is_found = !text_of(record, column).is_empty();
+            if is_found { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        });
+        is_found
     }
 
     /// Checks that the column that `--store` replaces names only one store. Merging several by accident would overwrite their stock.
@@ -377,11 +442,16 @@ impl Source {
         }
     }
 
-    fn whole_with(&self, column: usize, mark: Option<DecimalMark>) -> Result<i64, NumberError> {
+    fn scaled_with(
+        &self,
+        column: usize,
+        mark: Option<DecimalMark>,
+        decimals: u8,
+    ) -> Result<i64, NumberError> {
         let cell = self.record.cell(column).ok_or(NumberError::Invalid)?;
         match cell.kind {
-            CellKind::Text => whole(cell.text.trim(), mark),
-            CellKind::Number => whole(cell.text, Some(DecimalMark::Point)),
+            CellKind::Text => scaled(cell.text.trim(), mark, decimals),
+            CellKind::Number => scaled(cell.text, Some(DecimalMark::Point), decimals),
             CellKind::Boolean | CellKind::Date | CellKind::Uncalculated | CellKind::Other => {
                 Err(NumberError::Invalid)
             }

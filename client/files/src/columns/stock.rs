@@ -1,8 +1,9 @@
 //! Reads the rows of a stock file for `import`.
 
+use std::collections::HashMap;
 use std::path::Path;
 
-use holdfast_model::{ItemId, StoreId};
+use holdfast_model::{ItemId, StoreId, Unit};
 use indicatif::ProgressBar;
 use serde_json::Value;
 
@@ -13,12 +14,30 @@ use super::ids::{is_one_of, product_code};
 use super::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
 use super::plan::{Plan, StoreSource, Uncarried};
 use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
+use super::units::{self, FirstUnits};
 use super::warnings::quoted;
-use super::{CatalogLine, StockArgs, StockLine, StockOutcome, StockRow};
+use super::{CatalogLine, KnownItems, StockArgs, StockLine, StockOutcome, StockRow};
 use crate::FileError;
 
 /// Odoo books the other side of each sale, purchase and loss in locations under these parents, which hold no real stock.
 const ODOO_VIRTUAL_LOCATIONS: [&str; 3] = ["Virtual Locations/", "Partner Locations/", "Partners/"];
+
+/// What shops write in place of the quantity of an item that they do not count.
+const NO_QUANTITY: [&str; 13] = [
+    "-",
+    "--",
+    "---",
+    "'-",
+    "\u{2013}",
+    "\u{2014}",
+    "∞",
+    "unlimited",
+    "untracked",
+    "not tracked",
+    "ilimitado",
+    "infinito",
+    "sin límite",
+];
 
 /// Streams the rows of a stock file in any supported format and layout.
 pub struct StockReader {
@@ -26,6 +45,7 @@ pub struct StockReader {
     plan: Plan,
     args: StockArgs,
     catalog: CatalogReader,
+    first_units: FirstUnits,
     /// The slot of the current record to read next. The record is finished if there is no such slot.
     next_slot: usize,
 }
@@ -56,8 +76,45 @@ impl StockReader {
             plan,
             args: args.clone(),
             catalog: CatalogReader::default(),
+            first_units: FirstUnits::default(),
             next_slot: usize::MAX,
         })
+    }
+
+    /// Gives access to what the reader knows of the catalog, which is nothing until the caller fills it in.
+    pub fn known_items(&mut self) -> &mut KnownItems {
+        &mut self.source.items
+    }
+
+    /// Returns each item whose stock is stated as a weight, a volume or a length, with its first line and a unit for it. There are
+    /// none if all such stock is whole, because the file then needs no units, or if the file is a pipe, which cannot be read ahead.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read.
+    pub fn needed_units(&self) -> Result<HashMap<ItemId, (u64, Unit)>, FileError> {
+        let (mut found, mut has_fraction) = (HashMap::new(), false);
+        let in_header = self.plan.slots.first().and_then(|slot| units::stated(&self.source, slot.quantity));
+        if (self.plan.unit.is_none() && in_header.is_none())
+            || self.args.import.no_catalog
+            || self.source.has_whole_numbers
+            || !self.source.can_reread()
+        {
+            return Ok(found);
+        }
+        let Self { mut source, plan, .. } =
+            Self::open(self.source.path(), &self.args, &ProgressBar::hidden())?;
+        while source.advance()? {
+            let unit = units::stated(&source, plan.slots[0].quantity).and_then(units::measure);
+            let is_readable = source.record.problem().is_none();
+            if let (Some(unit), true, Ok(item)) = (unit, is_readable, read_item(&mut source, &plan)) {
+                has_fraction |= plan.slots.iter().any(|slot| {
+                    source.whole(slot.quantity).is_err()
+                        && source.scaled(slot.quantity, unit.decimals()).is_ok()
+                });
+                found.entry(item).or_insert((source.record.line(), unit));
+            }
+        }
+        Ok(if has_fraction { found } else { HashMap::new() })
     }
 
     /// Returns the next result, or `None` at the end of the file.
@@ -105,6 +162,7 @@ impl StockReader {
         self.source.quietly(|source| {
             let column = item_column(source, plan);
             let Ok(item) = source.item(column) else { return Vec::new() };
+            let item = source.items.target(&item).clone();
             slots.iter().filter_map(|slot| Some((source.store(&slot.store).ok()?, item.clone()))).collect()
         })
     }
@@ -211,6 +269,12 @@ impl StockReader {
         let slot = self.next_slot;
         self.next_slot += 1;
         Ok(match self.read_slot(slot) {
+            Ok(StockOutcome::Row(row)) if self.plan.unit.is_some() => {
+                let checked =
+                    self.first_units.check(&mut self.source, self.plan.slots[slot].quantity, &row.item);
+                checked.map_err(|reason| self.source.failure(&reason))?;
+                StockOutcome::Row(row)
+            }
             Ok(outcome) => outcome,
             Err(reason) => match self.source.non_data_label()? {
                 Some(label) => {
@@ -230,9 +294,8 @@ impl StockReader {
         if source.mapping.columns.iter().all(is_header) {
             return StockOutcome::Skipped(REPEATED_HEADER);
         }
-        let item = item_column(source, &self.plan);
         let is_blank = source.mapping.columns.iter().all(|(_, column, _)| source.text(*column).is_empty());
-        match source.check_names_something(item).and_then(|()| source.item(item)) {
+        match read_item(source, &self.plan) {
             Err(reason) if !is_blank => StockOutcome::Rejected(reason),
             _ => StockOutcome::Skipped("nothing for the catalog"),
         }
@@ -253,7 +316,8 @@ impl StockReader {
             return None;
         }
         let item = item_column(source, plan);
-        self.catalog.read(source, plan, item)
+        // The name and the codes of an alias are outdated.
+        self.catalog.read(source, plan, item).filter(|line| *source.items.target(&line.item) == line.item)
     }
 
     fn warn_of_new_counts(&mut self) {
@@ -291,26 +355,43 @@ impl StockReader {
         {
             return Ok(StockOutcome::Skipped("virtual location"));
         }
-        let on_hand = source.whole(slot.quantity)?;
-        let item = item_column(source, plan);
-        source.check_names_something(item)?;
+        let line = source.record.line();
+        if is_one_of(&NO_QUANTITY, quantity) {
+            let quantity = quoted(quantity);
+            source.warnings.once("no quantity", || {
+                format!("line {line}: the quantity {quantity} was taken to mean that stock is not tracked; write 0 if there is none")
+            });
+            return Ok(StockOutcome::Skipped(UNTRACKED));
+        }
+        let named = read_item(source, plan)?;
+        if source.items.is_untracked(&named)
+            || plan.catalog.tracked.is_some_and(|column| source.flag(column) == Ok(false))
+        {
+            return Ok(StockOutcome::Skipped(UNTRACKED));
+        }
+        let item = source.items.target(&named).clone();
+        let alias = (named != item).then_some(named);
+        if let Some(alias) = &alias {
+            source.warnings.once("alias", || {
+                format!("line {line}: {alias} was read as {item}, into which it has been merged")
+            });
+        }
+        let on_hand = units::quantity(source, slot.quantity, &item)?;
         if let StoreSource::Column(column) = slot.store {
             source.check_names_something(column)?;
         }
+        let level = |source: &mut Source, column| {
+            filled(source, column).map(|column| units::unsigned(source, column, &item)).transpose()
+        };
         let row = StockRow {
-            item: source.item(item)?,
             store: source.store(&slot.store)?,
             on_hand,
-            safety_stock: filled(source, plan.safety_stock)
-                .map(|column| source.unsigned(column))
-                .transpose()?
+            safety_stock: level(source, plan.safety_stock)?
                 .map(|units| without_planned_buffer(source, plan, units)),
-            backorder_limit: filled(source, plan.backorder_limit)
-                .map(|column| source.unsigned(column))
-                .transpose()?,
-            low_stock_at: filled(source, plan.low_stock_at)
-                .map(|column| source.unsigned(column))
-                .transpose()?,
+            backorder_limit: level(source, plan.backorder_limit)?,
+            low_stock_at: level(source, plan.low_stock_at)?,
+            item,
+            alias,
             retired: filled(source, plan.retired).map(|column| source.flag(column)).transpose()?,
         };
         warn_of_row(source, plan, on_hand);
@@ -333,7 +414,16 @@ fn match_columns(source: &mut Source, args: &StockArgs) -> Result<Plan, FileErro
     }
     source.mapping = mapping(&plan);
     source.has_three_decimals = plan.layout.writes_three_decimals();
+    // Every export of rows has these columns, also that of a past time.
+    source.has_whole_numbers |= plan.layout == Layout::Holdfast
+        || ["storeId", "itemId", "reserved", "onHand"].iter().all(|name| source.header.has_spelling(name));
     Ok(plan)
+}
+
+fn read_item(source: &mut Source, plan: &Plan) -> Result<ItemId, String> {
+    let column = item_column(source, plan);
+    source.check_names_something(column)?;
+    source.item(column)
 }
 
 /// Returns the column that identifies the current record's item.
@@ -399,6 +489,7 @@ fn mapping(plan: &Plan) -> Mapping {
     columns.extend(plan.item_fallback.map(|column| (Field::Item, column, None)));
     columns.extend(plan.slots.iter().map(|slot| (Field::Quantity, slot.quantity, slot.store.fixed())));
     for (field, column) in [
+        (Field::Unit, plan.unit),
         (Field::SafetyStock, plan.safety_stock),
         (Field::BackorderLimit, plan.backorder_limit),
         (Field::LowStockAt, plan.low_stock_at),

@@ -4,8 +4,8 @@
 use super::header::{Field, is_listed, key};
 
 const MONEY: &str = "price prices pricing cost costs cogs value valuation amount margin markup profit revenue discount \
-    tax vat gst duty fee msrp rrp currency usd eur gbp cad aud nzd chf jpy inr preis kosten wert prix coût precio costo \
-    coste prezzo prijs";
+    tax vat gst duty fee msrp rrp currency usd eur gbp cad aud nzd chf jpy inr preis kosten wert prix cout precio costo \
+    coste prezzo prijs preco custo valor importe iva";
 /// These also occur in the names of places, as in `Retail Park` and `Wholesale Depot`, so they count only as the whole name.
 const BARE_WORDS: &str = "retail wholesale sale net gross map low par pack case rate ek vk uvp order ordered id no number \
     type status year rank position aisle shelf bin rack bay row slot zone section department dept class group grade \
@@ -16,7 +16,7 @@ const BARE_WORDS: &str = "retail wholesale sale net gross map low par pack case 
 const MEASURES: &str = "weight grams gram kg lb lbs oz length width height depth volume size dimension dimensions cm mm ml \
     litres liters uom units percent days gewicht poids peso";
 const LEVELS: &str = "reorder restock level threshold minimum maximum min max safety buffer target optimal desired limit \
-    alert moq eoq rop backorder backordered forecast mindestbestand meldebestand";
+    alert moq eoq rop backorder backordered forecast mindestbestand meldebestand minimo minima maximo maxima";
 const OTHER_QUANTITIES: &str = "total sum qty quantity count sold incoming committed reserved allocated blocked \
     damaged unavailable available variance difference discrepancy shrinkage expired";
 const DESCRIPTIONS: &str = "name description category vendor supplier brand tags note notes comment comments date updated \
@@ -90,10 +90,11 @@ pub enum Likelihood {
 /// Rates a column's name for a field.
 pub fn likelihood(field: Field, name: &str) -> Likelihood {
     let fragments = match field {
-        Field::Store => "store location warehouse site branch shop outlet depot filiale",
-        Field::Item => "sku item product article artikel code reference ean upc gtin",
+        Field::Store => "store location warehouse site branch shop outlet depot filiale sucursal tienda loja",
+        Field::Item => "sku item product article artikel code reference ean upc gtin codigo clave produto",
         Field::Quantity => {
-            "qty quantit stock inventory onhand avail count units balance remaining bestand menge"
+            "qty quantit stock inventory onhand avail count units balance remaining bestand menge cantidad quantidade qtd \
+             existencia estoque inventario saldo conteo contagem"
         }
         Field::SafetyStock => "safety buffer",
         Field::BackorderLimit => "backorder",
@@ -101,6 +102,8 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::Retired => "retired archived active discontinued",
         Field::Basket => "basket cart order transaction receipt invoice",
         Field::Place => "place location area zone bin aisle shelf room",
+        Field::Unit => "unit uom unid",
+        Field::Tracked => "track",
         Field::Name => "name title description",
         Field::Code | Field::CaseCode => "code ean upc gtin isbn",
         Field::CodeQty | Field::CaseQty | Field::ComponentQty => "qty quantit units size",
@@ -121,7 +124,7 @@ fn has_word(name: &str, lists: &[&str]) -> bool {
 }
 
 /// Splits a name into its words, in lower case. `unitCost2` has the words `unit` and `cost`.
-fn words(name: &str) -> Vec<String> {
+pub fn words(name: &str) -> Vec<String> {
     let mut spaced = String::new();
     let mut follows_lower_case = false;
     for c in name.chars() {

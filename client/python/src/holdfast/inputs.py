@@ -28,6 +28,7 @@ from holdfast.types import (
     ItemCode,
     ItemId,
     ItemName,
+    MergeBalances,
     Metadata,
     OrderId,
     Owner,
@@ -47,6 +48,7 @@ from holdfast.types import (
     SubscriptionId,
     TallyId,
     TransferId,
+    Unit,
     WebhookUrl,
 )
 
@@ -563,6 +565,8 @@ class BatchCommandHeartbeat(TypedDict):
     silentAfterSeconds: ReadOnly[NotRequired[int | None]]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     storeId: ReadOnly[StoreId | UUID]
+    warning: ReadOnly[NotRequired[Reference | UUID | None]]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 class BatchCommandStopMonitoring(TypedDict):
@@ -667,6 +671,17 @@ class Heartbeat(TypedDict):
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: ReadOnly[NotRequired[int | None]]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    warning: ReadOnly[NotRequired[Reference | UUID | None]]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
+
+
+class ItemMerge(TypedDict):
+    """Renames an item, or merges it into another. The old id stays an alias."""
+
+    balances: ReadOnly[NotRequired[MergeBalances | None]]
+    """Whether to add the balances, or keep the target's. Required if any store has rows of both items."""
+    into: ReadOnly[ItemId | UUID]
+    """The item that takes over its stock, open claims, incoming goods and codes. It need not exist."""
 
 
 class LineBody(TypedDict):
@@ -1370,7 +1385,7 @@ class BatchCommandPickOrder(TypedDict):
 
 
 class BatchCommandPutCatalogItem(TypedDict):
-    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+    """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
@@ -1380,9 +1395,15 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: ReadOnly[NotRequired[str | None]]
     itemId: ReadOnly[ItemId | UUID]
+    keepQuantities: ReadOnly[NotRequired[bool]]
+    """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
     op: ReadOnly[Literal["putCatalogItem"]]
+    tracked: ReadOnly[NotRequired[bool | None]]
+    """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
+    unit: ReadOnly[NotRequired[Unit | None]]
+    """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
 BatchCommand: TypeAlias = (
@@ -1465,7 +1486,7 @@ class CancelOrder(TypedDict):
 
 
 class CatalogEntry(TypedDict):
-    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+    """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     codes: ReadOnly[NotRequired[list[ItemCode]]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
@@ -1473,8 +1494,14 @@ class CatalogEntry(TypedDict):
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: ReadOnly[NotRequired[bool]]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    keepQuantities: ReadOnly[NotRequired[bool]]
+    """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: ReadOnly[NotRequired[ItemName | None]]
     """The name that people know the item by."""
+    tracked: ReadOnly[NotRequired[bool | None]]
+    """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
+    unit: ReadOnly[NotRequired[Unit | None]]
+    """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
 class ConfirmHold(TypedDict):

@@ -161,6 +161,11 @@ ErrorCode: TypeAlias = Literal[
     "invalid_tally",
     "invalid_enrolment",
     "unknown_run",
+    "merge_conflict",
+    "unit_conflict",
+    "weight_required",
+    "invalid_scale_label",
+    "item_merged",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -284,6 +289,11 @@ request may have taken effect.
 - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
 - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
+- `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
+- `unit_conflict`: The item has quantities whose meaning would change with its unit.
+- `weight_required`: The item is weighed, and neither its label nor the event states a weight.
+- `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many.
+- `item_merged`: The id is an alias, so it takes no row and no catalog entry.
 """
 
 
@@ -362,8 +372,12 @@ class Letter(TypedDict):
     """When the letter was first stored, in RFC 3339 format."""
     body: Any
     """The failed message or event: JSON if it parses as JSON, otherwise a string."""
+    cause: str | None
+    """The code by which letters are grouped, such as `unknown_item`."""
     direction: str
     """`TO_STORE` for an undelivered webhook message, or `FROM_STORE` for a store event that could not be applied."""
+    kind: str | None
+    """`FAILURE` if the letter can be replayed, or `NOTICE` if it only asks for a decision."""
     letterId: str
     """The ID with which to replay or delete this dead letter."""
     reason: str
@@ -454,7 +468,7 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
@@ -832,6 +846,16 @@ TransferId: TypeAlias = str
 
 
 @final
+class Unit(TypedDict):
+    """How people state a quantity. With `kg` and 3 decimals, a quantity of 350 is 0.350 kg."""
+
+    decimals: int
+    """The number of decimals, from 0 to 6."""
+    name: ItemName
+    """The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`."""
+
+
+@final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
 
@@ -908,8 +932,14 @@ class CatalogItem(TypedDict):
     """The contents of a kit. It is empty for an item that is stocked itself."""
     itemId: ItemId
     """The item."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
     """The name, or null if it has none."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
 
 
 @final
@@ -924,6 +954,8 @@ class CatalogPage(TypedDict):
     """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final
@@ -970,6 +1002,8 @@ class Heartbeat(TypedDict):
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    warning: NotRequired[Reference | None]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 @final
@@ -1207,6 +1241,8 @@ class StoreStatus(TypedDict):
     """When the store became silent, in RFC 3339. Absent while it is live."""
     storeId: StoreId
     """The store."""
+    warning: NotRequired[Reference | None]
+    """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
 
 
 @final

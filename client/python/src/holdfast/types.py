@@ -313,6 +313,11 @@ ErrorCode: TypeAlias = Literal[
     "invalid_tally",
     "invalid_enrolment",
     "unknown_run",
+    "merge_conflict",
+    "unit_conflict",
+    "weight_required",
+    "invalid_scale_label",
+    "item_merged",
 ]
 """
 A stable, machine-readable error code. It determines the HTTP status, whether a retry may succeed, and whether the
@@ -436,6 +441,11 @@ request may have taken effect.
 - `invalid_tally`: The tally in `tallyId` names a kit, an unknown item or one outside the scope, or is too large or too old. None of the request's tallies was stored.
 - `invalid_enrolment`: The enrolment code is unknown, used or expired.
 - `unknown_run`: No movement has this `runId`, or newer runs have displaced the record of it.
+- `merge_conflict`: The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
+- `unit_conflict`: The item has quantities whose meaning would change with its unit.
+- `weight_required`: The item is weighed, and neither its label nor the event states a weight.
+- `invalid_scale_label`: A scale-label rule is malformed or overlaps another, or there are too many.
+- `item_merged`: The id is an alias, so it takes no row and no catalog entry.
 """
 
 
@@ -609,6 +619,10 @@ class MemberState(TypedDict):
     """Whether the member counts towards the quorum."""
 
 
+MergeBalances: TypeAlias = Literal["ADD", "KEEP"]
+"""What a store with rows of both items has after a merge: their sum, or the target's balance."""
+
+
 Metadata: TypeAlias = dict[str, str]
 """The caller's own labels: up to 16 keys of 64 bytes, with values of up to 256 bytes, without control characters."""
 
@@ -675,7 +689,7 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
@@ -1510,6 +1524,16 @@ What posting does with the rows that nobody has tallied.
 
 
 @final
+class Unit(TypedDict):
+    """How people state a quantity. With `kg` and 3 decimals, a quantity of 350 is 0.350 kg."""
+
+    decimals: int
+    """The number of decimals, from 0 to 6."""
+    name: ItemName
+    """The name, of up to 32 bytes. Measures on labels convert to `kg`, `g`, `lb`, `oz`, `l`, `ml`, `m` and `cm`."""
+
+
+@final
 class UnknownPair(TypedDict):
     """An item that a store has no row for."""
 
@@ -2162,6 +2186,8 @@ class BatchCommandHeartbeat(TypedDict):
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
     storeId: StoreId
+    warning: NotRequired[Reference | None]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 @final
@@ -2213,8 +2239,14 @@ class CatalogItem(TypedDict):
     """The contents of a kit. It is empty for an item that is stocked itself."""
     itemId: ItemId
     """The item."""
+    mergedInto: NotRequired[ItemId | None]
+    """If the id is an alias, the item into which it was merged."""
     name: ItemName | None
     """The name, or null if it has none."""
+    tracked: NotRequired[bool]
+    """False if the item's events move nothing, and otherwise absent."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities, if not as whole pieces."""
 
 
 @final
@@ -2237,6 +2269,8 @@ class CatalogPage(TypedDict):
     """With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog."""
     next: int | None
     """The value of `after` for the next page, or null on the last page."""
+    weightRequired: NotRequired[bool]
+    """True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight."""
 
 
 @final
@@ -2432,6 +2466,8 @@ class Heartbeat(TypedDict):
     """That time, in RFC 3339. A time in the future counts as now."""
     silentAfterSeconds: NotRequired[int | None]
     """The age of `completeThrough` at which the store becomes silent. The default is 180."""
+    warning: NotRequired[Reference | None]
+    """What needs an operator in the store, such as an export that has stopped. Needs model version 8."""
 
 
 @final
@@ -2478,6 +2514,16 @@ class ItemCode(TypedDict):
     """The code. The forms of one GTIN, such as UPC-A and EAN-13, are the same code."""
     qty: NotRequired[Quantity | None]
     """The number of units that one scan stands for, such as 12 for a case. The default is 1."""
+
+
+@final
+class ItemMerge(TypedDict):
+    """Renames an item, or merges it into another. The old id stays an alias."""
+
+    balances: NotRequired[MergeBalances | None]
+    """Whether to add the balances, or keep the target's. Required if any store has rows of both items."""
+    into: ItemId
+    """The item that takes over its stock, open claims, incoming goods and codes. It need not exist."""
 
 
 @final
@@ -3108,6 +3154,27 @@ class Run(TypedDict):
 
 
 @final
+class ScaleLabel(TypedDict):
+    """The layout of the scale labels that start with one prefix."""
+
+    pattern: str
+    """
+    The 12 digits of an EAN-13 before its check digit: the prefix, then `I` for each digit of the item number, and `W` for the
+    weight or `P` for the price. `X` is a digit to ignore. An example is `21IIIIIWWWWW`. A UPC-A starts with an extra 0.
+    """
+    unit: NotRequired[Unit | None]
+    """The unit of the weight. The default is kg with 3 decimals."""
+
+
+@final
+class ScaleLabels(TypedDict):
+    """The rules by which the cluster reads the labels of its stores' scales."""
+
+    rules: list[ScaleLabel]
+    """One rule for each prefix."""
+
+
+@final
 class SnapshotLine3(TypedDict):
     """An open hold at the time of the snapshot, with the lines that still reserved stock."""
 
@@ -3251,6 +3318,8 @@ class StoreStatus(TypedDict):
     """When the store became silent, in RFC 3339. Absent while it is live."""
     storeId: StoreId
     """The store."""
+    warning: NotRequired[Reference | None]
+    """In reads only: the warning in its last heartbeat. The store may lack events even though it is live."""
 
 
 @final
@@ -3592,7 +3661,7 @@ class BatchCommandPickOrder(TypedDict):
 
 @final
 class BatchCommandPutCatalogItem(TypedDict):
-    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+    """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
@@ -3602,9 +3671,15 @@ class BatchCommandPutCatalogItem(TypedDict):
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
     idempotencyKey: NotRequired[str | None]
     itemId: ItemId
+    keepQuantities: NotRequired[bool]
+    """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
     op: Literal["putCatalogItem"]
+    tracked: NotRequired[bool | None]
+    """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
 BatchCommand: TypeAlias = (
@@ -3689,7 +3764,7 @@ class CancelOrder(TypedDict):
 
 @final
 class CatalogEntry(TypedDict):
-    """Creates or replaces an item's catalog entry. What it leaves out is removed."""
+    """Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed."""
 
     codes: NotRequired[list[ItemCode]]
     """The item's barcodes, of up to 128 bytes each. A code belongs to one item."""
@@ -3697,8 +3772,14 @@ class CatalogEntry(TypedDict):
     """The contents of a kit. A kit has no rows, and cannot be a component."""
     correction: NotRequired[bool]
     """Whether this corrects a mistake, and so also applies to late events that occurred before it."""
+    keepQuantities: NotRequired[bool]
+    """Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg."""
     name: NotRequired[ItemName | None]
     """The name that people know the item by."""
+    tracked: NotRequired[bool | None]
+    """False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked."""
+    unit: NotRequired[Unit | None]
+    """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
 @final
@@ -3805,6 +3886,14 @@ class NewHoldLines(TypedDict):
     """The lines that the hold reserves afterwards. With none, it stays open and reserves nothing."""
     liveOnly: NotRequired[bool]
     """Whether to take no stock from a store that is silent."""
+
+
+@final
+class NewScaleLabels(TypedDict):
+    """Replaces the cluster's scale-label rules."""
+
+    rules: list[ScaleLabel]
+    """One rule for each prefix."""
 
 
 @final
@@ -4078,6 +4167,8 @@ class StoreChanges(TypedDict):
     """The token with which any node continues after this line."""
     rows: NotRequired[list[StoreRow]]
     """New and changed rows."""
+    scaleLabels: NotRequired[list[ScaleLabel]]
+    """With `catalogDigest`, all scale-label rules."""
     stocktakes: NotRequired[list[Stocktake] | None]
     """All of the store's stocktakes, if one of them or a tally has changed."""
     totalRows: NotRequired[int | None]

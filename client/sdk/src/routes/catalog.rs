@@ -1,8 +1,11 @@
 //! The catalog: the names, barcodes and components of items.
 
 use holdfast_api::routes::CatalogRoute;
-use holdfast_api::{CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage};
-use holdfast_model::{Code, ItemId, ItemName, Quantity, StoreId};
+use holdfast_api::{
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, NewScaleLabels,
+    ScaleLabels,
+};
+use holdfast_model::{Code, ItemId, ItemName, Quantity, ScaleLabel, StoreId};
 
 use crate::routes::write::at;
 use crate::transport::url::{Url, path};
@@ -45,7 +48,7 @@ impl Client {
         self.get(&path(CatalogRoute::Get, &[item])).await
     }
 
-    /// Creates or replaces an item's catalog entry. What `entry` leaves out is removed.
+    /// Creates or replaces an item's catalog entry. A name, codes and components that `entry` leaves out are removed.
     pub async fn put_catalog_item(&self, item: ItemId, entry: CatalogEntry) -> Result<CatalogItem, Error> {
         let address = at(CatalogRoute::Put, &[&item]);
         self.execute(address, &entry, entry.clone().into_command(item)).await
@@ -63,15 +66,38 @@ impl Client {
         Ok(())
     }
 
+    /// Renames an item or merges it into another, and returns the target's entry. Calling it again resumes an interrupted merge.
+    pub async fn merge_item(&self, item: ItemId, body: ItemMerge) -> Result<CatalogItem, Error> {
+        let address = at(CatalogRoute::Merge, &[&item]);
+        self.execute(address, &body, body.clone().into_command(item)).await
+    }
+
     /// Returns a page of catalog entries, in the order in which they were first put. [`Client::catalog_items`] streams all pages.
     pub async fn catalog(&self, query: &CatalogQuery) -> Result<CatalogPage, Error> {
         self.get(&query.url(query.limit).with("after", query.after).0).await
     }
 
+    /// Returns the rules by which the cluster reads scale labels.
+    pub async fn scale_labels(&self) -> Result<ScaleLabels, Error> {
+        self.get(&path(CatalogRoute::ScaleLabels, &[])).await
+    }
+
+    /// Replaces the rules by which the cluster reads scale labels.
+    pub async fn set_scale_labels(&self, rules: Vec<ScaleLabel>) -> Result<ScaleLabels, Error> {
+        let body = NewScaleLabels::new(rules);
+        self.execute(at(CatalogRoute::SetScaleLabels, &[]), &body, body.clone().into_command()).await
+    }
+
+    /// Returns a page with the item that a scan names, if any, and with its `code_qty` or `weight_required`.
+    pub async fn scan(&self, code: &Code) -> Result<CatalogPage, Error> {
+        self.get(&Url(path(CatalogRoute::List, &[])).with("code", Some(code)).0).await
+    }
+
     /// Returns the item that has the barcode `code`, and the number of its units that one scan stands for.
+    /// Only [`Self::scan`] finds a weighed item by a label without a weight.
     pub async fn item_with_code(&self, code: &Code) -> Result<Option<(CatalogItem, Quantity)>, Error> {
-        let url = Url(path(CatalogRoute::List, &[])).with("code", Some(code));
-        let page: CatalogPage = self.get(&url.0).await?;
-        Ok(page.items.into_iter().next().map(|item| (item, page.code_qty.unwrap_or(Quantity::ONE))))
+        let page = self.scan(code).await?;
+        let item = page.items.into_iter().next().filter(|_| !page.weight_required);
+        Ok(item.map(|item| (item, page.code_qty.unwrap_or(Quantity::ONE))))
     }
 }

@@ -7,12 +7,17 @@
 mod batch;
 #[cfg(test)]
 mod fuzz;
+mod goods;
+mod openings;
 mod parse;
+mod quantities;
 mod results;
+pub mod reused;
 
 use std::collections::BTreeMap;
 
-use holdfast_api::{BatchCommand, ErrorCode, MAX_BATCH_COMMANDS, Problem};
+use holdfast_api::time::Timestamp;
+use holdfast_api::{BatchCommand, DeadLetter, ErrorCode, MAX_BATCH_COMMANDS, Problem};
 use holdfast_http::json::without_bom;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
@@ -21,8 +26,10 @@ use serde::Deserialize;
 use serde::de::IgnoredAny;
 use serde_json::value::RawValue;
 
+pub use self::openings::Openings;
 use self::parse::object;
 pub use self::parse::{StoreEvent, command};
+pub use self::quantities::Quantities;
 pub use self::results::{EventResult, EventResults, EventStatus};
 use crate::letters::{self, Letter};
 use crate::of_cluster;
@@ -173,24 +180,37 @@ fn letter(store: &StoreId, event: &RawValue, outcome: &Outcome) -> Option<Letter
     }
 }
 
-/// Replays an event from a dead letter.
+/// Reads the event of a dead letter, and sees to it that no opening stock which includes its goods gets them again.
+///
+/// # Errors
+/// Fails if the letter holds no event, if its quantity is ambiguous, or as [`Openings::count`] does.
+pub async fn prepare_replay(
+    to: Destination<'_>,
+    letter: &DeadLetter,
+    openings: &mut Openings,
+    quantities: Option<Quantities>,
+) -> Result<Box<RawValue>, Problem> {
+    let event: Box<RawValue> = serde_json::from_slice(without_bom(&letter.body().map_err(malformed)?))
+        .map_err(|error| malformed(format!("the letter holds no event: {error}")))?;
+    let event = quantities::convert(to.client, &mut openings.goods, letter, event, quantities).await?;
+    openings.count(to, &event, letter.at.parse::<Timestamp>().map_err(malformed)?.get()).await?;
+    Ok(event)
+}
+
+/// Replays an event that [`prepare_replay`] has returned.
 ///
 /// # Errors
 /// Fails if the event still cannot be applied.
-pub async fn apply_again(to: Destination<'_>, body: &[u8]) -> Result<EventResult, Problem> {
+pub async fn apply_again(to: Destination<'_>, event: &RawValue) -> Result<EventResult, Problem> {
     let Destination { store, client, .. } = to;
-    let event: &RawValue = serde_json::from_slice(without_bom(body))
-        .map_err(|error| malformed(format!("the letter holds no event: {error}")))?;
     let command = command(store, event).map_err(malformed)?;
     let replies = client.batch(vec![BatchCommand { command, idempotency_key: None }]).await;
     let replies = replies.map_err(of_cluster)?;
     let missing = || Problem::new(ErrorCode::OutcomeUnknown, "the cluster returned no result");
     let Applied { status, seq, conflict } = applied(replies.first().ok_or_else(missing)?)?;
-    // The caller removes the letter. A conflict that this replay has found is news, and needs a letter of its own.
+    // The caller removes the letter, so a conflict needs a notice. An earlier replay may have failed to store it.
     let mut dead_letter_id = None;
-    if status == EventStatus::Applied
-        && let Some(letter) = letter(store, event, &Ok(Applied { status, seq, conflict: conflict.clone() }))
-    {
+    if let Some(letter) = letter(store, event, &Ok(Applied { status, seq, conflict: conflict.clone() })) {
         dead_letter_id = store_dead_letters(to, &[letter]).await?.pop().transpose()?.map(|id| id.to_string());
     }
     Ok(EventResult { event_id: id_of(event), status, seq: Some(seq), dead_letter_id, problem: conflict })

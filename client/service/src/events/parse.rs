@@ -136,6 +136,14 @@ pub fn command(store: &StoreId, event: &RawValue) -> Result<Command, String> {
     }))
 }
 
+/// The items and codes that an event names.
+pub fn goods(event: &RawValue) -> Vec<ItemRef> {
+    let Ok(event) = decode::<StoreEvent>(event.get().as_bytes()) else { return Vec::new() };
+    let lines =
+        event.lines.iter().flatten().map(|it| item_ref(it.item_id.as_ref(), it.code.as_ref(), "line"));
+    lines.chain([event.item()]).flatten().collect()
+}
+
 impl StoreEvent {
     /// Refuses an unknown type, and a member that belongs to other types.
     fn check_members(&self) -> Result<(), String> {

@@ -4,8 +4,9 @@ use holdfast_api::{DeadLetter, ErrorCode, Problem};
 use holdfast_http::query::id;
 use holdfast_http::response::malformed;
 use holdfast_sdk::Client;
-use holdfast_sdk::model::StoreId;
-use holdfast_service::{events, letters, of_cluster};
+use holdfast_sdk::model::{LetterKind, StoreId};
+use holdfast_service::events::{self, Openings};
+use holdfast_service::of_cluster;
 
 use crate::app::App;
 use crate::body::{ReplayResult, Replayed};
@@ -18,16 +19,23 @@ use crate::registry::{Marker, Registry, Subscription, Undelivered};
 ///
 /// # Errors
 /// If the retry fails or the dead letter cannot be deleted.
-pub async fn try_again(app: &App, client: Client, found: &DeadLetter) -> Result<Replayed, Problem> {
-    if letters::is_notice(found) {
+pub async fn try_again(
+    app: &App,
+    client: Client,
+    found: &DeadLetter,
+    openings: &mut Openings,
+) -> Result<Replayed, Problem> {
+    if found.summary().kind == LetterKind::Notice {
         return Err(malformed(format!(
             "this is a notice, with nothing to replay; act on it, then delete it: {}",
             found.reason
         )));
     }
     let (store, body): (StoreId, Vec<u8>) = (id(&found.store_id)?, body(found)?);
-    let result = if found.direction == "FROM_STORE" {
-        let result = events::apply_again(app.destination(&client, &store), &body).await?;
+    let result = if found.is_from_store() {
+        let to = app.destination(&client, &store);
+        let result =
+            events::apply_again(to, &events::prepare_replay(to, found, openings, None).await?).await?;
         app.count_event(&result);
         ReplayResult::Event(result)
     } else if serde_json::from_slice::<Marker>(&body).is_ok() {

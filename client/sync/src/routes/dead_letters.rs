@@ -1,14 +1,14 @@
 //! The routes with which an operator lists, retries and deletes dead letters.
 
 use axum::extract::{Path, State};
-use axum::http::Uri;
 use axum::http::request::Parts;
 use holdfast_api::routes::DlqRoute;
-use holdfast_api::{DeadLetter, Problem};
+use holdfast_api::{DeadLetter, Problem, WhoAmI};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint, response};
-use holdfast_sdk::model::{DeadLetterId, StoreId};
+use holdfast_sdk::model::{DeadLetterId, LetterSummary, Role, StoreId};
+use holdfast_service::events::Openings;
 use holdfast_service::of_cluster;
 use serde_json::Value;
 use serde_json::value::{RawValue, to_raw_value};
@@ -27,17 +27,24 @@ pub fn routes() -> Routes<App> {
     })
 }
 
-async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = Params::of(&uri, &["storeId", "after", "limit"])?;
+async fn list(State(app): State<App>, parts: Parts) -> HandlerResult {
+    let params = Params::of(&parts.uri, &["storeId", "after", "limit"])?;
     let (store, after) = (params.id::<StoreId>("storeId")?, params.number("after")?);
-    let page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
+    let mut page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
+    // The letters of webhooks tell of subscriptions, which only an administrator may read.
+    if parts.extensions.get::<WhoAmI>().is_some_and(|caller| !caller.roles.contains(&Role::Admin)) {
+        page.dead_letters.retain(DeadLetter::is_from_store);
+    }
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;
     Ok(response::json(200, &LetterPage { letters, next: page.next }))
 }
 
 /// Converts a dead letter to its response form.
 fn shown(letter: &DeadLetter) -> Result<Letter, Problem> {
+    let LetterSummary { kind, cause, .. } = letter.summary();
     Ok(Letter {
+        kind,
+        cause,
         letter_id: letter.dead_letter_id.clone(),
         store_id: letter.store_id.clone(),
         direction: letter.direction.clone(),
@@ -68,7 +75,7 @@ async fn replay(State(app): State<App>, Path(letter): Path<String>, parts: Parts
     Params::of(&parts.uri, &[])?;
     let client = app.client_for(&parts.headers);
     let found = app.registry.letter(letter).await.map_err(of_cluster)?;
-    Ok(response::json(200, &try_again(&app, client, &found).await?))
+    Ok(response::json(200, &try_again(&app, client, &found, &mut Openings::default()).await?))
 }
 
 #[cfg(test)]

@@ -217,6 +217,7 @@ fn describe_letters(document: &mut Document) {
                     Code::UnknownItem,
                     Code::UnknownCode,
                     Code::KitConflict,
+                    Code::WeightRequired,
                     Code::EventExists,
                     Code::EventTooOld,
                     Code::EventTableFull,

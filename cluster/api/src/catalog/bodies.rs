@@ -1,11 +1,12 @@
 //! Request and response bodies for the catalog.
 
-use holdfast_model::{self as model, Code, Command, ItemId, ItemName, Quantity};
+use holdfast_model::{self as model, Action, Code, Command, ItemId, ItemName, Quantity, ScaleLabel, Unit};
 
 use crate::wire::macros::{open_requests, open_responses};
+use crate::wire::parameters::present;
 
 open_requests! {
-    /// Creates or replaces an item's catalog entry. What it leaves out is removed.
+    /// Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed.
     CatalogEntry {
         ;
         /// The name that people know the item by.
@@ -22,6 +23,23 @@ open_requests! {
         /// Whether this corrects a mistake, and so also applies to late events that occurred before it.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         correction: bool,
+        /// False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        tracked: Option<bool>,
+        /// How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "present")]
+        unit: Option<Option<Unit>>,
+        /// Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        keep_quantities: bool,
+    }
+
+    /// Replaces the cluster's scale-label rules.
+    NewScaleLabels {
+        /// One rule for each prefix.
+        #[cfg_attr(feature = "openapi", schemars(length(max = holdfast_model::MAX_SCALE_LABELS)))]
+        rules: Vec<ScaleLabel>,
+        ;
     }
 
     /// Deletes an item's catalog entry.
@@ -63,6 +81,21 @@ open_responses! {
         codes: Vec<CatalogCode>,
         /// The contents of a kit. It is empty for an item that is stocked itself.
         components: Vec<CatalogComponent>,
+        /// False if the item's events move nothing, and otherwise absent.
+        #[serde(default = "is_tracked_by_default", skip_serializing_if = "Clone::clone")]
+        tracked: bool,
+        /// How files, tills and pages state the item's quantities, if not as whole pieces.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        unit: Option<Unit>,
+        /// If the id is an alias, the item into which it was merged.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        merged_into: Option<ItemId>,
+    }
+
+    /// The rules by which the cluster reads the labels of its stores' scales.
+    ScaleLabels {
+        /// One rule for each prefix.
+        rules: Vec<ScaleLabel>,
     }
 
     /// A barcode of an item in the catalog.
@@ -90,6 +123,9 @@ open_responses! {
         /// If an item was found by `code`, the number of its units that one scan of that code stands for.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         code_qty: Option<Quantity>,
+        /// True, in place of `codeQty`, if the code is the label of a weighed item and does not state its weight.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        weight_required: bool,
         /// With `kits=true`, a hash of all kits. Poll it to notice a change, because the feed has no record of the catalog.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         kits_digest: Option<String>,
@@ -102,6 +138,24 @@ open_responses! {
     }
 }
 
+const fn is_tracked_by_default() -> bool {
+    true
+}
+
+impl NewScaleLabels {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self) -> Command {
+        Action::SetScaleLabels { rules: self.rules }.into()
+    }
+}
+
+impl From<Vec<ScaleLabel>> for ScaleLabels {
+    fn from(rules: Vec<ScaleLabel>) -> Self {
+        Self { rules }
+    }
+}
+
 impl CatalogEntry {
     /// Converts the body into its command.
     #[must_use]
@@ -111,7 +165,10 @@ impl CatalogEntry {
         entry.codes =
             self.codes.into_iter().map(|code| (code.code, code.qty.unwrap_or(Quantity::ONE))).collect();
         entry.components = self.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
-        Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| tagged.correction = self.correction)
+        Command::PutCatalogItem(Box::new(entry)).with_tagged(|tagged| {
+            (tagged.correction, tagged.tracked) = (self.correction, self.tracked);
+            (tagged.unit, tagged.keep_quantities) = (self.unit, self.keep_quantities);
+        })
     }
 }
 
@@ -128,7 +185,14 @@ impl From<CatalogItem> for CatalogEntry {
     fn from(item: CatalogItem) -> Self {
         let codes = item.codes.into_iter().map(|CatalogCode { code, qty }| ItemCode { code, qty: Some(qty) });
         let components = item.components.into_iter().map(|part| Component::new(part.item_id, part.qty));
-        Self { name: item.name, codes: codes.collect(), components: components.collect(), correction: false }
+        Self {
+            name: item.name,
+            codes: codes.collect(),
+            components: components.collect(),
+            tracked: (!item.tracked).then_some(false),
+            unit: item.unit.map(Some),
+            ..Self::new()
+        }
     }
 }
 
@@ -142,6 +206,9 @@ impl From<&model::CatalogItem> for CatalogItem {
             name: entry.name.clone(),
             codes: codes.collect(),
             components: components.collect(),
+            tracked: !entry.tagged.untracked,
+            unit: entry.tagged.unit.clone(),
+            merged_into: entry.tagged.merged_into.clone(),
         }
     }
 }
@@ -150,6 +217,6 @@ impl CatalogPage {
     /// Creates a page.
     #[must_use]
     pub const fn new(items: Vec<CatalogItem>, next: Option<u64>) -> Self {
-        Self { items, next, code_qty: None, kits_digest: None }
+        Self { items, next, code_qty: None, weight_required: false, kits_digest: None }
     }
 }

@@ -14,6 +14,9 @@ families! {
         Get: ("GET", "/catalog/{itemId}", ANY_ROLE, NoStore),
         Put: ("PUT", "/catalog/{itemId}", STOCK, AllStores),
         Delete: ("DELETE", "/catalog/{itemId}", STOCK, AllStores),
+        Merge: ("POST", "/catalog/{itemId}/merge", STOCK, AllStores),
+        ScaleLabels: ("GET", "/scale-labels", ANY_ROLE, NoStore),
+        SetScaleLabels: ("PUT", "/scale-labels", STOCK, AllStores),
     }
 }
 
@@ -31,7 +34,9 @@ pub(crate) mod openapi {
     use holdfast_model::ItemName;
 
     use super::CatalogRoute;
-    use crate::catalog::{CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage};
+    use crate::catalog::{
+        CatalogEntry, CatalogItem, CatalogItemRef, CatalogPage, ItemMerge, NewScaleLabels, ScaleLabels,
+    };
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
@@ -45,10 +50,16 @@ pub(crate) mod openapi {
                     .operation(route, "catalog", "Find catalog entries by barcode or by name")
                     .query::<holdfast_model::Code>(
                         "code",
-                        "Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link.",
+                        "Only the item that this scan names, in any form of its barcode or as a scale label.",
                     )
-                    .query::<ItemName>("q", "Only items with a word in their name that starts with each of these words.")
-                    .query::<holdfast_model::StoreId>("storeId", "Only items that this store has a row for. It excludes the other filters.")
+                    .query::<ItemName>(
+                        "q",
+                        "Only items with a word in their name that starts with each of these words.",
+                    )
+                    .query::<holdfast_model::StoreId>(
+                        "storeId",
+                        "Only items that this store has a row for. It excludes the other filters.",
+                    )
                     .query::<bool>("kits", "Only kits.")
                     .query::<u64>("after", "The `next` value of the previous page.")
                     .pages()
@@ -65,13 +76,49 @@ pub(crate) mod openapi {
                     .takes::<CatalogEntry>()
                     .changes()
                     .answers::<CatalogItem>(200, "The entry.")
-                    .refuses(&[Code::CodeInUse, Code::KitConflict, Code::InvalidCatalogItem, Code::CatalogFull]),
+                    .refuses(&[
+                        Code::CodeInUse,
+                        Code::KitConflict,
+                        Code::InvalidCatalogItem,
+                        Code::CatalogFull,
+                        Code::UnitConflict,
+                        Code::ItemMerged,
+                    ]),
                 CatalogRoute::Delete => document
-                    .operation(route, "deleteCatalogItem", "Delete an item's catalog entry, and keep its rows")
-                    .query::<bool>("correction", "Whether the entry was a mistake, so that late events do not use it either.")
+                    .operation(
+                        route,
+                        "deleteCatalogItem",
+                        "Delete an item's catalog entry, and keep its rows",
+                    )
+                    .query::<bool>(
+                        "correction",
+                        "Whether the entry was a mistake, so that late events do not use it either.",
+                    )
                     .changes()
                     .answers::<CatalogItemRef>(200, "The item.")
-                    .refuses(&[Code::UnknownItem, Code::UnsupportedMediaType]),
+                    .refuses(&[
+                        Code::UnknownItem,
+                        Code::UnitConflict,
+                        Code::ItemMerged,
+                        Code::UnsupportedMediaType,
+                    ]),
+                CatalogRoute::Merge => document
+                    .operation(route, "mergeItem", "Rename an item, or merge it into another")
+                    .takes::<ItemMerge>()
+                    .changes()
+                    .answers::<CatalogItem>(200, "The target's entry, once every store has moved.")
+                    .refuses(&[Code::UnknownItem, Code::MergeConflict, Code::ItemMerged, Code::KitConflict])
+                    .refuses(&[Code::InvalidCatalogItem, Code::CatalogFull, Code::QuantityOutOfRange]),
+                CatalogRoute::ScaleLabels => document
+                    .operation(route, "scaleLabels", "Get the rules by which scale labels are read")
+                    .looks()
+                    .answers::<ScaleLabels>(200, "The rules."),
+                CatalogRoute::SetScaleLabels => document
+                    .operation(route, "setScaleLabels", "Replace the rules by which scale labels are read")
+                    .takes::<NewScaleLabels>()
+                    .changes()
+                    .answers::<ScaleLabels>(200, "The rules.")
+                    .refuses(&[Code::InvalidScaleLabel]),
             };
         }
     }

@@ -107,7 +107,7 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         corrects: Option<u64>,
         /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-        /// `LINES_REPLACED`, `REROUTED` or `REPAIR`. Later releases can add codes.
+        /// `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason_code: Option<String>,
         /// The import or the stocktake that booked the movement.

@@ -90,6 +90,9 @@ open_responses! {
         /// The catalog's digest, when the copy first has all of its changes, and after each further one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         catalog_digest: Option<String>,
+        /// With `catalogDigest`, all scale-label rules.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        scale_labels: Vec<holdfast_model::ScaleLabel>,
         /// New and changed rows.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         rows: Vec<StoreRow>,
@@ -200,6 +203,7 @@ impl StoreChanges {
             total_rows: None,
             current: false,
             catalog_digest: None,
+            scale_labels: Vec::new(),
             rows: Vec::new(),
             removed_rows: Vec::new(),
             items: Vec::new(),

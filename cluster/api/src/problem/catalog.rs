@@ -1,6 +1,9 @@
 //! The problems of requests that contradict the catalog.
 
-use holdfast_model::{CatalogRefusal, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS};
+use holdfast_model::{
+    CatalogRefusal, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS, MAX_SCALE_LABELS,
+    MAX_UNIT_DECIMALS, MAX_UNIT_NAME_BYTES,
+};
 
 use crate::{ErrorCode as Code, Problem};
 
@@ -47,6 +50,43 @@ pub(super) fn problem(cause: &CatalogRefusal) -> Problem {
             format!("{item} is a kit, which has no rows; name its components instead"),
             Some(item),
         ),
+        CatalogRefusal::InvalidUnit => (
+            Code::InvalidCatalogItem,
+            format!(
+                "a unit has a name of up to {MAX_UNIT_NAME_BYTES} bytes without spaces around it, and 0 to {MAX_UNIT_DECIMALS} decimals"
+            ),
+            None,
+        ),
+        CatalogRefusal::UnitInUse(item) => (
+            Code::UnitConflict,
+            format!(
+                "{item} has stock, claims, policies or kits whose quantities would read differently in another unit, as 12 would \
+                 become 0.012 kg; put the unit with keepQuantities (--keep-quantities) if that is meant, or bring them to 0 first"
+            ),
+            Some(item),
+        ),
+        CatalogRefusal::WeightRequired(item) => (
+            Code::WeightRequired,
+            format!(
+                "{item} is weighed, and its label states no weight in the item's unit; send the weight as the quantity"
+            ),
+            Some(item),
+        ),
+        CatalogRefusal::InvalidScaleLabel(position) => (
+            Code::InvalidScaleLabel,
+            format!(
+                "rule {} is invalid: a pattern has 12 symbols, as in 21IIIIIWWWWW or 22IIIIIXPPPP, its prefix must not overlap \
+                 another's, a unit has up to {MAX_UNIT_DECIMALS} decimals, and there may be {MAX_SCALE_LABELS} rules",
+                position.saturating_add(1)
+            ),
+            None,
+        ),
+        CatalogRefusal::IsAlias(item, into) => (
+            Code::ItemMerged,
+            format!("{item} has been merged into {into}; name that item instead"),
+            Some(item),
+        ),
+        CatalogRefusal::Merge(cause) => return super::merge::problem(cause),
         CatalogRefusal::Full => {
             let detail = format!("the limit is {MAX_CATALOG_ITEMS} items, including deleted ones");
             return Problem::new(Code::CatalogFull, detail).with("limit", MAX_CATALOG_ITEMS);

@@ -276,6 +276,16 @@ codes! {
     InvalidEnrolment = "invalid_enrolment", 403, "Invalid enrolment code";
     /// No movement has this `runId`, or newer runs have displaced the record of it.
     UnknownRun = "unknown_run", 404, "Unknown run";
+    /// The items cannot be merged as they are, or a count predates their merge. `detail` says what to do.
+    MergeConflict = "merge_conflict", 409, "The request contradicts a merge";
+    /// The item has quantities whose meaning would change with its unit.
+    UnitConflict = "unit_conflict", 409, "The unit would change the meaning of stock";
+    /// The item is weighed, and neither its label nor the event states a weight.
+    WeightRequired = "weight_required", 422, "The weight is missing";
+    /// A scale-label rule is malformed or overlaps another, or there are too many.
+    InvalidScaleLabel = "invalid_scale_label", 422, "Invalid scale-label rule";
+    /// The id is an alias, so it takes no row and no catalog entry.
+    ItemMerged = "item_merged", 409, "The item has been merged into another";
 }
 
 impl ErrorCode {
@@ -386,6 +396,11 @@ impl ErrorCode {
             | Self::UnknownCode
             | Self::CodeInUse
             | Self::KitConflict
+            | Self::UnitConflict
+            | Self::WeightRequired
+            | Self::InvalidScaleLabel
+            | Self::ItemMerged
+            | Self::MergeConflict
             | Self::InvalidCatalogItem
             | Self::CatalogFull
             | Self::StoreSilent

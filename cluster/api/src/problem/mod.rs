@@ -4,6 +4,7 @@ mod catalog;
 mod code;
 mod explanations;
 mod json_error;
+mod merge;
 mod names;
 mod stocktakes;
 

@@ -4,8 +4,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use holdfast_model::{
     Command, DeadLetterId, DeadLetterView, Description, Direction, LetterAction, LetterBody, LetterStatus,
-    Reason, Secret, Signal, Signals, StoreId, SubscriptionAction, SubscriptionId, SubscriptionView,
-    WebhookUrl,
+    LetterSummary, Reason, Secret, Signal, Signals, StoreId, SubscriptionAction, SubscriptionId,
+    SubscriptionView, WebhookUrl,
 };
 use serde::{Deserialize, Serialize};
 
@@ -206,6 +206,20 @@ impl Subscription {
 }
 
 impl DeadLetter {
+    /// Whether the letter came from its store, rather than being a webhook message to it.
+    #[must_use]
+    pub fn is_from_store(&self) -> bool {
+        self.direction == direction_name(Direction::FromStore)
+    }
+
+    /// The letter's kind and cause, and what it is about.
+    #[must_use]
+    pub fn summary(&self) -> LetterSummary {
+        let id = self.dead_letter_id.parse().unwrap_or(DeadLetterId::from_uuid(uuid::Uuid::nil()));
+        let direction = if self.is_from_store() { Direction::FromStore } else { Direction::ToStore };
+        LetterSummary::of(id, &self.store_id, direction, &self.reason, &self.body().unwrap_or_default())
+    }
+
     /// Decodes the message.
     ///
     /// # Errors

@@ -5,18 +5,19 @@ use holdfast_model::{Command, DeadLetterId, LetterAction, SubscriptionAction, Su
 use super::bodies::{NewDeadLetter, NewFilteredSubscription};
 use crate::wire::operation::operations;
 use crate::wire::parameters::Retire;
-use crate::wire::route::{ADMIN, families};
+use crate::wire::route::{ADMIN, STOCK, families};
 
 // Columns: method, path, what the caller needs, where the store is named.
 families! {
     /// Routes for subscriptions and dead letters. Reads need the admin role too, because they can reveal webhook secrets.
+    /// The exception is the list of dead letters, in which the stock role sees those that came from a store.
     RegistryRoute {
         Subscribe: ("POST", "/subscriptions", ADMIN, Named),
         ListSubscriptions: ("GET", "/subscriptions", ADMIN, Parameter),
         GetSubscription: ("GET", "/subscriptions/{subscriptionId}", ADMIN, AllStores),
         Unsubscribe: ("DELETE", "/subscriptions/{subscriptionId}", ADMIN, Named),
         KeepLetter: ("POST", "/dead-letters", ADMIN, Named),
-        ListLetters: ("GET", "/dead-letters", ADMIN, Parameter),
+        ListLetters: ("GET", "/dead-letters", STOCK, Parameter),
         GetLetter: ("GET", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
         RemoveLetter: ("DELETE", "/dead-letters/{deadLetterId}", ADMIN, AllStores),
         RequeueLetter: ("POST", "/dead-letters/{deadLetterId}/requeue", ADMIN, AllStores),

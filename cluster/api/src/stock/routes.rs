@@ -92,8 +92,14 @@ pub(crate) mod openapi {
     use crate::wire::route::Route;
 
     /// The error codes that a request can return when it reports a sale, receipt or count with an event id.
-    const EVENT: &[Code] =
-        &[Code::UnknownItem, Code::EventExists, Code::EventTooOld, Code::EventTableFull, Code::ModelVersion];
+    const EVENT: &[Code] = &[
+        Code::WeightRequired,
+        Code::UnknownItem,
+        Code::EventExists,
+        Code::EventTooOld,
+        Code::EventTableFull,
+        Code::ModelVersion,
+    ];
 
     /// Adds the operations that create, read and change stock rows.
     pub fn describe_stock(document: &mut Document) {
@@ -134,7 +140,7 @@ pub(crate) mod openapi {
                     .takes::<NewRow>()
                     .changes()
                     .creates::<Row>("The row")
-                    .refuses(&[Code::SkuExists, Code::KitConflict]),
+                    .refuses(&[Code::SkuExists, Code::KitConflict, Code::ItemMerged]),
                 StockRoute::Remove => document
                     .operation(route, "removeRow", "Delete an empty row")
                     .changes()

@@ -33,6 +33,9 @@ open_requests! {
         /// history, so only later events need to be sent again. Needs model version 8.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         checkpoint: Option<Reference>,
+        /// What needs an operator in the store, such as an export that has stopped. Needs model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<Reference>,
     }
 }
 
@@ -75,6 +78,9 @@ open_responses! {
         /// In `GET /stores/{storeId}` only: the last checkpoint that a heartbeat has stated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         checkpoint: Option<Reference>,
+        /// In reads only: the warning in its last heartbeat. The store may lack events even though it is live.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        warning: Option<Reference>,
     }
 
     /// A process that has sent heartbeats for a store.
@@ -130,7 +136,8 @@ impl Heartbeat {
         }
         let mut heartbeat = model::Heartbeat::new(store, through.unwrap_or(UtcMillis(0)), seconds * 1000);
         (heartbeat.backlog, heartbeat.agent) = (self.backlog, self.agent_id);
-        Ok(Command::Heartbeat(Box::new(heartbeat)).with_tagged(|tagged| tagged.checkpoint = self.checkpoint))
+        Ok(Command::Heartbeat(Box::new(heartbeat))
+            .with_tagged(|tagged| (tagged.checkpoint, tagged.warning) = (self.checkpoint, self.warning)))
     }
 }
 
@@ -158,6 +165,7 @@ impl StoreStatus {
             silences: liveness.iter().flat_map(|known| &known.silences).map(silence).collect(),
             cluster: None,
             checkpoint: None,
+            warning: None,
         }
     }
 }

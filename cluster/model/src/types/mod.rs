@@ -6,5 +6,6 @@ pub mod encoding;
 pub mod ledger;
 pub mod orders;
 pub mod replies;
+pub mod scans;
 pub mod stores;
 pub mod values;

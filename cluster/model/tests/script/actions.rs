@@ -1,6 +1,8 @@
 //! Parses the actions and the tagged options, and reads the fields that need model version 8 or later.
 
-use holdfast_model::{Action, Command, RunId, Seq, TaggedOptions, UtcMillis};
+use holdfast_model::{
+    Action, Command, Merge, MergeBalances, RunId, ScaleLabel, Seq, TaggedOptions, Unit, UtcMillis,
+};
 use uuid::Uuid;
 
 use super::args::{Args, Failure, number};
@@ -18,6 +20,17 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             reason: args.parse("reason")?,
         },
         "chargeback" => Action::Chargeback { order: args.order()?, payment: args.payment()? },
+        "merge" => {
+            let balances = args.flag("add").then_some(MergeBalances::Add);
+            let balances = balances.or(args.flag("keep").then_some(MergeBalances::Keep));
+            let mut merge =
+                Merge::new(args.word("an item")?.parse()?, args.word("its target")?.parse()?, balances);
+            merge.max_stores = args.parse("max_stores")?.unwrap_or(merge.max_stores);
+            Action::Merge(merge)
+        }
+        "scale_labels" => Action::SetScaleLabels {
+            rules: std::iter::from_fn(|| args.more()).map(ScaleLabel::new).collect(),
+        },
         "amend" => Action::AmendDelivery {
             transfer: args.transfer()?,
             qty: args.quantity()?,
@@ -39,6 +52,10 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.book_entry = args.flag("book_entry");
     options.seq_is_last_seen = args.flag("last_seen");
     options.correction = args.flag("correction");
+    options.tracked = args.parse("tracked")?;
+    let decimals = args.parse("decimals")?.unwrap_or(0);
+    options.unit = args.take("unit").map(|name| Unit::new(name, decimals).ok());
+    options.keep_quantities = args.flag("keep_quantities");
     options.refunded = args.amount_of("refunded")?;
     Ok(options)
 }

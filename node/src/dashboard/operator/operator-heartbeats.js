@@ -12,6 +12,7 @@ import { time } from "./operator-time.js";
  * @property {string} storeId
  * @property {boolean} silent
  * @property {boolean} duplicateAgents
+ * @property {string} [warning]
  * @property {string} [silentSince]
  * @property {string} lastHeartbeatAt
  * @property {number} backlog
@@ -67,13 +68,14 @@ function summary(stores) {
 }
 
 /**
- * The longest silence comes first, then duplicate agents, then the largest backlog.
+ * The longest silence comes first, then duplicate agents or a warning, then the largest backlog.
  * @param {StoreStatus} a
  * @param {StoreStatus} b
  */
 function byUrgency(a, b) {
   const since = (/** @type {StoreStatus} */ store) => (store.silentSince ? Date.parse(store.silentSince) : Number.MAX_SAFE_INTEGER);
-  return since(a) - since(b) || Number(b.duplicateAgents) - Number(a.duplicateAgents) || b.backlog - a.backlog;
+  const troubled = (/** @type {StoreStatus} */ store) => Number(store.duplicateAgents || store.warning !== undefined);
+  return since(a) - since(b) || troubled(b) - troubled(a) || b.backlog - a.backlog;
 }
 
 /** @param {StoreStatus} store */
@@ -87,6 +89,7 @@ function entry(store) {
     store.silent ? tag("bad", "silent") : tag("good", "live"),
     h("small", { class: "wide" }, when, ` · backlog of ${count(store.backlog, "event", "events")}`),
     store.duplicateAgents ? h("small", { class: "wide" }, tag("warn", "duplicate agents"), " Latest senders: ", agents) : null,
+    store.warning ? h("small", { class: "wide" }, tag("warn", "warning"), " ", h("bdi", {}, store.warning)) : null,
   );
 }
 

@@ -1,7 +1,7 @@
 // @ts-check
 // The store view's shared elements, and the in-place update that keeps focus and touches intact during a refresh.
 
-import { h, number, s } from "./dom.js";
+import { h, s } from "./dom.js";
 import { nameOf } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
 import { PAGE_SIZE, address, navigate } from "./store-route.js";
@@ -84,9 +84,6 @@ export function moreButton(route, { hasMore }) {
   const extend = () => navigate(address({ ...route, shown: route.shown + PAGE_SIZE }), { replace: true });
   return hasMore ? button("Show more", extend, { class: "s-secondary s-more", "data-key": "more" }) : null;
 }
-
-/** @param {number} value */
-export const signed = (value) => (value > 0 ? `+${number(value)}` : number(value));
 
 /**
  * A time in the device's zone, with the date unless it is today.

@@ -2,8 +2,11 @@
 
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
+use axum::http::header::CONTENT_LENGTH;
 use holdfast_api::routes::CatalogRoute;
-use holdfast_api::{CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, Problem};
+use holdfast_api::{
+    CatalogDeletion, CatalogEntry, CatalogItem, CatalogPage, ErrorCode, NewScaleLabels, Problem, ScaleLabels,
+};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
@@ -23,7 +26,10 @@ pub fn routes() -> Routes<App> {
         CatalogRoute::List => endpoint(list),
         CatalogRoute::Get => endpoint(entry),
         CatalogRoute::Put => endpoint(put),
+        CatalogRoute::Merge => endpoint(super::merge::merge),
         CatalogRoute::Delete => endpoint(delete),
+        CatalogRoute::ScaleLabels => endpoint(scale_labels),
+        CatalogRoute::SetScaleLabels => endpoint(set_scale_labels),
     })
 }
 
@@ -66,9 +72,10 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
 }
 
 fn by_code(app: &App, code: &Code) -> CatalogPage {
-    let found = app.replica().read(|inventory| inventory.item_with_code(code));
+    let found = app.replica().read(|inventory| inventory.scan(code));
     let mut page = CatalogPage::new(found.iter().map(|(entry, _)| entry.into()).collect(), None);
-    page.code_qty = found.map(|(_, qty)| qty);
+    page.weight_required = matches!(found, Some((_, None)));
+    page.code_qty = found.and_then(|(_, qty)| qty);
     page
 }
 
@@ -127,4 +134,22 @@ async fn delete(State(app): State<App>, Path(item): Path<String>, request: Reque
     }
     let request = keyed(body.into_command(item), "catalog/delete", &buffered.parts)?;
     Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn scale_labels(State(app): State<App>, uri: Uri) -> HandlerResult {
+    await_consistency(&app, &parse_query(&uri, &[])?).await?;
+    Ok(json(200, &ScaleLabels::from(app.replica().read(|inventory| inventory.scale_labels().to_vec()))))
+}
+
+async fn set_scale_labels(State(app): State<App>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let body: NewScaleLabels = buffered.json()?;
+    let request = keyed(body.clone().into_command(), "scale-labels", &buffered.parts)?;
+    let mut response = execute(&app, &buffered, request, false).await;
+    // The command's outcome does not repeat the rules.
+    if response.status().is_success() {
+        response.headers_mut().remove(CONTENT_LENGTH);
+        *response.body_mut() = json(200, &ScaleLabels::from(body.rules)).into_body();
+    }
+    Ok(response)
 }

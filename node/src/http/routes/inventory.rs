@@ -77,7 +77,9 @@ async fn row(State(app): State<App>, path: RowPath, uri: Uri) -> HandlerResult {
     let at_seq = params.number("atSeq")?;
     await_consistency(&app, &params).await?;
     // Read both under one lock. A row read before the last sequence could miss the movements in between.
-    let look = |inventory: &Inventory| (inventory.row(&store, &item), inventory.last_seq());
+    let look = |inventory: &Inventory| {
+        (inventory.row(&store, &inventory.stocked_as(&store, &item)), inventory.last_seq())
+    };
     let (found, last) = app.replica().read(look);
     let found = found.ok_or_else(|| unknown_item(&store, &item))?;
     match at_seq {

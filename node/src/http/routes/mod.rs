@@ -11,6 +11,7 @@ mod feed;
 mod groups;
 mod holds;
 mod inventory;
+mod merge;
 mod movements;
 mod openapi;
 mod operations;

@@ -11,8 +11,11 @@ use holdfast_api::{
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, DeadLetterId, LetterAction, StoreId, SubscriptionAction, SubscriptionId};
+use holdfast_model::{
+    Command, DeadLetterId, Direction, LetterAction, Role, StoreId, SubscriptionAction, SubscriptionId,
+};
 
+use crate::auth::Principal;
 use crate::http::App;
 use crate::http::paging::page_response;
 use crate::http::read_path::{await_consistency, parse_query};
@@ -141,13 +144,18 @@ async fn remove_letter(State(app): State<App>, Path(text): Path<String>, request
     Ok(response)
 }
 
-async fn letters(State(app): State<App>, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["storeId", "status", "after", "limit"])?;
+async fn letters(State(app): State<App>, parts: Parts) -> HandlerResult {
+    let params = parse_query(&parts.uri, &["storeId", "status", "after", "limit"])?;
     let store = params.id::<StoreId>("storeId")?;
     let status = params.text("status").map(letter_status).transpose().map_err(malformed)?;
     let (after, limit) = (params.number("after")?, params.limit()?);
     await_consistency(&app, &params).await?;
-    let page = app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
+    let mut page =
+        app.replica().read(|inventory| inventory.dead_letters(store.as_ref(), status, after, limit));
+    // The letters of webhooks tell of subscriptions, which only an administrator may read.
+    if Principal::of(&parts).is_some_and(|caller| !caller.roles.allow(Role::Admin)) {
+        page.items.retain(|letter| letter.direction == Direction::FromStore);
+    }
     let lines = page.items.iter().map(|letter| 1 + letter.body.as_bytes().len() / LINE_BYTES).sum();
     page_response(&app, lines, move || {
         let dead_letters = page.items.iter().map(DeadLetter::from).collect();

@@ -35,21 +35,26 @@ async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> Handler
     await_consistency(&app, &params).await?;
     let is_listed = |liveness: &Liveness| !only_silent || liveness.silent_since.is_some();
     let own = principal.stores().map(BTreeSet::from_iter);
-    let mut stores: Vec<(StoreId, Liveness)> = app.replica().read(|inventory| {
+    let mut stores: Vec<_> = app.replica().read(|inventory| {
+        let listed =
+            |store: &StoreId, liveness| (store.clone(), liveness, inventory.store_warning(store).cloned());
         if let Some(own) = own {
             let later = own.into_iter().filter(|&store| Some(store) > after.as_ref());
-            let found = later.filter_map(|store| {
-                Some((store.clone(), inventory.store(store).liveness.filter(is_listed)?))
-            });
+            let found = later
+                .filter_map(|store| Some(listed(store, inventory.store(store).liveness.filter(is_listed)?)));
             return found.take(limit + 1).collect();
         }
         let found = inventory.monitored_stores(after.as_ref()).filter(|(_, liveness)| is_listed(liveness));
-        found.take(limit + 1).map(|(store, liveness)| (store.clone(), liveness.clone())).collect()
+        found.take(limit + 1).map(|(store, liveness)| listed(store, liveness.clone())).collect()
     });
     let has_more = stores.len() > limit;
     stores.truncate(limit);
-    let next = stores.last().filter(|_| has_more).map(|(last, _)| last.clone());
-    let statuses = stores.into_iter().map(|(store, liveness)| StoreStatus::new(store, Some(&liveness)));
+    let next = stores.last().filter(|_| has_more).map(|(last, ..)| last.clone());
+    let statuses = stores.into_iter().map(|(store, liveness, warning)| {
+        let mut status = StoreStatus::new(store, Some(&liveness));
+        status.warning = warning;
+        status
+    });
     page_response(&app, statuses.len(), move || StoreStatusPage::new(statuses.collect(), next)).await
 }
 
@@ -57,12 +62,12 @@ async fn status(State(app): State<App>, Path(store): Path<String>, uri: Uri) -> 
     let store: StoreId = id(&store)?;
     await_consistency(&app, &parse_query(&uri, &[])?).await?;
     let epoch = app.feed().epoch()?;
-    let (view, checkpoint, seq, catalog) = app.replica().read(|inventory| {
-        let checkpoint = inventory.checkpoint(&store).cloned();
-        (inventory.store(&store), checkpoint, inventory.last_seq(), inventory.catalog_digest())
+    let (mut status, seq, catalog) = app.replica().read(|inventory| {
+        let mut status = StoreStatus::from(&inventory.store(&store));
+        status.checkpoint = inventory.checkpoint(&store).cloned();
+        status.warning = inventory.store_warning(&store).cloned();
+        (status, inventory.last_seq(), inventory.catalog_digest())
     });
-    let mut status = StoreStatus::from(&view);
-    status.checkpoint = checkpoint;
     status.cluster = Some(ClusterPosition::new(wall_clock(), epoch, seq.0, catalog));
     Ok(json(200, &status))
 }

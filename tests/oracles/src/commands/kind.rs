@@ -108,6 +108,8 @@ kinds! {
     C::PutCatalogItem(_) => (PutCatalogItem, Catalog, 2),
     C::DeleteCatalogItem { .. } => (DeleteCatalogItem, Catalog, 1),
     C::StoreEvent(event) if matches!(event.kind, E::Scan { .. }) => (Scan, Catalog, 2),
+    C::Action(action) if matches!(**action, A::Merge(_)) => (Merge, Catalog, 3),
+    C::Action(action) if matches!(**action, A::SetScaleLabels { .. }) => (SetScaleLabels, Catalog, 1),
     C::SetGroup { .. } => (SetGroup, Catalog, 1),
     C::DeleteGroup { .. } => (DeleteGroup, Catalog, 1),
     C::Heartbeat(_) => (Heartbeat, Catalog, 2),

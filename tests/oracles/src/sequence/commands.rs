@@ -120,7 +120,9 @@ fn hold_action(scale: Scale) -> BoxedStrategy<Command> {
 
 fn place(scale: Scale) -> BoxedStrategy<Command> {
     let id = prop_oneof![6 => Just(0_u128), 1 => 1..=4_u128].prop_map(order);
-    let terms = (option::weighted(0.8, ttl(scale)), owner(), reference());
+    // A sale with an order's reference would be its hand-over, which the naive model does not have.
+    let reference = option::weighted(0.2, Just(Reference::new("order 7").expect("a reference")));
+    let terms = (option::weighted(0.8, ttl(scale)), owner(), reference);
     (id, new_hold(), lines(scale), terms)
         .prop_map(|(order, hold, lines, (ttl_ms, owner, reference))| Command::Order {
             order,

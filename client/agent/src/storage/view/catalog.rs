@@ -3,10 +3,41 @@
 //! It serves local reads only: an event is sent as the till named it. `at_ms` is the time of an event, or `None` for the present.
 
 use holdfast_api::CatalogItem;
-use holdfast_sdk::model::{Code, Quantity};
+use holdfast_sdk::model::{self, Code, CodeIndex, Identified, ItemId, ItemRef, Quantity, Unit};
 use rusqlite::{OptionalExtension, params};
 
 use super::{Copy, EVENT_WINDOW_MS, View, from_json, to_json};
+
+/// More merges of one item than this mean that the copy has a cycle, which it can between two lines of the stream.
+const MAX_ALIAS_CHAIN: usize = 64;
+
+/// The catalog as it was at one time.
+struct Index<'a> {
+    view: &'a View,
+    at_ms: Option<i64>,
+}
+
+impl CodeIndex for Index<'_> {
+    type Error = rusqlite::Error;
+
+    fn is_item(&self, item: &ItemId) -> rusqlite::Result<bool> {
+        Ok(self.view.has_row(item.as_str())? || self.view.entry_at(item.as_str(), self.at_ms)?.is_some())
+    }
+
+    fn item_with_key(&self, key: &str) -> rusqlite::Result<Option<(ItemId, Quantity)>> {
+        let sql = "SELECT item, qty, until_ms FROM past_codes WHERE code = ?1 AND until_ms > ?2
+                   UNION ALL SELECT item, qty, NULL FROM codes WHERE code = ?1 ORDER BY until_ms NULLS LAST";
+        let mut select = self.view.connection.prepare_cached(sql)?;
+        let found: Option<(String, u64)> =
+            select.query_row((key, self.at_ms), |row| row.try_into()).optional()?;
+        Ok(found.and_then(|(item, qty)| Some((ItemId::new(item).ok()?, Quantity::new(qty).ok()?))))
+    }
+
+    fn unit(&self, item: &ItemId) -> rusqlite::Result<Option<Unit>> {
+        let item = self.view.stocked_as(item.clone())?;
+        Ok(self.view.catalog_item(item.as_str())?.and_then(|entry| entry.unit))
+    }
+}
 
 impl View {
     /// Adds entries to the copy that is being loaded.
@@ -65,12 +96,13 @@ impl View {
         qty: Option<Quantity>,
         noticed_ms: i64,
     ) -> rusqlite::Result<()> {
-        let Some((owner, units)) = self.item_with_code(code.as_str(), None)? else { return Ok(()) };
+        let index = Index { view: self, at_ms: None };
+        let Some((owner, units)) = index.item_with_key(&code.key())? else { return Ok(()) };
         // A code can reach its new item before it leaves the old one.
-        let changes = if owner == item { qty != Some(units) } else { qty.is_some() };
+        let changes = if owner.as_str() == item { qty != Some(units) } else { qty.is_some() };
         if changes {
             let sql = "INSERT OR IGNORE INTO past_codes VALUES (?, ?, ?, ?)";
-            self.connection.execute(sql, params![code.key(), noticed_ms, owner, units.get()])?;
+            self.connection.execute(sql, params![code.key(), noticed_ms, owner.as_str(), units.get()])?;
             self.connection.execute("DELETE FROM codes WHERE code = ?", params![code.key()])?;
         }
         Ok(())
@@ -117,31 +149,68 @@ impl View {
         select.query_row([item], |row| from_json(row, 0)).optional()
     }
 
-    /// The item that has a barcode, and the number of its units that one scan stands for.
-    pub fn item_with_code(
+    /// What `text` names, without following an alias. An id takes precedence, unless the text is known to be a code.
+    pub fn scan(
         &self,
-        code: &str,
+        text: &str,
+        is_code: bool,
         at_ms: Option<i64>,
-    ) -> rusqlite::Result<Option<(String, Quantity)>> {
-        let Ok(code) = Code::new(code) else { return Ok(None) };
-        let sql = "SELECT item, qty, until_ms FROM past_codes WHERE code = ?1 AND until_ms > ?2
-                   UNION ALL SELECT item, qty, NULL FROM codes WHERE code = ?1 ORDER BY until_ms NULLS LAST";
-        let mut select = self.connection.prepare_cached(sql)?;
-        let found =
-            select.query_row(params![code.key(), at_ms], |row| Ok((row.get(0)?, row.get(1)?))).optional()?;
-        Ok(found.and_then(|(item, qty)| Some((item, Quantity::new(qty).ok()?))))
+    ) -> rusqlite::Result<Option<Identified>> {
+        let named = if is_code {
+            Code::new(text).ok().map(ItemRef::Code)
+        } else {
+            ItemId::new(text).ok().map(ItemRef::Id)
+        };
+        let index = Index { view: self, at_ms };
+        named.map_or(Ok(None), |named| model::identify(&index, &self.state.scale_labels, &named))
     }
 
-    /// The item that `text` names, with its units per scan. An id takes precedence, unless the text is known to be a code.
+    /// What `text` names in this store.
+    pub fn resolve(
+        &self,
+        text: &str,
+        is_code: bool,
+        at_ms: Option<i64>,
+    ) -> rusqlite::Result<Option<Identified>> {
+        let Some(mut found) = self.scan(text, is_code, at_ms)? else { return Ok(None) };
+        found.item = self.stocked_as(found.item)?;
+        Ok(Some(found))
+    }
+
+    /// The item that `text` names, and how many of its units `qty` stands for. A label may not tell. Unknown text names itself.
+    pub(super) fn units_of(
+        &self,
+        text: &str,
+        is_code: bool,
+        qty: u64,
+        at_ms: Option<i64>,
+    ) -> rusqlite::Result<(String, Option<u64>)> {
+        Ok(match self.resolve(text, is_code, at_ms)? {
+            Some(found) => (found.item.to_string(), found.units(qty).ok()),
+            None => (text.to_owned(), Some(qty)),
+        })
+    }
+
+    /// The item that `text` names, with its units per scan.
     pub fn identify(
         &self,
         text: &str,
         is_code: bool,
         at_ms: Option<i64>,
     ) -> rusqlite::Result<(String, Quantity)> {
-        let is_id = !is_code && (self.has_row(text)? || self.entry_at(text, at_ms)?.is_some());
-        let scanned = if is_id { None } else { self.item_with_code(text, at_ms)? };
-        Ok(scanned.unwrap_or_else(|| (text.to_owned(), Quantity::ONE)))
+        let (item, units) = self.units_of(text, is_code, 1, at_ms)?;
+        Ok((item, units.and_then(|units| Quantity::new(units).ok()).unwrap_or(Quantity::ONE)))
+    }
+
+    /// Follows an alias. It keeps its own row until the merge reaches this store.
+    pub(super) fn stocked_as(&self, mut item: ItemId) -> rusqlite::Result<ItemId> {
+        for _ in 0..MAX_ALIAS_CHAIN {
+            match self.catalog_item(item.as_str())?.and_then(|entry| entry.merged_into) {
+                Some(into) if !self.has_row(item.as_str())? => item = into,
+                _ => break,
+            }
+        }
+        Ok(item)
     }
 
     /// The stocked items of which one unit of `item` consists: its components if it is a kit, and otherwise itself.
@@ -150,6 +219,9 @@ impl View {
         if components.is_empty() {
             return Ok(vec![(item, Quantity::ONE)]);
         }
-        Ok(components.into_iter().map(|part| (part.item_id.to_string(), part.qty)).collect())
+        components
+            .into_iter()
+            .map(|part| Ok((self.stocked_as(part.item_id)?.to_string(), part.qty)))
+            .collect()
     }
 }

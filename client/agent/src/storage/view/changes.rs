@@ -55,6 +55,9 @@ impl View {
             let position = view.state.stream.as_mut().expect("the stream has been started");
             let load = if changes.loading { position.load } else { position.load.take() };
             position.token = Some(changes.resume.clone());
+            if changes.catalog_digest.is_some() {
+                view.state.scale_labels.clone_from(&changes.scale_labels);
+            }
             if let Some(load) = load {
                 view.load(&changes, load, now_ms)?;
             }

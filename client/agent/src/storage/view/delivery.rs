@@ -2,6 +2,9 @@
 //!
 //! An event is *delivered* once the cluster has applied it or stored its dead letter. It is *settled* once the feed has reached
 //! whatever it wrote. Until then it stays in local reads, or the number would jump back.
+//!
+//! An event *waits* if the cluster has refused it and cannot store its dead letter. It leaves local reads like any refused event, but
+//! the outbox keeps it. Their number is limited only by the disk, so they are in a table.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,6 +13,7 @@ use rusqlite::params;
 use serde::{Deserialize, Serialize};
 
 use super::{View, to_json};
+use crate::storage::{Entry, Outbox};
 
 /// The number of unsettled batches that are told apart. Later ones settle together.
 const MAX_UNSETTLED_BATCHES: usize = 32;
@@ -18,13 +22,18 @@ const MAX_UNSETTLED_BATCHES: usize = 32;
 pub struct Delivery {
     /// The history of the cluster in which the events have been delivered.
     pub epoch: Option<Epoch>,
-    /// Every event up to this number is delivered or deferred.
+    /// Every event up to this number is delivered, deferred or waiting.
     pub sent_through: u64,
     /// The events that the cluster wants later, each with the time at which it was accepted.
     pub deferred: BTreeMap<u64, i64>,
     /// After a restore, new sales follow this event. It has no meaning once `sent_through` has passed it.
     #[serde(default)]
     pub ahead_through: u64,
+    /// The size of the table of waiting events.
+    #[serde(default)]
+    pub waiting: usize,
+    #[serde(default)]
+    first_waiting: Option<u64>,
     settled_through: u64,
     /// For each unsettled batch, its last event and its last ledger record.
     unsettled: VecDeque<(u64, u64)>,
@@ -33,11 +42,7 @@ pub struct Delivery {
 impl Delivery {
     /// The number of undelivered events, if the outbox ends at `last_number`.
     pub fn backlog(&self, last_number: u64) -> u64 {
-        last_number.saturating_sub(self.sent_through) + self.deferred.len() as u64
-    }
-
-    pub fn is_delivered(&self, number: u64) -> bool {
-        number <= self.sent_through && !self.deferred.contains_key(&number)
+        last_number.saturating_sub(self.sent_through) + (self.deferred.len() + self.waiting) as u64
     }
 
     pub(super) fn is_pending(&self, number: u64) -> bool {
@@ -46,7 +51,8 @@ impl Delivery {
 
     /// The last event before the first one that is undelivered.
     pub fn delivered_through(&self) -> u64 {
-        self.deferred.first_key_value().map_or(self.sent_through, |(first, _)| first - 1)
+        let firsts = self.deferred.keys().next().into_iter().chain(&self.first_waiting);
+        firsts.map(|first| first - 1).fold(self.sent_through, u64::min)
     }
 
     /// Records a batch that ended with event `through` and wrote no ledger record after `seq`.
@@ -68,6 +74,82 @@ impl Delivery {
 }
 
 impl View {
+    pub fn is_delivered(&self, number: u64) -> bool {
+        let delivery = &self.state.delivery;
+        let waits =
+            || self.connection.prepare_cached("SELECT 1 FROM waiting WHERE number = ?")?.exists([number]);
+        number <= delivery.sent_through && !delivery.deferred.contains_key(&number) && waits() == Ok(false)
+    }
+
+    /// Whether the rows belong to the cluster's present history, and everything that a restore took from it has been sent again.
+    pub fn is_complete(&self) -> bool {
+        let delivery = &self.state.delivery;
+        delivery.epoch.as_ref().is_some_and(|epoch| self.state.seq_in(epoch).is_some())
+            && delivery.sent_through >= delivery.ahead_through
+            && delivery.unsettled.front().is_none_or(|(through, _)| *through > delivery.ahead_through)
+    }
+
+    /// Records the `progress` of a batch, and its events that are still undelivered. If the disk is full, those that should wait are
+    /// deferred, which needs only memory.
+    pub fn note_sent(
+        &mut self,
+        mut deferred: Vec<(u64, i64)>,
+        waiting: &[u64],
+        now_ms: i64,
+        progress: impl FnOnce(&mut Delivery),
+    ) {
+        let sql = "INSERT OR IGNORE INTO waiting SELECT value, ? FROM json_each(?)";
+        if !waiting.is_empty() && self.change_waiting(sql, params![now_ms, to_json(&waiting)]).is_err() {
+            deferred.extend(waiting.iter().map(|&number| (number, now_ms)));
+        }
+        self.note(|state| {
+            progress(&mut state.delivery);
+            state.delivery.deferred.extend(deferred);
+        });
+    }
+
+    /// Reads an undelivered event from the outbox, or else from its second copy.
+    pub fn undelivered(&self, outbox: &mut Outbox, number: u64) -> Option<Entry> {
+        let entry = outbox.read(number - 1, 1).ok().or_else(|| self.copies(number - 1, 1).ok())?.pop();
+        entry.filter(|entry| entry.number == number)
+    }
+
+    pub fn remove_waiting(&mut self, numbers: &[u64]) -> rusqlite::Result<()> {
+        let sql = "DELETE FROM waiting WHERE number <= ? OR number IN (SELECT value FROM json_each(?))";
+        self.change_waiting(sql, (self.state.pruned_through, to_json(&numbers)))
+    }
+
+    fn change_waiting(&mut self, sql: &str, params: impl rusqlite::Params) -> rusqlite::Result<()> {
+        self.write(|view| {
+            view.connection.execute(sql, params)?;
+            let (delivery, totals) = (&mut view.state.delivery, "SELECT count(*), min(number) FROM waiting");
+            (delivery.waiting, delivery.first_waiting) =
+                view.connection.query_row(totals, [], |row| row.try_into())?;
+            Ok(())
+        })
+    }
+
+    /// Up to `limit` waiting events after number `after`, each with the time at which it was first refused.
+    pub fn waiting(&self, after: u64, limit: usize) -> rusqlite::Result<BTreeMap<u64, i64>> {
+        let sql = "SELECT number, failed_ms FROM waiting WHERE number > ? ORDER BY number LIMIT ?";
+        self.connection.prepare_cached(sql)?.query_map((after, limit), |row| row.try_into())?.collect()
+    }
+
+    /// Visits the events that are pending or waiting, and tells of each whether it waits.
+    pub fn visit_unsettled(&self, mut visit: impl FnMut(Entry, bool)) -> rusqlite::Result<()> {
+        let mut select = self
+            .connection
+            .prepare_cached("SELECT *, number IN (SELECT number FROM waiting) AS waits FROM events")?;
+        let mut rows = select.query([])?;
+        while let Some(row) = rows.next()? {
+            let waits = row.get("waits")?;
+            if waits || self.state.delivery.is_pending(row.get(0)?) {
+                visit(Entry::from_row(row)?, waits);
+            }
+        }
+        Ok(())
+    }
+
     /// Starts delivery anew after event `kept_through`, because the cluster has another history. What was delivered before counts
     /// as settled: only the cluster can tell which of it the new rows include.
     pub fn rewind(&mut self, epoch: Epoch, kept_through: u64) {
@@ -76,6 +158,8 @@ impl View {
             state.delivery = Delivery {
                 epoch: Some(epoch),
                 sent_through: kept_through,
+                waiting: old.waiting,
+                first_waiting: old.first_waiting,
                 ahead_through: old.ahead_through.max(old.sent_through),
                 settled_through: old.settled_through.max(old.sent_through).max(kept_through),
                 ..Delivery::default()
@@ -97,13 +181,13 @@ impl View {
             let (connection, delivery) = (&view.connection, &view.state.delivery);
             let delivered = delivery.delivered_through().min(view.state.derived_through);
             let deferred = to_json(&delivery.deferred.keys().collect::<Vec<_>>());
-            for (table, through) in [("pending", delivery.settled_through), ("events", delivery.sent_through)]
-            {
-                let sql = format!(
-                    "DELETE FROM {table} WHERE number <= ? AND number NOT IN (SELECT value FROM json_each(?))"
-                );
-                connection.execute(&sql, params![through, deferred])?;
-            }
+            let settled = "number <= ? AND number NOT IN (SELECT value FROM json_each(?))";
+            let sql = format!("DELETE FROM pending WHERE {settled}");
+            connection.execute(&sql, params![delivery.settled_through, deferred])?;
+            let sql =
+                format!("DELETE FROM events WHERE {settled} AND number NOT IN (SELECT number FROM waiting)");
+            connection
+                .execute(&sql, params![delivery.settled_through.min(delivery.sent_through), deferred])?;
             connection.execute("DELETE FROM voids WHERE number <= ?", [view.state.pruned_through])?;
             connection.execute("DELETE FROM further_voids WHERE number <= ?", [view.state.pruned_through])?;
             connection.execute("DELETE FROM deliveries WHERE through < ?", [view.state.pruned_through])?;

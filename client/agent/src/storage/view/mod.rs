@@ -5,6 +5,7 @@ mod changes;
 mod counts;
 mod delivery;
 mod pending;
+mod report;
 mod rows;
 mod voids;
 mod warning;
@@ -12,6 +13,7 @@ mod warning;
 use std::path::Path;
 
 use holdfast_api::{Cursor, Epoch};
+use holdfast_sdk::model::ScaleLabel;
 use rusqlite::types::Type;
 use rusqlite::{Connection, OptionalExtension, Row};
 use serde::de::DeserializeOwned;
@@ -19,7 +21,7 @@ use serde::{Deserialize, Serialize};
 
 use self::changes::StreamPosition;
 use self::delivery::Delivery;
-pub use self::pending::Report;
+pub use self::report::Report;
 pub use self::rows::{LocalRow, StockRow};
 pub use self::warning::Warning;
 use super::{Entry, connect, entry};
@@ -37,6 +39,7 @@ const SCHEMA: &str = "
 
 /// The tables that a view of release 0.3 lacks. That release ignores them, so the format's number is the same.
 const ADDED_TABLES: &str = "
+    CREATE TABLE IF NOT EXISTS waiting (number INTEGER PRIMARY KEY, failed_ms INTEGER NOT NULL);
     CREATE TABLE IF NOT EXISTS further_voids (event_id TEXT, number INTEGER, PRIMARY KEY (event_id, number)) WITHOUT ROWID;
     CREATE TABLE IF NOT EXISTS count_logs (item TEXT PRIMARY KEY, json TEXT NOT NULL) WITHOUT ROWID;
     CREATE TABLE IF NOT EXISTS past_kits (item TEXT, until_ms INTEGER, json TEXT NOT NULL, PRIMARY KEY (item, until_ms)) WITHOUT ROWID;
@@ -107,6 +110,24 @@ pub struct State {
     /// The position in the stream of the store's changes, which a cluster has from model version 8 on.
     #[serde(default)]
     pub stream: Option<StreamPosition>,
+    #[serde(default)]
+    pub scale_labels: Vec<ScaleLabel>,
+    /// Whether the agent has created its directory, and has not reached the cluster since.
+    #[serde(default)]
+    pub is_new_directory: bool,
+    #[serde(default)]
+    pub lost_outbox: Option<LostOutbox>,
+    /// When an import last set a balance of the store, as far as the feed has shown.
+    #[serde(default)]
+    pub imported_at_ms: Option<i64>,
+}
+
+/// The open notice that an earlier outbox of the store is gone, or that the cluster was restored.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct LostOutbox {
+    /// The number of the notice's entry, or a later one.
+    pub number: u64,
+    pub warning: String,
 }
 
 impl State {
@@ -138,7 +159,7 @@ pub struct View {
 }
 
 impl View {
-    pub(super) fn open(path: &Path) -> rusqlite::Result<Self> {
+    pub fn open(path: &Path) -> rusqlite::Result<Self> {
         let copies: String = Copy::ALL.iter().map(|copy| copy.schema("")).collect();
         let connection = connect(path, "NORMAL", &[entry::SCHEMA, SCHEMA, &copies, ADDED_TABLES].concat())?;
         connection.execute_batch(ADDED_TABLES)?;

@@ -4,11 +4,10 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use holdfast_api::time::Timestamp;
-use holdfast_sdk::model::{EventId, ItemId, MAX_TOTAL};
+use holdfast_sdk::model::{ItemId, MAX_TOTAL};
 use rusqlite::params;
-use serde::Deserialize;
 
+use super::report::{Report, Units};
 use super::rows::StockRow;
 use super::voids::Target;
 use super::warning::Warning;
@@ -20,55 +19,6 @@ const EVENTS_AT_ONCE: usize = 2000;
 /// The stored effect of a void of a count is this, followed by the id of the count.
 const WITHDRAWS: &str = "withdraws ";
 const INSERT_PENDING: &str = "INSERT INTO pending VALUES (?, ?, ?, ?, ?, ?, ?)";
-
-/// The members of a valid event that decide its effect on the shelf.
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Report {
-    #[serde(rename = "type")]
-    kind: String,
-    occurred_at: Timestamp,
-    item_id: Option<ItemId>,
-    code: Option<String>,
-    qty: Option<i64>,
-    counted: Option<i64>,
-    as_of_seq: Option<u64>,
-    last_seen_seq: Option<u64>,
-    lines: Option<Vec<Units>>,
-    block_id: Option<String>,
-    pub(super) voids_event_id: Option<EventId>,
-}
-
-#[derive(Clone, Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct Units {
-    item_id: Option<ItemId>,
-    code: Option<String>,
-    qty: i64,
-}
-
-impl Report {
-    pub fn of(event: &str) -> Option<Self> {
-        serde_json::from_str(event).ok()
-    }
-
-    /// The id or code by which the event names its item. It is empty for an event without one.
-    fn item(&self) -> String {
-        self.item_id.as_ref().map(ItemId::to_string).or_else(|| self.code.clone()).unwrap_or_default()
-    }
-
-    pub fn voids(&self, event_id: &str) -> bool {
-        self.voids_event_id.as_ref().is_some_and(|voided| voided.as_str() == event_id)
-    }
-
-    pub fn is_sale(&self) -> bool {
-        self.kind == "SALE"
-    }
-
-    pub fn is_count_without_basis(&self) -> bool {
-        self.counted.is_some() && self.as_of_seq.is_none() && self.last_seen_seq.is_none()
-    }
-}
 
 /// How an event changes a row. `qty` is the change to on hand, except for a count.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -205,9 +155,12 @@ impl View {
         } else if report.occurred_at.get().0 < entry.accepted_ms - EVENT_WINDOW_MS {
             warnings.push(Warning::too_old(report.item()));
         }
+        if changes.is_empty() && self.lacks_weight(&report)? {
+            warnings.push(Warning::weight_required(report.item()));
+        }
         for (part, (item, change)) in changes.into_iter().enumerate() {
             if !shelves.contains_key(&item) {
-                let shelf = self.feed_row(&item)?.map(|(row, _)| self.shelf(&item, row)).transpose()?;
+                let shelf = self.row_or_opening(&item)?.map(|row| self.shelf(&item, row)).transpose()?;
                 shelves.insert(item.clone(), shelf);
             }
             let Change { occurred_ms, effect, qty } = change;
@@ -272,15 +225,18 @@ impl View {
         let own = report.qty.or(report.counted).map(|qty| Units { item_id, code, qty });
         let (mut changes, occurred_ms) = (Vec::new(), report.occurred_at.get().0);
         for units in own.iter().chain(report.lines.iter().flatten()) {
-            let (item, per_scan) = match (&units.item_id, &units.code) {
-                (Some(item), _) if effect == Effect::Count => (item.to_string(), 1),
-                (Some(item), _) => self
-                    .identify(item.as_str(), false, Some(occurred_ms))
-                    .map(|(item, per)| (item, per.get()))?,
-                (None, code) => self
-                    .identify(code.as_deref().unwrap_or_default(), true, Some(occurred_ms))
-                    .map(|(item, per)| (item, per.get()))?,
+            let stated = units.qty.unsigned_abs();
+            let (item, whole) = match (&units.item_id, &units.code) {
+                (Some(item), _) if effect == Effect::Count => {
+                    (self.stocked_as(item.clone())?.to_string(), Some(stated))
+                }
+                (Some(item), _) => self.units_of(item.as_str(), false, stated, Some(occurred_ms))?,
+                (None, code) => {
+                    self.units_of(code.as_deref().unwrap_or_default(), true, stated, Some(occurred_ms))?
+                }
             };
+            // The cluster refuses the whole event.
+            let Some(whole) = whole else { return Ok(Vec::new()) };
             let parts = match effect {
                 Effect::Count => vec![(item, 1)],
                 _ => self
@@ -290,12 +246,37 @@ impl View {
                     .collect(),
             };
             for (part, per_kit) in parts {
-                let qty =
-                    units.qty.unsigned_abs().saturating_mul(per_scan).saturating_mul(per_kit).min(MAX_TOTAL);
+                if self.catalog_item(&part)?.is_some_and(|entry| !entry.tracked) {
+                    continue;
+                }
+                let qty = whole.saturating_mul(per_kit).min(MAX_TOTAL);
                 changes.push((part, Change { occurred_ms, effect, qty: sign * qty.cast_signed() }));
             }
         }
         Ok(changes)
+    }
+
+    /// Whether the event names a weighed item by a price label, and states no weight.
+    pub fn lacks_weight(&self, report: &Report) -> rusqlite::Result<bool> {
+        let Some(qty) = report.qty.or(report.counted) else { return Ok(false) };
+        let at_ms = Some(report.occurred_at.get().0);
+        Ok(self.units_of(&report.item(), report.code.is_some(), qty.unsigned_abs(), at_ms)?.1.is_none())
+    }
+
+    /// The names of pending goods that have no row. If one has since been merged or mapped, its item's row lacks those events.
+    pub fn pending_without_row(&self) -> rusqlite::Result<Vec<String>> {
+        let sql =
+            "SELECT item, max(number) FROM pending WHERE item NOT IN (SELECT item FROM stock) GROUP BY item";
+        let found: Vec<(String, u64)> = self
+            .connection
+            .prepare_cached(sql)?
+            .query_map([], |row| row.try_into())?
+            .collect::<Result<_, _>>()?;
+        Ok(found
+            .into_iter()
+            .filter(|(_, last)| self.state.delivery.is_pending(*last))
+            .map(|(item, _)| item)
+            .collect())
     }
 
     /// Removes the oldest pending booking of an event. It has several if it has been voided and reinstated.

@@ -3,7 +3,7 @@
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 
-use holdfast_api::{Cursor, Movement, StoreRow, Transfer, time};
+use holdfast_api::{CatalogItem, Cursor, Movement, StoreRow, Transfer, time};
 use holdfast_sdk::model::{MAX_TOTAL, SignalBasis, UtcMillis};
 use rusqlite::{OptionalExtension, params};
 use serde::{Deserialize, Serialize};
@@ -101,6 +101,7 @@ impl From<&StoreRow> for StockRow {
 pub struct LocalRow {
     pub item: String,
     pub row: StockRow,
+    pub entry: Option<CatalogItem>,
     /// The number of pending events that it includes.
     pub pending_events: usize,
     /// The quantities in transit to the store, with their dates.
@@ -178,6 +179,9 @@ impl View {
                 {
                     view.remove_pending(&item, event)?;
                 }
+                if movement.kind == "COUNTED" && movement.book_entry {
+                    view.state.imported_at_ms = time::parse(&movement.at).map(|at| at.0);
+                }
                 if movement.kind == "COUNTED" || movement.withdraws_count() {
                     let changed_at = change_times.get(&movement.corrects.unwrap_or(movement.prev_seq));
                     view.note_count(&item, &movement, changed_at.copied())?;
@@ -235,8 +239,19 @@ impl View {
         self.connection.prepare_cached("SELECT 1 FROM stock WHERE item = ?")?.exists([item])
     }
 
+    /// The row onto which an event is booked. The first one about a catalog item creates an empty row.
+    pub(super) fn row_or_opening(&self, item: &str) -> rusqlite::Result<Option<StockRow>> {
+        if let Some((row, _)) = self.feed_row(item)? {
+            return Ok(Some(row));
+        }
+        let has_stock = self.catalog_item(item)?.is_some_and(|entry| entry.components.is_empty());
+        Ok((has_stock && self.state.has_version_8).then(StockRow::default))
+    }
+
     pub fn row(&self, item: &str) -> rusqlite::Result<Option<LocalRow>> {
-        self.feed_row(item)?.map(|(row, _)| self.local_row(item.to_owned(), row)).transpose()
+        let Some(row) = self.row_or_opening(item)? else { return Ok(None) };
+        let local = self.local_row(item.to_owned(), row)?;
+        Ok((local.pending_events > 0 || self.has_row(item)?).then_some(local))
     }
 
     /// Up to `limit` rows that pass `filter`, ordered by item. Their ids start with `prefix` and sort after `after`.
@@ -266,6 +281,12 @@ impl View {
         let transfers = select
             .query_map([&item], |row| Ok((row.get::<_, Option<i64>>(0)?.map(UtcMillis), row.get(1)?)))?;
         let transfers = transfers.collect::<Result<_, _>>()?;
-        Ok(LocalRow { item, row: shelf.row, pending_events: shelf.events, transfers })
+        Ok(LocalRow {
+            entry: self.catalog_item(&item)?,
+            item,
+            row: shelf.row,
+            pending_events: shelf.events,
+            transfers,
+        })
     }
 }

@@ -15,6 +15,18 @@ pub(super) struct Target {
     pub is_voided: bool,
 }
 
+impl Outbox {
+    /// The first event with the id that `void` names, and the one that the till means. They differ if it has reused the id, as a
+    /// reinstalled till does. A later event with the same time is only an edit of the first.
+    pub fn uses_voided_by(&mut self, void: &Entry) -> Option<[Entry; 2]> {
+        let voided = Report::of(&void.body).filter(|_| void.fault.is_none())?.voids_event_id?;
+        let (first, last) = (self.find(voided.as_str())?, self.find_last(voided.as_str(), void.number)?);
+        let time = |entry: &Entry| Report::of(&entry.body).map(|report| report.occurred_at.get());
+        let meant = if time(&first) == time(&last) { first.clone() } else { last };
+        Some([first, meant])
+    }
+}
+
 impl View {
     pub(super) fn is_voided(&self, event_id: &str, outbox: &mut Outbox) -> rusqlite::Result<bool> {
         self.has_void(event_id, outbox, if self.state.has_version_8 { MAX_VOID_CHAIN } else { 0 })
@@ -45,6 +57,9 @@ impl View {
         outbox: &mut Outbox,
     ) -> rusqlite::Result<Option<Target>> {
         if !self.state.has_version_8 && self.is_voided(&void.event_id, outbox)? {
+            return Ok(None);
+        }
+        if outbox.uses_voided_by(void).is_some_and(|[first, meant]| first != meant) {
             return Ok(None);
         }
         let Some((event_id, report)) = end_of_chain(void, voided, outbox) else { return Ok(None) };

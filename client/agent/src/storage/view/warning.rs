@@ -28,6 +28,11 @@ impl Warning {
         Self { code: "unknown_item", item_id, qty: None, detail }
     }
 
+    pub(super) fn weight_required(item_id: String) -> Self {
+        let detail = "the label does not give the item's quantity, so the event will become a dead letter; send the weight as qty";
+        Self { code: "weight_required", item_id, qty: None, detail: detail.to_owned() }
+    }
+
     pub(super) fn reused_id(item_id: String, event_id: &str) -> Self {
         let detail = format!(
             "another event has the id {event_id}, so this one will become a dead letter; give each event its own id"

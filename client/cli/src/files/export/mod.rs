@@ -13,13 +13,14 @@ use futures_util::TryStreamExt;
 use holdfast_files::cell_text::quote_padded;
 use holdfast_sdk::api::time::Timestamp;
 use holdfast_sdk::api::{HoldLine, Row};
-use holdfast_sdk::model::{ItemId, StoreId};
+use holdfast_sdk::model::{ItemId, StoreId, Unit, to_decimal};
 use holdfast_sdk::{CatalogQuery, Client};
 use serde::Serialize;
 use serde_json::json;
 
 use self::lines::{ExportWriter, Form, Target};
 use crate::backup::AtomicFile;
+use crate::files::known_items;
 use crate::output::Output;
 use crate::output::closed_pipe::{PipeMonitor, while_stdout_is_read};
 use crate::output::failure::{CliResult, Failure};
@@ -73,6 +74,7 @@ const ROW: &[Column] = &[
     ("incomingTransfers", Json),
     ("plannedBuffer", Number),
     ("plannedSafetyStock", Number),
+    ("onHandInUnit", Text),
 ];
 
 /// The columns of a row at a past time.
@@ -147,7 +149,16 @@ const HOLD: &[Column] = &[
 ];
 
 /// The columns of a catalog entry.
-const CATALOG: &[Column] = &[("itemId", Text), ("name", Text), ("codes", Json), ("components", Json)];
+const CATALOG: &[Column] = &[
+    ("itemId", Text),
+    ("name", Text),
+    ("codes", Json),
+    ("components", Json),
+    ("tracked", Flag),
+    ("unit", Text),
+    ("decimals", Number),
+    ("mergedInto", Text),
+];
 
 /// The data to export.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -261,10 +272,16 @@ impl Export {
         let mut lines = ExportWriter::new(target, form, columns, self.raw)?;
         match self.what {
             What::Rows => {
+                let known = known_items::fetch(client, store.as_ref()).await?;
                 let mut rows = snapshot_retry::open(client, store.as_ref()).await?.into_rows();
                 while let Some(row) = rows.try_next().await? {
                     if is_selected(&row.item_id) {
+                        let unit = ItemId::new(&row.item_id).ok().and_then(|item| known.unit_of(&item));
+                        let in_unit = |unit: &Unit| {
+                            format!("{} {}", to_decimal(row.on_hand, unit.decimals()), unit.name())
+                        };
                         lines.put(&ExportedRow {
+                            on_hand_in_unit: unit.map(in_unit),
                             planned_safety_stock: row.planned_buffer.map(|_| row.safety_stock),
                             row,
                         })?;
@@ -283,14 +300,15 @@ impl Export {
                     if !is_selected(entry.item_id.as_str()) {
                         continue;
                     }
-                    match entry.name.as_ref().filter(|_| form == Form::Csv && !self.raw) {
-                        Some(name) => {
-                            let mut line = json!(entry);
-                            line["name"] = json!(quote_padded(name.as_str()));
-                            lines.put(&line)?;
-                        }
-                        None => lines.put(&entry)?,
+                    let mut line = json!(entry);
+                    if let Some(name) = entry.name.filter(|_| form == Form::Csv && !self.raw) {
+                        line["name"] = json!(quote_padded(name.as_str()));
                     }
+                    if let Some(unit) = entry.unit {
+                        line["unit"] = json!(unit.name());
+                        line["decimals"] = json!(unit.decimals());
+                    }
+                    lines.put(&line)?;
                 }
             }
             What::Holds => {
@@ -360,6 +378,8 @@ struct ExportedRow {
     row: Row,
     #[serde(skip_serializing_if = "Option::is_none")]
     planned_safety_stock: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_hand_in_unit: Option<String>,
 }
 
 /// One line of an open hold, together with the hold's own fields.

@@ -105,6 +105,11 @@ impl AbsentRows {
         Self { rows: rows.collect(), dropped, doubtful_line }
     }
 
+    /// The rows that have stock.
+    pub fn with_stock(&self) -> impl Iterator<Item = (&StoreId, &ItemId)> {
+        self.rows.iter().filter(|row| row.on_hand != 0).map(|row| (&row.store_id, &row.item_id))
+    }
+
     /// Decides which rows a count of 0 at `as_of` would change, and returns what would be lost.
     pub async fn plan_zeroing(&mut self, client: &Client, as_of: UtcMillis) -> Result<Loss, Error> {
         if self.doubtful_line.is_some() {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_files::columns::KnownItems;
 use holdfast_sdk::api::{ErrorCode, Row};
 use holdfast_sdk::model::{ItemId, StoreId, VERSION_8};
 use holdfast_sdk::{Client, Error};
@@ -9,6 +10,7 @@ use holdfast_sdk::{Client, Error};
 use super::table::{RowState, StockTable};
 use super::unlisted::Unlisted;
 use crate::cluster::members::fetch_statuses;
+use crate::output::failure::{CliResult, Failure};
 use crate::snapshot_retry;
 
 /// The most stores that always get a snapshot each. A node of an older release scans all rows for every snapshot.
@@ -39,15 +41,23 @@ pub struct CurrentRows {
     new_stores: BTreeMap<String, StoreId>,
     /// The other rows of the file's stores, if the caller wants them.
     unlisted: Option<Unlisted<CurrentRow>>,
+    /// An alias that still has a row in a store where the file counts its target.
+    unmerged: Option<ItemId>,
 }
 
 impl CurrentRows {
     /// Reads every row of `table` that exists and, with `unlisted`, the other rows of its stores, of which it keeps at least so many.
-    pub async fn fetch(client: &Client, table: &StockTable, unlisted: Option<usize>) -> Result<Self, Error> {
+    pub async fn fetch(
+        client: &Client,
+        table: &StockTable,
+        known: &KnownItems,
+        unlisted: Option<usize>,
+    ) -> Result<Self, Error> {
         let new_stores = table.stores().map(|store| (store.as_str().to_owned(), store.clone())).collect();
-        let mut current = Self { rows: Vec::new(), new_stores, unlisted: unlisted.map(Unlisted::keeping) };
+        let mut current =
+            Self { rows: Vec::new(), new_stores, unlisted: unlisted.map(Unlisted::keeping), unmerged: None };
         if !reads_by_store(client, table.stores().len()).await {
-            match current.add_snapshot(client, table, None).await {
+            match current.add_snapshot(client, table, known, None).await {
                 // A key that is limited to some stores must name each of them.
                 Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {}
                 result => return result.map(|()| current),
@@ -55,7 +65,7 @@ impl CurrentRows {
         }
         let named = table.named_without_quantity().collect();
         for store in table.stores() {
-            current.add_snapshot(client, table, Some(store)).await?;
+            current.add_snapshot(client, table, known, Some(store)).await?;
             if let Some(unlisted) = &mut current.unlisted {
                 unlisted.prune(&named, |row| row.state.on_hand != 0);
             }
@@ -63,9 +73,21 @@ impl CurrentRows {
         Ok(current)
     }
 
+    /// Refuses to count an item to which a merge may yet add the same goods.
+    pub fn check_merges(&self) -> CliResult {
+        self.unmerged.as_ref().map_or(Ok(()), |alias| {
+            Err(Failure::Check(format!("nothing was changed, because the merge of {alias} is unfinished; repeat its holdfast catalog merge, and then this import")))
+        })
+    }
+
     /// Wraps rows that are already known, by their positions.
     pub fn of(rows: Vec<CurrentRow>) -> Self {
-        Self { rows: rows.into_iter().map(Some).collect(), new_stores: BTreeMap::new(), unlisted: None }
+        Self {
+            rows: rows.into_iter().map(Some).collect(),
+            new_stores: BTreeMap::new(),
+            unlisted: None,
+            unmerged: None,
+        }
     }
 
     /// Removes and returns the rows of the file's stores for which it states no quantity.
@@ -87,6 +109,7 @@ impl CurrentRows {
         &mut self,
         client: &Client,
         table: &StockTable,
+        known: &KnownItems,
         store: Option<&StoreId>,
     ) -> Result<(), Error> {
         // A restarted snapshot overwrites the rows of the interrupted one.
@@ -102,11 +125,14 @@ impl CurrentRows {
             if let Some(position) = table.position(&row.store_id, &row.item_id) {
                 self.rows.resize(table.rows.len(), None);
                 self.rows[position] = Some(current);
-            } else if let Some(unlisted) = &mut self.unlisted
-                && let Some(store) = table.store(&row.store_id)
-            {
+            } else if let Some(store) = table.store(&row.store_id) {
                 let item = ItemId::new(&row.item_id).map_err(|error| Error::Protocol(error.to_string()))?;
-                unlisted.rows.insert((store.clone(), item), current);
+                let target = known.target(&item);
+                if *target != item && table.position(&row.store_id, target.as_str()).is_some() {
+                    self.unmerged = Some(item);
+                } else if let Some(unlisted) = &mut self.unlisted {
+                    unlisted.rows.insert((store.clone(), item), current);
+                }
             }
             Ok(())
         };

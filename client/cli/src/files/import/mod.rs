@@ -11,6 +11,7 @@ mod history;
 mod max_change;
 mod new_stores;
 mod rejections;
+mod renames;
 mod report;
 mod run;
 mod set_mode;
@@ -37,6 +38,7 @@ use self::rejections::Rejections;
 use self::report::{Report, Tally};
 use self::run::{Counts, RunLabel};
 use self::table::StockTable;
+use crate::files::known_items;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
 use crate::output::Output;
@@ -120,6 +122,8 @@ impl Import {
         let file = if self.dry_run { None } else { Some(Rejects::create(&reject_path, self.stock.raw)?) };
         let mut rejections = Rejections::new(file, self.max_listed);
         let mut entries = CatalogTable::default();
+        *reader.known_items() = known_items::fetch(client, None).await?;
+        warnings.extend(catalog::introduce_units(client, &mut reader, &mut entries).await?);
         let mut table =
             StockTable::read(&mut reader, self.sum_duplicates, &mut entries, |line, reason, record| {
                 rejections.add(line, reason, record)
@@ -135,13 +139,20 @@ impl Import {
         let (detected, store_hint) = (reader.detected(), reader.store_hint());
         warnings.extend_from_slice(reader.warnings());
         let (doubtful, is_catalog_only) = (reader.doubtful_stores(), reader.is_catalog_only());
+        let known = std::mem::take(reader.known_items());
         drop(reader);
         for warning in &warnings {
             out.note(&format!("warning: {warning}"));
         }
 
+        let mut warn = |warning: String| {
+            out.note(&format!("warning: {warning}"));
+            warnings.push(warning);
+        };
+
         let unlisted = as_of.map(|_| if self.zero_absent { usize::MAX } else { self.max_listed });
-        let mut current = CurrentRows::fetch(client, &table, unlisted).await?;
+        let mut current = CurrentRows::fetch(client, &table, &known, unlisted).await?;
+        current.check_merges()?;
         let new_stores = NewStores::new(current.new_stores(), store_hint);
         new_stores.check_doubtful(&doubtful).map_err(|reason| Failure::file(&self.file, &reason))?;
         new_stores.announce(out, self.dry_run, self.max_listed);
@@ -149,8 +160,7 @@ impl Import {
         for warning in similar.unwrap_or_else(|error| {
             vec![format!("the new stores were not compared with the existing ones: {error}")]
         }) {
-            out.note(&format!("warning: {warning}"));
-            warnings.push(warning);
+            warn(warning);
         }
 
         let stocktakes =
@@ -162,11 +172,15 @@ impl Import {
                 "the stocktake {} in {} is not posted yet, and this file's counts supersede its earlier tallies of the same items",
                 stocktake.stocktake_id, stocktake.store_id
             );
-            out.note(&format!("warning: {warning}"));
-            warnings.push(warning);
+            warn(warning);
         }
 
         let mut absent = AbsentRows::take(&mut current, &table);
+        let mut renamed = Vec::from_iter(renames::by_barcode(&entries, &known).take(self.max_listed.max(1)));
+        if renamed.is_empty() {
+            renamed.extend(renames::by_absence(&table, &current, &absent));
+        }
+        renamed.into_iter().for_each(&mut warn);
         let zero_at = as_of.filter(|_| self.zero_absent);
         let has_runs = model_version::is_reached(client, VERSION_8).await?;
         if self.correction && !has_runs {
@@ -185,13 +199,12 @@ impl Import {
                 if is_catalog_only {
                     return Err(Failure::Check(warning));
                 }
-                out.note(&format!("warning: {warning}"));
-                warnings.push(warning);
+                warn(warning);
                 report.not_imported = Some(reason);
             } else if table
                 .skip_kits(&catalog::apply(client, out, entries, &table, self.correction, report).await?)
             {
-                current = CurrentRows::fetch(client, &table, None).await?;
+                current = CurrentRows::fetch(client, &table, &known, None).await?;
             }
             // Beside stock, a value that is left out is only a warning, because the line's row is imported.
             report.finish(|problem| {
@@ -225,7 +238,7 @@ impl Import {
                 }
             }
         };
-        rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock)?;
+        rejections.add_refused(&table.rows, tally.finish(), &self.file, &self.stock, known)?;
         applied?;
         if let Some(as_of) = zero_at.filter(|_| !self.dry_run) {
             absent.zero(client, out, as_of, label).await?;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use holdfast_files::columns::{StockArgs, StockLine, StockOutcome, StockReader};
+use holdfast_files::columns::{KnownItems, StockArgs, StockLine, StockOutcome, StockReader};
 use indicatif::ProgressBar;
 
 use super::report::{Refused, Rejection};
@@ -40,11 +40,15 @@ impl Rejections {
         mut refused: Vec<Refused>,
         input: &Path,
         args: &StockArgs,
+        known: KnownItems,
     ) -> CliResult {
         refused.sort_by_key(|one| one.position);
         let rereads = !refused.is_empty() && self.file.is_some() && input.is_file();
         let mut reader =
             if rereads { StockReader::open(input, args, &ProgressBar::hidden()).ok() } else { None };
+        if let Some(reader) = &mut reader {
+            *reader.known_items() = known;
+        }
         for Refused { position, reason } in refused {
             let row = &rows[position];
             let record = reader.as_mut().and_then(|reader| find_record(reader, row));

@@ -147,6 +147,10 @@ pub struct StockTable {
     pub rejected: Vec<(u64, Option<RowId>)>,
     /// The cells that the later lines of records would have as lines of their own. A stray quote hides rows there.
     pub continuation_cells: HashSet<String>,
+    /// The ID in the file of each row that it names by an alias.
+    aliases: HashMap<RowId, ItemId>,
+    /// The rows that the file names by two IDs, whose quantities may or may not be the same goods.
+    named_twice: HashSet<RowId>,
     positions: HashMap<StoreId, HashMap<ItemId, usize>>,
 }
 
@@ -188,6 +192,10 @@ impl StockTable {
                 table.note_continuation(&reader.record_text());
             }
         }
+        let named_twice = std::mem::take(&mut table.named_twice);
+        table.skip("named by both an alias and its target", |row| {
+            !named_twice.is_empty() && named_twice.contains(&(row.store.clone(), row.item.clone()))
+        });
         if sum_duplicates {
             let incomplete: HashSet<RowId> =
                 table.rejected.iter().filter_map(|(_, row)| row.clone()).collect();
@@ -257,7 +265,21 @@ impl StockTable {
             Entry::Vacant(position) => {
                 position.insert(self.rows.len());
                 let settings = Settings::of(&row).boxed();
+                self.aliases.extend(row.alias.map(|alias| ((store.clone(), row.item.clone()), alias)));
                 self.rows.push(FileRow { store, item: row.item, line, on_hand: row.on_hand, settings });
+            }
+            Entry::Occupied(position)
+                if self.aliases.get(&(store.clone(), row.item.clone())) != row.alias.as_ref() =>
+            {
+                let id = (store, row.item.clone());
+                let [first, second] =
+                    [self.aliases.get(&id), row.alias.as_ref()].map(|alias| alias.unwrap_or(&row.item));
+                self.named_twice.insert(id);
+                return Err(format!(
+                    "{second} and {first} on line {} are one item since a merge, so neither was counted; remove the alias, and state all of the stock under {}",
+                    self.rows[*position.get()].line,
+                    row.item
+                ));
             }
             Entry::Occupied(position) if sum_duplicates => {
                 self.rows[*position.get()].add(&row)?;
@@ -283,6 +305,7 @@ mod tests {
         StockRow {
             store,
             item,
+            alias: None,
             on_hand,
             safety_stock,
             backorder_limit: None,

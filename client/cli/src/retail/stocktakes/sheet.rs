@@ -8,14 +8,13 @@ use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use futures_util::TryStreamExt;
 use holdfast_files::columns::{CountArgs, CountLine, CountOutcome, CountReader, CountedGoods};
 use holdfast_sdk::api::time::{Timestamp, rfc3339};
 use holdfast_sdk::api::{ErrorCode, NewTally, Stocktake, Tally};
 use holdfast_sdk::model::{
-    Code, ItemId, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, StoreId, TallyId,
+    ItemId, MAX_STOCKTAKE_TALLIES, MAX_TALLIES_PER_COMMAND, Place, StocktakeId, TallyId,
 };
-use holdfast_sdk::{CatalogQuery, Client, Error};
+use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 use serde_json::Value;
 use sha2::{Digest, Sha256};
@@ -23,6 +22,7 @@ use sha2::{Digest, Sha256};
 use super::review;
 use super::tally::{new_tally, stored_tallies, withdrawal};
 use crate::clock;
+use crate::files::known_items;
 use crate::files::paths::check_outputs;
 use crate::files::rejects::Rejects;
 use crate::output::failure::{CliResult, Failure};
@@ -61,8 +61,6 @@ struct SheetLine {
     /// The line as it is written, for the reject file.
     text: String,
     tally: NewTally,
-    /// The barcode beside the line's item.
-    other_code: Option<Code>,
 }
 
 /// The result of loading a sheet, in the shape of `-o json`.
@@ -132,12 +130,16 @@ impl SheetArgs {
         report.reject_file = reject_path.display().to_string();
         let mut ids = TallyIds::new(&report.sheet);
         let (store, bar) = (client.stocktake(id).await?.store_id, out.byte_progress(0, "read"));
-        let mut reader = CountReader::open(file, &self.reading, store.clone(), &bar)?;
+        let mut known = known_items::fetch(client, None).await?;
+        if known.has_units() {
+            known.scale_labels = client.scale_labels().await?.rules;
+        }
+        let mut reader = CountReader::open(file, &self.reading, store, known, &bar)?;
         let mut rejects = Rejects::create(&reject_path, self.reading.raw)?;
         let lines = read(&mut reader, &mut ids, place, &mut rejects, &mut report);
         bar.finish_and_clear();
         rejects.flush()?;
-        let mut lines = reject_contradictions(client, store, lines?, &mut rejects).await?;
+        let mut lines = lines?;
         out.note(&reader.describe());
         report.detected = reader.detected();
         report.warnings.extend_from_slice(reader.warnings());
@@ -260,11 +262,11 @@ fn read(
     let mut lines = Vec::new();
     while let Some((number, outcome)) = reader.next()? {
         match outcome {
-            CountOutcome::Counted(CountLine { goods, qty, place, other_code }) => {
+            CountOutcome::Counted(CountLine { goods, qty, place }) => {
                 let place = place.or_else(|| default_place.cloned());
                 let mut tally = new_tally(ids.assign(&goods, qty, place.as_ref()), goods, qty);
                 (tally.place, tally.occurred_at) = (place, Some(report.occurred_at.clone()));
-                lines.push(SheetLine { number, text: reader.record_text(), tally, other_code });
+                lines.push(SheetLine { number, text: reader.record_text(), tally });
             }
             CountOutcome::Skipped(label) => {
                 report.skipped += 1;
@@ -279,39 +281,6 @@ fn read(
         }
     }
     Ok(lines)
-}
-
-/// Rejects the lines whose barcode is that of a case or of another item, because it is not clear what they count.
-async fn reject_contradictions(
-    client: &Client,
-    store: StoreId,
-    lines: Vec<SheetLine>,
-    rejects: &mut Rejects,
-) -> Result<Vec<SheetLine>, Failure> {
-    if lines.iter().all(|line| line.other_code.is_none()) {
-        return Ok(lines);
-    }
-    let (mut query, mut meanings) = (CatalogQuery::default(), HashMap::new());
-    query.store_id = Some(store);
-    let mut entries = client.catalog_items(&query);
-    while let Some(entry) = entries.try_next().await? {
-        for code in entry.codes {
-            meanings.insert(code.code.key().into_owned(), (entry.item_id.clone(), code.qty.get()));
-        }
-    }
-    let mut usable = Vec::new();
-    for line in lines {
-        match line.other_code.as_ref().and_then(|code| meanings.get(&*code.key())) {
-            Some((item, units)) if *units != 1 || line.tally.item_id.as_ref() != Some(item) => {
-                let reason =
-                    format!("the barcode stands for {units} of {item}; clear either the item or the barcode");
-                rejects.add(line.number, &reason, &line.text)?;
-            }
-            _ => usable.push(line),
-        }
-    }
-    rejects.flush()?;
-    Ok(usable)
 }
 
 /// Gives each new line the time of the tally that it replaces. The file was edited later, and that time would lose the sales in between.

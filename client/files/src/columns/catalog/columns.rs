@@ -2,31 +2,10 @@
 
 use crate::columns::header::{Field, Header, is_listed};
 use crate::columns::layout::Layout;
+use crate::columns::words::{
+    BARCODE, BARCODE_ES_PT, CASE_CODES, CASE_QTY, CODE_QTY, COMPONENT_QTY, COMPONENTS, NAMES, OTHER_BARCODES,
+};
 
-/// Keys of columns that identify the kit in a list of components.
-pub const KIT: &str = "kit kitsku kitid kititemid bundle bundlesku bundleid parentsku";
-
-/// Keys of a plain file's name column, best first.
-const NAMES: [&str; 5] = [
-    "itemname productname articlename artikelname",
-    "name",
-    "title producttitle itemtitle bezeichnung artikelbezeichnung",
-    "item product article",
-    "description itemdescription productdescription",
-];
-/// Keys of columns with the barcodes of single units. A number may follow, as in `Barcode 2` and `EAN13`.
-const CODES: &str = "barcode barcodes codes variantbarcode variantbarcodes itembarcode productbarcode unitbarcode \
-    barcodenumber altbarcode alternatebarcode alternatebarcodes additionalbarcode additionalbarcodes otherbarcodes \
-    ean eans eancode upc upca upccode upcbarcode ean13orjanbarcode gtin isbn eanupc upcean gtinupceanorisbn";
-const CODE_QTY: &str = "codeqty codequantity barcodeqty barcodequantity unitsperscan unitsperbarcode";
-const CASE_CODES: &str = "casebarcode casecode caseean caseupc casegtin outerbarcode outerean cartonbarcode \
-    packbarcode itf14";
-const CASE_QTY: &str = "caseqty casequantity casesize casepack unitspercase qtypercase outerqty cartonqty packqty \
-    packquantity packsize";
-const COMPONENTS: &str = "component components componentsku componentid componentitem componentitemid kitcomponents \
-    skuofincludeditem compositesku";
-const COMPONENT_QTY: &str = "componentqty componentquantity quantityofincludeditem compositequantity qtyperkit \
-    quantityperkit";
 /// Keys of the columns in which shops tell the variants of a product apart.
 const VARIANTS: &str = "option1value option2value option3value variationname variantoptiononevalue \
     variantoptiontwovalue variantoptionthreevalue";
@@ -39,6 +18,9 @@ pub struct CatalogColumns {
     pub handle: Option<usize>,
     /// The columns whose values complete the name of a variant.
     pub variants: Vec<usize>,
+    pub tracked: Option<usize>,
+    /// The columns of the unit's name and of its decimals. A name alone only says what a line's stock is stated in.
+    pub unit: Option<(usize, usize)>,
     pub codes: Vec<usize>,
     pub code_qty: Option<usize>,
     pub case_code: Option<usize>,
@@ -69,6 +51,8 @@ impl CatalogColumns {
             }
         };
         let name = find(Field::Name, layout.name_keys().unwrap_or(&NAMES))?;
+        // Other products' columns of this name are not read, because untracking an item stops its sales from counting.
+        let tracked = find(Field::Tracked, if header.has_spelling("itemId") { &["tracked"] } else { &[] })?;
         let code_qty = find(Field::CodeQty, &[CODE_QTY])?;
         let case_code = find(Field::CaseCode, &[CASE_CODES])?;
         let case_qty = if case_code.is_some() { find(Field::CaseQty, &[CASE_QTY])? } else { None };
@@ -83,6 +67,9 @@ impl CatalogColumns {
         let has_variants = layout.name_keys().is_some() && name.is_some() && !header.is_chosen(Field::Name);
         Ok(Self {
             name,
+            tracked,
+            // Beside stock, the quantities would be read before the item has the unit.
+            unit: header.position("unit").zip(header.position("decimals")).filter(|_| taken.len() == 1),
             handle: header.position("handle urlhandle").filter(|_| layout != Layout::Plain),
             variants: if has_variants { header.unclaimed(&[VARIANTS]) } else { Vec::new() },
             code_qty: code_qty.filter(|_| !codes.is_empty()),
@@ -101,6 +88,9 @@ impl CatalogColumns {
             Vec::from_iter(self.name.iter().chain(&self.variants).map(|column| (Field::Name, *column)));
         fields.extend(self.codes.iter().map(|column| (Field::Code, *column)));
         for (field, column) in [
+            (Field::Tracked, self.tracked),
+            (Field::Unit, self.unit.map(|(name, _)| name)),
+            (Field::Unit, self.unit.map(|(_, decimals)| decimals)),
             (Field::CodeQty, self.code_qty),
             (Field::CaseCode, self.case_code),
             (Field::CaseQty, self.case_qty),
@@ -113,7 +103,12 @@ impl CatalogColumns {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.name.is_none() && self.codes.is_empty() && self.case_code.is_none() && self.component.is_none()
+        self.name.is_none()
+            && self.codes.is_empty()
+            && self.case_code.is_none()
+            && self.component.is_none()
+            && self.tracked.is_none()
+            && self.unit.is_none()
     }
 }
 
@@ -121,8 +116,9 @@ impl CatalogColumns {
 fn code_columns(header: &Header, taken: &[usize], has_name: bool) -> Vec<usize> {
     let is_code = |column: &usize| {
         let key = header.key(*column);
-        let is_named = is_listed(CODES, key)
-            || is_listed(CODES, key.trim_end_matches(|c: char| c.is_ascii_digit()))
+        // A number may follow, as in `Barcode 2` and `EAN13`.
+        let stem = key.trim_end_matches(|c: char| c.is_ascii_digit());
+        let is_named = [BARCODE, BARCODE_ES_PT, OTHER_BARCODES].iter().any(|keys| is_listed(keys, stem))
             || (key == "code" && header.has_spelling("itemId"));
         is_named && if taken.contains(column) { has_name } else { !header.is_claimed_for_other(*column) }
     };

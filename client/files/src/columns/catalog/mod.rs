@@ -5,9 +5,9 @@ mod barcodes;
 mod columns;
 mod reader;
 
-use holdfast_model::{Code, ItemId, ItemName, Quantity};
+use holdfast_model::{Code, ItemId, ItemName, Quantity, Unit};
 
-pub(super) use self::columns::{CatalogColumns, KIT};
+pub(super) use self::columns::CatalogColumns;
 pub(super) use self::reader::{CatalogReader, read_code};
 
 /// The part of an item's catalog entry that one record states.
@@ -17,6 +17,10 @@ pub struct CatalogLine {
     pub item: ItemId,
     /// The name, if the record has a usable one.
     pub name: Option<ItemName>,
+    /// Whether the item has stock, if the record says so.
+    pub tracked: Option<bool>,
+    /// The unit that the item is to get.
+    pub unit: Option<Unit>,
     /// The usable barcodes, each with its number of units if the record states that.
     pub codes: Vec<(Code, Option<Quantity>)>,
     /// The components, each with its quantity in one kit. Other records may add more.
@@ -37,6 +41,8 @@ impl CatalogLine {
         Self {
             item,
             name: None,
+            tracked: None,
+            unit: None,
             codes: Vec::new(),
             components: Vec::new(),
             replaces_codes: false,

@@ -1,6 +1,6 @@
 //! Reads the catalog's cells of the current record.
 
-use holdfast_model::{Code, ItemId, ItemName, MAX_CATALOG_CODE_BYTES, Quantity};
+use holdfast_model::{Code, ItemId, ItemName, ItemRef, MAX_CATALOG_CODE_BYTES, Quantity, Unit};
 use serde_json::Value;
 
 use super::barcodes::{self, Barcode};
@@ -8,7 +8,7 @@ use super::{CatalogColumns, CatalogLine};
 use crate::cell_text::unquote_padded;
 use crate::columns::ids::{SPREADSHEET_ERRORS, is_one_of, is_placeholder, product_code};
 use crate::columns::layout::Layout;
-use crate::columns::number::is_digits;
+use crate::columns::number::{DecimalMark, is_digits, scaled};
 use crate::columns::plan::Plan;
 use crate::columns::source::Source;
 use crate::columns::warnings::quoted;
@@ -46,10 +46,25 @@ impl CatalogReader {
         };
         let mut line = CatalogLine::new(item);
         let is_exact = plan.layout == Layout::HoldfastCatalog;
+        if let Some(target) = source
+            .header
+            .position("mergedinto")
+            .map(|column| source.text(column))
+            .filter(|target| is_exact && !target.is_empty())
+        {
+            line.faults.push(format!(
+                "it is an alias of {}, which only holdfast catalog merge can make",
+                quoted(target)
+            ));
+            return Some(line);
+        }
         if !is_continuation {
             match name {
                 Ok(name) => line.name = name,
                 Err(fault) => line.faults.push(fault),
+            }
+            if let Err(fault) = read_tracked_and_unit(source, columns, &mut line) {
+                line.faults.push(fault);
             }
             read_codes(source, columns, is_exact, &mut line);
         }
@@ -139,20 +154,40 @@ fn tidy_name(source: &Source, column: usize) -> Result<String, String> {
     Ok(if is_placeholder(&text) { String::new() } else { Vec::from_iter(lines).join(" ") })
 }
 
+fn read_tracked_and_unit(
+    source: &mut Source,
+    columns: &CatalogColumns,
+    line: &mut CatalogLine,
+) -> Result<(), String> {
+    if let Some(column) = columns.tracked.filter(|column| !source.text(*column).is_empty()) {
+        line.tracked = Some(source.flag(column)?);
+    }
+    if let Some((name, decimals)) = columns.unit.filter(|(name, _)| !source.text(*name).is_empty()) {
+        let decimals = u8::try_from(source.unsigned(decimals)?).unwrap_or(u8::MAX);
+        let unit = Unit::new(usable_text(source, name)?, decimals).map_err(|error| error.to_string())?;
+        source.items.set_unit(line.item.clone(), unit.clone());
+        line.unit = Some(unit);
+    }
+    Ok(())
+}
+
 fn read_codes(source: &mut Source, columns: &CatalogColumns, is_exact: bool, line: &mut CatalogLine) {
     let units = columns.codes.iter().map(|column| (*column, columns.code_qty, false));
     for (column, qty, is_case) in
         units.chain(columns.case_code.map(|column| (column, columns.case_qty, true)))
     {
         let is_list = source.text(column).starts_with('[');
-        let listed =
-            match if is_list { json_list(source, column, "code") } else { code_list(source, column, qty) } {
-                Ok(listed) => listed,
-                Err(fault) => {
-                    line.faults.push(fault);
-                    continue;
-                }
-            };
+        let listed = match if is_list {
+            json_list(source, column, "code")
+        } else {
+            code_list(source, column, qty, &line.item)
+        } {
+            Ok(listed) => listed,
+            Err(fault) => {
+                line.faults.push(fault);
+                continue;
+            }
+        };
         line.replaces_codes |= is_exact && is_list;
         for (text, qty) in listed {
             let code = if is_case && qty.is_none() {
@@ -175,23 +210,39 @@ fn read_codes(source: &mut Source, columns: &CatalogColumns, is_exact: bool, lin
 /// The members of a list in one cell, each with its quantity if it has one.
 type Listed = Vec<(String, Option<Quantity>)>;
 
-fn code_list(source: &mut Source, column: usize, qty: Option<usize>) -> Result<Listed, String> {
+fn code_list(
+    source: &mut Source,
+    column: usize,
+    qty: Option<usize>,
+    item: &ItemId,
+) -> Result<Listed, String> {
     let text = usable_text(source, column)?;
     let codes = barcodes::split(&text);
     let qty = qty.filter(|qty| !codes.is_empty() && !source.text(*qty).is_empty());
-    let qty = qty.map(|qty| quantity(source, qty)).transpose();
+    let qty = qty.map(|qty| quantity(source, qty, item)).transpose();
     let qty = qty.map_err(|fault| format!("the barcode {} was left out: {fault}", quoted(&text)))?;
     Ok(codes.into_iter().map(|code| (code.to_owned(), qty)).collect())
 }
 
-/// Reads a cell that holds one barcode.
+/// Reads a cell that holds one scan. One that the catalog recognises is accepted, however damaged it looks.
 pub fn read_code(source: &mut Source, column: usize) -> Result<Code, String> {
     let (text, is_trusted) = (usable_text(source, column)?, source.raw);
     code(source, column, &text, is_trusted)
+        .or_else(|why| {
+            Code::new(&text)
+                .ok()
+                .filter(|code| source.items.identify(&ItemRef::Code(code.clone())).is_some())
+                .ok_or(why)
+        })
         .map_err(|why| format!("{} {} {why}", source.header.name(column), quoted(&text)))
 }
 
 fn code(source: &mut Source, column: usize, text: &str, is_trusted: bool) -> Result<Code, String> {
+    if let Some(known) =
+        Code::new(text).ok().filter(|code| is_digits(text) && source.items.owner(code).is_some())
+    {
+        return Ok(known);
+    }
     let key = source.header.key(column);
     let must_be_gtin = ["ean", "upc", "gtin"].iter().any(|kind| key.contains(kind)) && !key.contains("isbn");
     let checked =
@@ -226,22 +277,26 @@ fn components(
         _ if qty.is_none() && source.header.key(column).ends_with('s') => {
             let text = usable_text(source, column)?;
             let parts = text.split([';', '|', ',', '\n']).map(str::trim).filter(|part| !part.is_empty());
-            parts.map(listed_component).collect::<Result<_, _>>()?
+            parts.map(|part| listed_component(source, part)).collect::<Result<_, _>>()?
         }
         _ => {
-            let qty = qty.map_or(Ok(Quantity::ONE), |qty| quantity(source, qty))?;
-            return Ok(vec![(source.id(column, id)?, qty)]);
+            let part = source.id(column, id)?;
+            let qty = qty.map_or(Ok(Quantity::ONE), |qty| quantity(source, qty, &part))?;
+            return Ok(vec![(part, qty)]);
         }
     };
     listed.into_iter().map(|(text, qty)| Ok((id(&text)?, qty.unwrap_or(Quantity::ONE)))).collect()
 }
 
-fn listed_component(text: &str) -> Result<(String, Option<Quantity>), String> {
+fn listed_component(source: &Source, text: &str) -> Result<(String, Option<Quantity>), String> {
     let split = text.rsplit_once([':', '*']).or_else(|| text.rsplit_once(" x"));
-    let Some((item, qty)) = split.filter(|(_, qty)| is_digits(qty.trim())) else {
+    let Some((item, qty)) = split.filter(|(_, qty)| qty.trim().split('.').all(is_digits)) else {
         return Ok((text.to_owned(), None));
     };
-    let qty = qty.trim().parse().ok().and_then(|units| Quantity::new(units).ok());
+    let decimals =
+        ItemId::new(item.trim()).ok().and_then(|item| source.unit_of(&item)).map_or(0, Unit::decimals);
+    let qty = scaled(qty.trim(), Some(DecimalMark::Point), decimals).ok();
+    let qty = qty.and_then(|units| Quantity::new(units.unsigned_abs()).ok());
     let qty = qty.ok_or_else(|| format!("the component {} has no valid quantity", quoted(text)))?;
     Ok((item.trim().to_owned(), Some(qty)))
 }
@@ -267,7 +322,8 @@ fn json_list(source: &Source, column: usize, member: &str) -> Result<Listed, Str
     })
 }
 
-fn quantity(source: &mut Source, column: usize) -> Result<Quantity, String> {
-    let units = source.unsigned(column)?;
+fn quantity(source: &mut Source, column: usize, item: &ItemId) -> Result<Quantity, String> {
+    let units = source.scaled(column, source.unit_of(item).map_or(0, Unit::decimals))?;
+    let units = source.not_negative(column, units)?;
     Quantity::new(units).map_err(|error| format!("{}: {error}", source.header.name(column)))
 }

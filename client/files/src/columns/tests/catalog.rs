@@ -5,10 +5,11 @@ use indicatif::ProgressBar;
 use super::{StockArgs, StockReader, check, check_refused};
 
 /// Returns each catalog line as `ITEM|NAME|CODES|COMPONENTS`, followed by `!` and its faults if it has any.
-fn entries(text: &str, flags: &[&str]) -> Vec<String> {
+pub fn entries(text: &str, flags: &[&str]) -> Vec<String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), text).unwrap();
     let mut reader = StockReader::open(file.path(), &StockArgs::of(flags), &ProgressBar::hidden()).unwrap();
+    *reader.known_items() = super::known_items();
     let mut entries = Vec::new();
     while let Some(line) = reader.next().unwrap() {
         let Some(entry) = line.catalog else { continue };

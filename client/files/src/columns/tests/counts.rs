@@ -13,14 +13,20 @@ struct Flags {
 }
 
 /// Reads a sheet of the store S1, and describes each outcome.
-fn read(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
+pub fn read(text: &str, flags: &[&str]) -> Result<Vec<String>, String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), text).unwrap();
     let args = Flags::parse_from(["holdfast"].iter().chain(flags)).args;
-    let opened = CountReader::open(file.path(), &args, StoreId::new("S1").unwrap(), &ProgressBar::hidden());
+    let opened = CountReader::open(
+        file.path(),
+        &args,
+        StoreId::new("S1").unwrap(),
+        super::known_items(),
+        &ProgressBar::hidden(),
+    );
     let mut reader = opened.map_err(|error| error.to_string())?;
     let mut outcomes = Vec::new();
-    while let Some((_, outcome)) = reader.next().unwrap() {
+    while let Some((_, outcome)) = reader.next().map_err(|error| error.to_string())? {
         outcomes.push(match outcome {
             CountOutcome::Counted(CountLine { goods, qty, place, .. }) => {
                 let place = place.map(|place| place.to_string()).unwrap_or_default();
@@ -75,4 +81,28 @@ fn unusable_lines_are_rejected_with_their_cause() {
         let outcomes = read(&format!("Store,SKU,Barcode,Count\n{line}\n"), &[]).unwrap();
         assert!(outcomes[0].starts_with("rejected") && outcomes[0].contains(cause), "{line}: {outcomes:?}");
     }
+}
+
+#[test]
+fn a_second_count_is_never_ignored() {
+    for second in
+        ["Count 2", "2nd count", "Recount", "Re-count qty", "Qty2", "Final count", "2ª contagem", "Reconteo"]
+    {
+        let sheet = format!("SKU,Quantity,{second}\nA,40,4\n");
+        assert!(read(&sheet, &[]).unwrap_err().contains("could each be the quantity"), "{second}");
+        assert_eq!(read(&sheet, &["--column", &format!("quantity={second}")]).unwrap(), ["item A|4|"]);
+    }
+    assert_eq!(
+        read("SKU,Count,Count 2,Counted by,Count date\nA,40,,7,20270105\n", &[]).unwrap(),
+        ["item A|40|"]
+    );
+}
+
+#[test]
+fn a_known_code_is_not_taken_for_a_damaged_upc() {
+    let scan = |code: &str| read(&format!("UPC,Qty\n{code},1\n"), &[]).unwrap().remove(0);
+    for code in ["7000000009", "12345678905", "1234567895"] {
+        assert_eq!(scan(code), format!("code {code}|1|"));
+    }
+    assert!(scan("7000000016").contains("leading zeros"));
 }

@@ -3,10 +3,13 @@
 mod ambiguity;
 mod catalog;
 mod counts;
+mod languages;
+mod units;
 mod vendors;
 
 use clap::Parser;
 use indicatif::ProgressBar;
+use serde_json::json;
 
 use super::*;
 
@@ -28,12 +31,30 @@ impl StockArgs {
 
 const HEADER: &str = "storeId,itemId,available\n";
 
+/// The catalog against which the tests read their files.
+fn known_items() -> KnownItems {
+    let mut items = KnownItems::default();
+    for mut entry in [
+        json!({"itemId": "CHEESE", "unit": {"name": "kg", "decimals": 3},
+            "codes": [{"code": "09506000134352", "qty": 1}, {"code": "WEDGE", "qty": 250}]}),
+        json!({"itemId": "QUESO", "mergedInto": "CHEESE", "codes": []}),
+        json!({"itemId": "BAG", "tracked": false, "codes": []}),
+        json!({"itemId": "POT", "codes": [{"code": "7000000009", "qty": 1}, {"code": "12345678905", "qty": 1},
+            {"code": "001234567895", "qty": 1}]}),
+    ] {
+        entry["components"] = json!([]);
+        items.add(serde_json::from_value(entry).unwrap());
+    }
+    items
+}
+
 /// Returns the outcomes of a file with the finished reader, or the message with which the file is refused.
 fn try_read(text: &str, flags: &[&str]) -> Result<(Vec<StockOutcome>, StockReader), String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), text).unwrap();
     let opened = StockReader::open(file.path(), &StockArgs::of(flags), &ProgressBar::hidden());
     let mut reader = opened.map_err(|failure| failure.to_string())?;
+    *reader.known_items() = known_items();
     let mut outcomes = Vec::new();
     while let Some(line) = reader.next().map_err(|failure| failure.to_string())? {
         outcomes.push(line.outcome);

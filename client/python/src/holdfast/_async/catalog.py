@@ -11,12 +11,14 @@ from holdfast.errors import InvalidRequestError
 
 class AsyncCatalog(AsyncMethods):
     async def item_with_code(self, code: str) -> CodeMatch | None:
-        """Looks up a scanned barcode. Returns None if no item has it."""
+        """Looks up a scanned barcode. Returns None if no item has it, or it lacks a weighed item's weight."""
         # An absent parameter would list the whole catalog, and its first entry would pass for the match.
         if not isinstance(code, str):
             raise InvalidRequestError(f"code must be a string, got {type(code).__name__}")
         page = await self._send(types.CatalogPage, self._read("/catalog", {"code": code}))
-        return CodeMatch(page["items"][0], page.get("codeQty") or 1) if page["items"] else None
+        if not page["items"] or page.get("weightRequired"):
+            return None
+        return CodeMatch(page["items"][0], page.get("codeQty") or 1)
 
     def catalog(
         self,

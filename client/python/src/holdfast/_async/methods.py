@@ -145,6 +145,28 @@ class AsyncMethods(AsyncBase):
         call = self._read(route("/catalog/{}", item_id))
         return await self._send(types.CatalogItem, call)
 
+    async def scale_labels(self) -> types.ScaleLabels:
+        """Returns the rules by which scale labels are read."""
+        call = self._read("/scale-labels")
+        return await self._send(types.ScaleLabels, call)
+
+    async def set_scale_labels(
+        self, body: types.NewScaleLabels, *, idempotency_key: Id | None = None
+    ) -> types.ScaleLabels:
+        """Replaces the rules by which scale labels are read."""
+        call = write("PUT", "/scale-labels", body, idempotency_key)
+        return await self._send(types.ScaleLabels, call)
+
+    async def merge_item(
+        self, item_id: Id, body: inputs.ItemMerge, *, idempotency_key: Id | None = None
+    ) -> types.CatalogItem:
+        """Renames an item or merges it into another, and returns the target's entry.
+
+        Calling it again resumes an interrupted merge.
+        """
+        call = write("POST", route("/catalog/{}/merge", item_id), body, idempotency_key)
+        return await self._send(types.CatalogItem, call)
+
     async def delete_catalog_item(
         self, item_id: Id, *, correction: bool = False, idempotency_key: Id | None = None
     ) -> types.CatalogItemRef:

@@ -10,7 +10,8 @@ use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::recent::Class;
 use crate::{
-    ArchiveId, Command, GroupId, ItemId, ItemRef, MAX_PAIRS, OrderAction, Source, StoreEventKind, StoreId,
+    ArchiveId, Command, GroupId, Identified, ItemId, ItemRef, MAX_PAIRS, OrderAction, Source, StoreEventKind,
+    StoreId,
 };
 
 /// Upper bounds on what the lines of one command expand to.
@@ -95,7 +96,7 @@ impl Admission<'_> {
             let item =
                 may_be_kit.then(|| self.inventory.resolve(named, command.occurred_at()).ok()).flatten();
             let known = item
-                .and_then(|(item, _)| {
+                .and_then(|Identified { item, .. }| {
                     let past = self.inventory.past_kits(&item).iter().map(|(_, parts)| parts.len() as u64);
                     past.chain(self.kit_parts(&item)).max()
                 })

@@ -67,7 +67,7 @@ impl Admission<'_> {
         let names_stranded = |store: &StoreId, named: &ItemRef| {
             let goods = inventory
                 .resolve(named, None)
-                .and_then(|(item, _)| components_of(&item, inventory.catalog.components(&item), 1));
+                .and_then(|it| components_of(&it.item, inventory.catalog.components(&it.item), 1));
             goods.is_ok_and(|goods| goods.iter().any(|(item, _)| is_stranded(store, item)))
         };
         match (command.plain(), command.properties().target) {

@@ -204,6 +204,11 @@ impl Admission<'_> {
         }
     }
 
+    /// A change of an item's unit reads each of its rows.
+    fn unit_check_work(&self, item: &crate::ItemId) -> u64 {
+        self.inventory.item_slots(item).len() as u64 * PAIR
+    }
+
     /// The work that depends on something other than lines. The match has no wildcard, so that a new command states its own.
     fn other_work(&self, command: &Command, size: RecordSize) -> u64 {
         let count = |length: usize| length as u64;
@@ -234,10 +239,12 @@ impl Admission<'_> {
                     count(1 + entry.codes.len() + entry.components.len())
                         .min(count(2 * crate::MAX_ITEM_PARTS))
                         * CODE
+                        + options.tagged.unit.as_ref().map_or(0, |_| self.unit_check_work(&entry.item))
                 }
                 Command::DeleteCatalogItem { item } => {
                     let known = self.inventory.catalog.get(item);
                     known.map_or(0, |entry| count(entry.codes.len() + entry.components.len())) * CODE
+                        + self.unit_check_work(item)
                 }
                 Command::SetGroup { group, stores } => {
                     (count(stores.len().min(self.caps().group_stores)) + self.group_stores(group)) * PAIR
@@ -416,7 +423,7 @@ fn has_applied(order: &Order, action: &Action) -> bool {
     match action {
         Action::Refund { refund, .. } => order.refunds().iter().any(|known| known.id == *refund),
         Action::Chargeback { payment, .. } => order.progress().charged_back.contains(payment),
-        Action::AmendDelivery { .. } => false,
+        Action::AmendDelivery { .. } | Action::Merge(_) | Action::SetScaleLabels { .. } => false,
     }
 }
 

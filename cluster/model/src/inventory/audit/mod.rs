@@ -249,10 +249,23 @@ impl Frozen {
     }
 
     /// Checks, for each item across all stores, that every unit sent has arrived, is in transit or was booked as a shortfall.
+    /// Merged items count as one, because units may leave under one id and arrive under the other.
     fn audit_items(&self, audit: &mut Audit) {
-        for (item, balance) in unbalanced_items(&self.rows, &self.transfers, &self.item_sums) {
+        let unbalanced = unbalanced_items(&self.rows, &self.transfers, &self.item_sums);
+        let entries = self.catalog.iter().take_while(|_| !unbalanced.is_empty());
+        let aliases =
+            BTreeMap::from_iter(entries.filter_map(|it| Some((it.id(), it.view()?.tagged.merged_into?))));
+        let mut balances: BTreeMap<&str, i128> = BTreeMap::new();
+        for (item, balance) in unbalanced {
+            let mut item = self.items.text(item).as_str();
+            while let Some(into) = aliases.get(item) {
+                item = into.as_str();
+            }
+            *balances.entry(item).or_default() += balance;
+        }
+        for (item, balance) in balances.into_iter().filter(|&(_, balance)| balance != 0) {
             audit.fault(audit.stranded_or(1), || {
-                format!("item {}: {balance} transferred units are unaccounted for", self.items.text(item))
+                format!("item {item}: {balance} transferred units are unaccounted for")
             });
         }
     }

@@ -70,7 +70,7 @@ impl ReplayedRow {
 
     /// Gives a row whose totals are unknown the total that a reversal lowers, so that the reversal can be applied.
     pub fn assume_original(&mut self, movement: &Movement) {
-        let total = movement.reversal().and_then(|reversal| total_of(&mut self.row, reversal.kind));
+        let total = reversed_total(&mut self.row, movement);
         if let (Some(total), Ok(qty)) = (total, movement.qty.unsigned_abs().try_into()) {
             *total = qty;
         }
@@ -194,6 +194,12 @@ fn total_of(row: &mut Row, kind: MovementKind) -> Option<&mut U56> {
     }
 }
 
+/// The unsigned total that a reversal lowers.
+fn reversed_total<'a>(row: &'a mut Row, movement: &Movement) -> Option<&'a mut U56> {
+    let is_own = movement.tagged().is_none_or(|tagged| !tagged.corrects_merged_row);
+    total_of(row, movement.reversal().filter(|_| is_own)?.kind)
+}
+
 pub(super) fn may_change_low_stock_level(movement: &Movement) -> bool {
     matches!(movement.kind, MovementKind::Policy | MovementKind::Retired)
 }
@@ -256,7 +262,7 @@ fn change(row: &mut Row, movement: &Movement) -> Option<()> {
         | MovementKind::Received
         | MovementKind::TransferOut
         | MovementKind::TransferIn => add(total_of(row, movement.kind)?),
-        MovementKind::Reversed => match total_of(row, movement.reversal()?.kind) {
+        MovementKind::Reversed => match reversed_total(row, movement) {
             Some(total) => total.get().checked_sub(qty)?.try_into().ok().map(|lowered| *total = lowered),
             None if movement.withdraws_count() => {
                 row.counted.checked_add(signed).map(|sum| row.counted = sum)

@@ -12,8 +12,18 @@ use crate::{Action, Refusal, Request, Target};
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
     pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
-        self.check_guards(step, request)?;
-        let operation = Operation::of(request, self.clock.model_version);
+        let renamed = if self.catalog.has_aliases() { self.follow_merges(request) } else { None };
+        let current = renamed.as_deref().unwrap_or(request);
+        self.check_guards(step, current)?;
+        // The first attempt may have preceded the merge, and stored the hash of the old ids.
+        if renamed.is_some() {
+            let sent = Operation::of(request, self.clock.model_version).op;
+            let subject = self.find_subject(step, &sent);
+            if let Ok(Some(replayed)) = self.replay_earlier(step, &sent, subject) {
+                return Ok(replayed);
+            }
+        }
+        let operation = Operation::of(current, self.clock.model_version);
         let subject = self.find_subject(step, &operation.op);
         self.check_limits(&operation.op, subject)?;
         if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {
@@ -194,6 +204,8 @@ impl Inventory {
                     Action::Chargeback { order, ref payment } => {
                         self.charge_back(step, by, known_order(order)?, payment)
                     }
+                    Action::Merge(ref merge) => self.merge_item(step, by, merge),
+                    Action::SetScaleLabels { ref rules } => self.set_scale_labels(rules),
                     Action::AmendDelivery { transfer, qty, expected_at } => {
                         let ix = subject.ok_or(Refusal::UnknownTransfer { transfer })?;
                         self.amend_delivery(step, by, ix, qty.get(), expected_at, conditions)
@@ -201,17 +213,17 @@ impl Inventory {
                 }
             }
             Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
-            Op::PutCatalogItem(entry, is_correction) => self.put_catalog_item(entry, is_correction),
+            Op::PutCatalogItem(entry, options) => self.put_catalog_item(entry, options),
             Op::DeleteCatalogItem(item, is_correction) => self.delete_catalog_item(item, is_correction),
             Op::SetGroup(group, stores) => self.set_group(group, stores),
             Op::DeleteGroup(group) => self.delete_group(group),
-            Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged.checkpoint.as_ref()),
+            Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged),
             Op::StopMonitoring(store) => self.stop_monitoring(store),
             Op::Subscribe(id, request) => self.subscribe(id, subject, request),
             Op::Unsubscribe(subscription) => {
                 self.unsubscribe(subject.ok_or(Refusal::UnknownSubscription { subscription })?)
             }
-            Op::DeadLetter(id, action) => self.act_on_letter(id, subject, action),
+            Op::DeadLetter(id, action) => self.act_on_letter(step, id, subject, action),
             Op::ApiKey(name, action) => self.act_on_api_key(name, action),
             Op::Enrolment(name, action) => self.act_on_enrolment(name, action),
             Op::Configure(changes) => self.configure(changes),

@@ -74,6 +74,9 @@ impl Inventory {
             (Op::Transfer(_, op, _), Some(ix)) => {
                 (earlier_on_transfer(self.transfers.get(ix), *op), OutcomeRef::Transfer(ix))
             }
+            (Op::Action(Action::Merge(merge), _), _) => {
+                (by_state(self.is_merged(merge), 0), OutcomeRef::Ticked)
+            }
             (Op::Action(action, _), Some(ix)) => self.earlier_action(ix, action),
             // The conflict was over before its notice arrived.
             (&Op::DeadLetter(id, LetterAction::Keep { .. }), None) => {
@@ -86,9 +89,11 @@ impl Inventory {
                 let Some(Stocktake { header, .. }) = self.stocktakes.get(*id) else { return Ok(None) };
                 (earlier_on_stocktake(header, action), Outcome::Stocktake(Box::new(header.clone())).into())
             }
-            (&Op::PutCatalogItem(entry, false), _) => {
-                let is_reached = self.catalog.get(&entry.item).as_ref() == Some(entry);
-                (by_state(is_reached, 0), Outcome::CatalogItem(Box::new(entry.clone())).into())
+            (&Op::PutCatalogItem(stated, options), _) => {
+                let entry = self.entry_after_put(stated, options);
+                let is_reached =
+                    !options.correction && self.catalog.get(&entry.item).as_ref() == Some(&entry);
+                (by_state(is_reached, 0), Outcome::CatalogItem(Box::new(entry)).into())
             }
             (Op::SetGroup(id, stores), _) => {
                 let view = GroupView::new(id, stores);
@@ -125,7 +130,7 @@ impl Inventory {
             )
             | (Op::Ship(_) | Op::Transfer(..) | Op::Subscribe(..) | Op::DeadLetter(..), None)
             | (Op::Tick | Op::CreateRow(..) | Op::Report(_) | Op::ReportOnArrival(..) | Op::Event(_), _)
-            | (Op::PutCatalogItem(_, true) | Op::DeleteCatalogItem(..), _)
+            | (Op::DeleteCatalogItem(..), _)
             | (Op::Action(..), None)
             | (Op::DeleteGroup(_) | Op::Heartbeat(_) | Op::StopMonitoring(_), _)
             | (Op::Invalid(_) | Op::Unsubscribe(_) | Op::ApiKey(..) | Op::Enrolment(..), _)
@@ -145,6 +150,7 @@ impl Inventory {
                 by_state(self.orders.get(ix).progress().charged_back.contains(payment), 0),
                 OutcomeRef::Order(ix),
             ),
+            Action::Merge(_) | Action::SetScaleLabels { .. } => (Ok(None), OutcomeRef::Ticked),
             Action::AmendDelivery { qty, expected_at, .. } => {
                 let known = self.transfers.get(ix);
                 let is_reached = known.qty - known.excess() == qty.get()
@@ -266,7 +272,12 @@ impl Inventory {
         let last = originals.last().filter(|_| originals.iter().all(|it| self.is_reversed(step, it)))?;
         let mut markers = originals.iter().filter_map(|it| self.known_event(step, reversal_id(it.seq)));
         let (_, seq) = markers.rfind(|it| it.fingerprint == hash_of(&request.reason))?.outcome.records();
-        Some(Success::unchanged(OutcomeRef::Row(self.find_row(&last.row.store, &last.row.item)?), seq))
+        Some(Success::unchanged(
+            OutcomeRef::Row(
+                self.find_row(&last.row.store, &self.stocked_as(&last.row.store, &last.row.item))?,
+            ),
+            seq,
+        ))
     }
 }
 

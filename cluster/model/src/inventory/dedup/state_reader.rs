@@ -4,8 +4,8 @@
 
 use crate::version::Rules;
 use crate::{
-    Config, HoldId, HoldView, OrderId, OrderView, RowKey, RowView, StocktakeId, StocktakeView, StoreId,
-    StoreView, TransferId, TransferView,
+    Command, Config, HoldId, HoldView, ItemId, OrderId, OrderView, RowKey, RowView, StocktakeId,
+    StocktakeView, StoreId, StoreView, TaggedItem, TransferId, TransferView,
 };
 
 /// Read access to the inventory state, for storing a reply in the dedup table and for rebuilding that reply on a retry.
@@ -22,6 +22,14 @@ pub trait StateReader {
     fn stocktake(&self, id: StocktakeId) -> Option<StocktakeView>;
 
     fn store(&self, store: &StoreId) -> StoreView;
+
+    fn item_tags(&self, item: &ItemId) -> TaggedItem;
+
+    /// `command` with the ids that its items have now, if it names an alias.
+    fn without_aliases(&self, command: &Command) -> Option<Command>;
+
+    /// The row that has the goods of `row` after any merges.
+    fn current_row(&self, row: RowKey) -> RowKey;
 
     /// The current row, or an empty row with this key if it has been removed.
     fn row_or_blank(&self, key: RowKey) -> RowView;

@@ -14,13 +14,13 @@ use crate::inventory::dedup::{DedupRecord, DedupTable};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::{ApiKey, ApiKeyMap};
 use crate::inventory::tables::archive_tail::{self, ArchiveMarks};
-use crate::inventory::tables::catalog::CatalogPages;
+use crate::inventory::tables::catalog::{CatalogPages, labels_digest};
 use crate::inventory::tables::catalog_revisions::{self, RevisionPages};
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
 use crate::inventory::tables::groups::{self, Groups};
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
-use crate::inventory::tables::monitors::{Monitor, MonitorMap};
+use crate::inventory::tables::monitors::{Monitor, MonitorMap, TaggedMonitor};
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
 use crate::inventory::tables::recent::Recent;
 use crate::inventory::tables::registry::{DeadLetter, RegistryRecord, Subscription};
@@ -33,9 +33,9 @@ use crate::types::replies::detail::TransferExtension;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
     Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupView, HoldId,
-    HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView, Seq,
-    SignalBasis, Signals, StoreId, SubscriptionId, TaggedTransfer, TransferDetail, TransferId, UtcMillis,
-    codec,
+    HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView,
+    ScaleLabel, Seq, SignalBasis, Signals, StoreId, SubscriptionId, TaggedItem, TaggedTransfer,
+    TransferDetail, TransferId, UtcMillis, codec,
 };
 
 /// The maximum size of a chunk, measured in bytes before encoding. A larger record gets a chunk of its own.
@@ -66,6 +66,7 @@ pub struct Frozen {
     pub(crate) stocktakes: StocktakeMap,
     pub(crate) catalog: CatalogPages,
     catalog_revisions: RevisionPages,
+    scale_labels: Vec<ScaleLabel>,
     recent: Paged<Option<Recent>>,
     pub(crate) archive: ArchiveMarks,
     pub(crate) archive_tail: Vec<ArchivedRecord>,
@@ -131,9 +132,12 @@ pub(super) enum Chunk {
     TaggedOrders(Vec<(OrderId, OrderTags)>),
     TaggedTransfers(Vec<(TransferId, TaggedTransfer)>),
     Recent(Vec<Recent>),
-    Checkpoints(Vec<(StoreId, crate::Reference)>),
+    TaggedMonitors(Vec<(StoreId, TaggedMonitor)>),
     /// In the order of the catalog's slots.
     CatalogRevisions(Vec<u64>),
+    /// Takes the place of a `Catalog` chunk in which some entry has tagged fields.
+    TaggedCatalog(Vec<(Result<CatalogItem, ItemId>, TaggedItem)>),
+    ScaleLabels(Vec<ScaleLabel>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -190,6 +194,7 @@ impl Inventory {
             stocktakes: self.stocktakes.all().clone(),
             catalog: self.catalog.frozen(),
             catalog_revisions: self.catalog.revisions.frozen(),
+            scale_labels: self.catalog.scale_labels().to_vec(),
             recent: self.recent.frozen(),
             archive: self.archive.marks(),
             archive_tail: self.archive.after(Seq(0)).cloned().collect(),
@@ -242,14 +247,15 @@ impl Frozen {
     fn tagged_chunks(&self) -> Chunks<'_> {
         let orders = self.orders().filter_map(|order| Some((order.id, order.tagged.if_any()?.clone())));
         let transfers = self.transfers().filter_map(|it| Some((it.id, it.tagged.if_any()?.clone())));
-        let checkpoints =
-            self.monitors.iter().filter_map(|(store, it)| Some((store.clone(), it.checkpoint.clone()?)));
+        let monitors =
+            self.monitors.iter().filter_map(|(store, it)| Some((store.clone(), it.tagged.if_any()?.clone())));
         in_turn([
             batches(orders, encoded_bytes, Chunk::TaggedOrders),
             batches(transfers, encoded_bytes, Chunk::TaggedTransfers),
             batches(self.recent.iter().flatten().cloned(), encoded_bytes, Chunk::Recent),
-            batches(checkpoints, encoded_bytes, Chunk::Checkpoints),
+            batches(monitors, encoded_bytes, Chunk::TaggedMonitors),
             batches(self.catalog_revisions.iter().copied(), size_of_val, Chunk::CatalogRevisions),
+            batches(self.scale_labels.iter().cloned(), encoded_bytes, Chunk::ScaleLabels),
         ])
     }
 
@@ -260,7 +266,8 @@ impl Frozen {
         let keys = self.api_keys.iter().filter_map(|key| Some((key.name.clone(), key.at_utc?)));
         let promises = self.extras.iter().filter_map(|(row, extra)| Some((row, extra.promises()?)));
         let buffers = self.extras.iter().map(|(row, extra)| (row, extra.planned_buffer));
-        let catalog = self.catalog.iter().map(|entry| entry.view().ok_or_else(|| entry.item()));
+        let catalog =
+            self.catalog.iter().map(|entry| (entry.view().ok_or_else(|| entry.item()), entry.tags().clone()));
         let monitors = self.monitors.iter().map(|(store, monitor)| (store.clone(), monitor.clone()));
         in_turn([
             batches(orders, encoded_bytes, Chunk::OrderExtensions),
@@ -268,7 +275,11 @@ impl Frozen {
             batches(letters, size_of_val, Chunk::LetterTimes),
             batches(keys, encoded_bytes, Chunk::ApiKeyTimes),
             batches(promises, size_of_val, Chunk::RowPromises),
-            batches(catalog, encoded_bytes, Chunk::Catalog),
+            batches(
+                catalog,
+                |(entry, tags)| encoded_bytes(entry) + tags.if_any().map_or(0, encoded_bytes),
+                catalog_chunk,
+            ),
             batches(monitors, encoded_bytes, Chunk::Monitors),
             batches(self.stocktake_records(), encoded_bytes, Chunk::Stocktakes),
             batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::PlannedBuffers),
@@ -533,6 +544,7 @@ impl Frozen {
         for block in self.blocks() {
             add(&mut sums.holds, block.digest());
         }
+        add(&mut sums.registry, labels_digest(&self.scale_labels));
         for entry in self.catalog.iter() {
             add(&mut sums.registry, entry.digest());
         }
@@ -549,6 +561,14 @@ impl Frozen {
             add(&mut sums.registry, groups::digest(group, stores));
         }
         sums
+    }
+}
+
+fn catalog_chunk(entries: Vec<(Result<CatalogItem, ItemId>, TaggedItem)>) -> Chunk {
+    if entries.iter().any(|(_, tags)| tags.if_any().is_some()) {
+        Chunk::TaggedCatalog(entries)
+    } else {
+        Chunk::Catalog(entries.into_iter().map(|(entry, _)| entry).collect())
     }
 }
 

@@ -20,7 +20,7 @@ use crate::inventory::tables::rows::{self, Row};
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::MODEL_VERSION;
-use crate::{GroupView, HoldId, HoldKind, ItemId, OrderSelection, StoreId};
+use crate::{CatalogItem, GroupView, HoldId, HoldKind, ItemId, OrderSelection, StoreId};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -215,10 +215,10 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::Recent(records) => records.into_iter().try_for_each(|record| {
                 check(self.inventory.recent.set(record.id, Some(record)).is_none(), "a recent record")
             }),
-            Chunk::Checkpoints(checkpoints) => checkpoints.into_iter().try_for_each(|(store, checkpoint)| {
+            Chunk::TaggedMonitors(tags) => tags.into_iter().try_for_each(|(store, tagged)| {
                 let monitors = &mut self.inventory.monitors;
-                let mut monitor = monitors.get(&store).cloned().ok_or_else(|| invalid("a checkpoint"))?;
-                monitor.checkpoint = Some(checkpoint);
+                let mut monitor = monitors.get(&store).cloned().ok_or_else(|| invalid("a monitor's tags"))?;
+                monitor.tagged = tagged;
                 monitors.set(&store, Some(monitor));
                 Ok(())
             }),
@@ -243,13 +243,14 @@ impl<T: LargeTables> Restorer<T> {
                 self.inventory.config.retention.unpaid_order_ms = ttl_ms;
                 Ok(())
             }
-            Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| {
-                let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
-                check(
-                    self.tables.add_catalog_entry(&mut self.inventory, id, entry.as_ref().ok()),
-                    "a catalog entry",
-                )
+            Chunk::Catalog(entries) => entries.iter().try_for_each(|entry| self.load_catalog_entry(entry)),
+            Chunk::TaggedCatalog(entries) => entries.into_iter().try_for_each(|(entry, tagged)| {
+                self.load_catalog_entry(&entry.map(|entry| CatalogItem { tagged, ..entry }))
             }),
+            Chunk::ScaleLabels(rules) => {
+                self.inventory.catalog.set_scale_labels(rules);
+                Ok(())
+            }
             Chunk::CatalogRevisions(revisions) => check(
                 revisions.into_iter().all(|revision| self.inventory.catalog.revisions.restore(revision)),
                 "a catalog revision",
@@ -267,6 +268,11 @@ impl<T: LargeTables> Restorer<T> {
                 )
             }),
         }
+    }
+
+    fn load_catalog_entry(&mut self, entry: &Result<CatalogItem, ItemId>) -> Result<(), RestoreError> {
+        let id = entry.as_ref().map_or_else(|id| id, |entry| &entry.item);
+        check(self.tables.add_catalog_entry(&mut self.inventory, id, entry.as_ref().ok()), "a catalog entry")
     }
 
     fn load_extra(&mut self, row: u32, extra: RowExtra) -> RestoreResult {

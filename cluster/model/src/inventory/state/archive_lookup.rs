@@ -3,8 +3,12 @@
 
 use super::Inventory;
 use crate::inventory::tables::followed::Followed;
-use crate::types::commands::key::{event_key, payment_refund_id, reinstated_id, reversal_id};
-use crate::{ArchiveBounds, ArchiveId, ArchivedRecord, Command, OrderAction, Request, Seq};
+use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
+use crate::types::commands::key::{event_id, event_key, payment_refund_id, reinstated_id, reversal_id};
+use crate::{
+    ArchiveBounds, ArchiveId, ArchivedRecord, Command, DeadLetterId, FactKind, LetterAction, LetterSummary,
+    OrderAction, OrderId, Reference, Request, Seq, StoreEventKind, StoreId,
+};
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
 const DEDUP_ACCOUNTED_BYTES: u64 = 80;
@@ -88,10 +92,24 @@ impl Inventory {
         let reversals = command.originals().iter().map(|original| reversal_id(original.seq));
         let event = command.event().map(|(store, event)| event_key(store, event, 0).id);
         let reinstated = event.filter(|&id| self.recent.event(id).is_some()).map(reinstated_id);
+        let discarded = match command.plain() {
+            Command::DeadLetter { letter, action: LetterAction::Remove } => self.discarded_event(*letter),
+            _ => None,
+        };
         reversals
+            .chain(discarded)
             .chain(command.voided_event().and_then(|id| self.recent.chain(id).last()))
             .chain(payment)
             .chain(reinstated)
+    }
+
+    /// The id in the table of store events that deleting a dead letter uses up.
+    pub(crate) fn discarded_event(&self, id: DeadLetterId) -> Option<u128> {
+        let ix = self.letters.find(id.uuid()).filter(|_| self.rules().discards_use_event_ids)?;
+        let letter = self.letters.get(ix);
+        let (store, reason) = (letter.store.as_str(), letter.reason.as_str());
+        let summary = LetterSummary::of(id, store, letter.direction, reason, letter.body.as_bytes());
+        Some(event_id(&letter.store, &summary.discarded_event()?))
     }
 
     /// Whether a record is open or recent, so that its archived versions do not matter.
@@ -105,13 +123,53 @@ impl Inventory {
         }
     }
 
-    /// The records that a command names, and for a void the document of the event at the end of its chain.
+    /// The records that a command names by id or by reference, and for a void the document of the event at the end of its chain.
     #[inline]
     pub(crate) fn needed_records<'a>(
         &self,
         command: &'a Command,
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
         let voided = command.voided_event().and_then(|id| self.recent.event(self.recent.chain(id).last()?));
-        command.named_records().chain(voided.and_then(Followed::document))
+        let rung_up = till_sale(command)
+            .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
+        command
+            .named_records()
+            .chain(voided.and_then(Followed::document))
+            .chain(rung_up.into_iter().map(ArchiveId::Order))
     }
+
+    /// The orders that a sale with `reference` may ring up, oldest first among those in memory.
+    pub(crate) fn orders_to_ring_up(&self, store: &StoreId, reference: Option<&Reference>) -> Vec<OrderId> {
+        let Some(reference) = reference.filter(|_| self.rules().sales_match_orders) else {
+            return Vec::new();
+        };
+        // A cashier types the reference, and may not mind its case.
+        let typed = reference.as_str().trim();
+        let respelled = [str::to_owned, str::to_ascii_uppercase, str::to_ascii_lowercase]
+            .into_iter()
+            .filter_map(|respell| Reference::new(respell(typed)).ok().filter(|other| other != reference));
+        let mut candidates =
+            std::iter::once(reference.clone()).chain(respelled).map(|it| self.orders_named(store, &it));
+        candidates.find(|orders| !orders.is_empty()).unwrap_or_default()
+    }
+
+    fn orders_named(&self, store: &StoreId, reference: &Reference) -> Vec<OrderId> {
+        let in_memory = self.orders.with_reference_after(reference, 0).take(MAX_ORDERS_PER_REFERENCE);
+        let in_memory = in_memory
+            .map(|(_, ix)| self.orders.get(ix))
+            .filter(|it| it.reference.as_ref() == Some(reference));
+        let archived = self.recent.archived_orders(&Topic::OrderReference(store, reference));
+        in_memory.map(|order| order.id).chain(archived.iter().copied()).collect()
+    }
+}
+
+/// The store and the reference of a sale that is a store event.
+fn till_sale(command: &Command) -> Option<(&StoreId, Option<&Reference>)> {
+    if let Command::StoreEvent(event) = command.plain() {
+        let is_sale = matches!(event.kind, StoreEventKind::Scan { kind: FactKind::Sale(_), .. });
+        return is_sale.then_some((&event.store, event.reference.as_ref()));
+    }
+    let sale =
+        command.fact().filter(|fact| matches!(fact.kind, FactKind::Sale(_)) && fact.event.is_some())?;
+    Some((sale.store, sale.reference))
 }

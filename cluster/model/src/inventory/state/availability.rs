@@ -118,10 +118,12 @@ impl Inventory {
                           pairs: &mut Vec<Option<PairAvailability>>| {
             let start = pairs.len();
             pairs.resize(start + stores.len(), None);
-            let Some(item) = self.items.find(item.as_str()) else { return };
-            self.find_item_rows(item, &wanted, &mut found);
-            for (position, ix) in found.drain(..) {
-                pairs[start + position] = Some(read(ix));
+            let ids = std::iter::successors(Some(item), |item| self.merged_into(item));
+            for item in ids.filter_map(|item| self.items.find(item.as_str())) {
+                self.find_item_rows(item, &wanted, &mut found);
+                for (position, ix) in found.drain(..) {
+                    pairs[start + position].get_or_insert_with(|| read(ix));
+                }
             }
             for &(first, later) in &repeats {
                 pairs[start + later] = pairs[start + first].clone();

@@ -1,5 +1,7 @@
 //! Reads the catalog: single items, codes, the goods that a kit or a code stands for, and searches by name.
 
+use std::convert::Infallible;
+
 use icu_normalizer::DecomposingNormalizerBorrowed;
 
 use super::{Inventory, Page};
@@ -7,9 +9,11 @@ use crate::inventory::tables::catalog::{CatalogEntry, CatalogPages, Components};
 use crate::inventory::tables::recent::{Class, Memo, Topic};
 use crate::inventory::tables::row_extras::RowExtra;
 use crate::inventory::tables::rows::{self, Number, Row};
+use crate::types::stores::fact::FactRef;
 use crate::types::values::barcode::key_of;
 use crate::{
-    CatalogItem, CatalogRefusal, Code, ItemId, ItemRef, Quantity, Refusal, RowKey, RowView, UtcMillis,
+    CatalogItem, CatalogRefusal, Code, CodeIndex, Identified, ItemId, ItemRef, PerScan, Quantity, Refusal,
+    RowKey, RowView, ScaleLabel, StoreId, Unit, UtcMillis, identify,
 };
 
 /// An immutable copy of the catalog, which can be searched without blocking `apply`. It shares the state's pages.
@@ -79,6 +83,25 @@ fn starts_word(name: &str, word: &str) -> bool {
     name.match_indices(word).any(|(at, _)| !word.starts_with(continues) || !name[..at].ends_with(continues))
 }
 
+/// The catalog as it was at a time, or as it is now.
+struct DatedCatalog<'a>(&'a Inventory, Option<UtcMillis>);
+
+impl CodeIndex for DatedCatalog<'_> {
+    type Error = Infallible;
+
+    fn is_item(&self, item: &ItemId) -> Result<bool, Infallible> {
+        Ok(self.0.is_item(item, self.1) || self.0.catalog.contains(item))
+    }
+
+    fn item_with_key(&self, key: &str) -> Result<Option<(ItemId, Quantity)>, Infallible> {
+        Ok(self.0.code_as_of(key, self.1))
+    }
+
+    fn unit(&self, item: &ItemId) -> Result<Option<Unit>, Infallible> {
+        Ok(self.0.catalog.tags(self.0.final_id(item)).unit.clone())
+    }
+}
+
 impl Inventory {
     /// An item's catalog entry.
     #[must_use]
@@ -86,11 +109,29 @@ impl Inventory {
         self.catalog.get(item)
     }
 
-    /// The item that has a code in any of its forms, and the number of units that one scan stands for.
+    /// The item that has a code with this one's [`Code::key`], and the code's quantity. [`Self::scan`] reads more forms.
     #[must_use]
     pub fn item_with_code(&self, code: &Code) -> Option<(CatalogItem, Quantity)> {
         let (entry, qty) = self.catalog.find_code(code.as_str())?;
         Some((entry.view()?, qty))
+    }
+
+    /// What an event with this code would move: the item's entry, which is blank if it only has rows, and the units of one scan,
+    /// unless a weight is missing.
+    #[must_use]
+    pub fn scan(&self, code: &Code) -> Option<(CatalogItem, Option<Quantity>)> {
+        if !self.rules().labels_are_read {
+            return self.item_with_code(code).map(|(entry, qty)| (entry, Some(qty)));
+        }
+        let found = self.resolve(&ItemRef::Code(code.clone()), None).ok()?;
+        let item = self.final_id(&found.item);
+        Some((self.catalog.get(item).unwrap_or_else(|| CatalogItem::new(item.clone())), found.code_qty()))
+    }
+
+    /// The rules by which scale labels are read.
+    #[must_use]
+    pub fn scale_labels(&self) -> &[ScaleLabel] {
+        self.catalog.scale_labels()
     }
 
     /// The number of items in the catalog.
@@ -116,19 +157,47 @@ impl Inventory {
         }
     }
 
-    /// The item that a store means, and the units that one of them stands for. An id wins over a code that is spelled like it, and
-    /// an unknown id is tried as a code, because many tills have only one field for both.
-    pub(crate) fn resolve(&self, named: &ItemRef, at: Option<UtcMillis>) -> Result<(ItemId, u64), Refusal> {
-        let by_code = |code: &str| self.code_as_of(code, at).map(|(item, qty)| (item, qty.get()));
-        match named {
-            ItemRef::Id(item) if self.is_item(item, at) => Ok((item.clone(), 1)),
-            ItemRef::Id(item) => Ok(by_code(item.as_str()).unwrap_or_else(|| (item.clone(), 1))),
-            ItemRef::Code(code) => by_code(code.as_str())
-                .or_else(|| {
-                    Some((ItemId::verbatim(code.as_str()).ok().filter(|item| self.is_item(item, at))?, 1))
-                })
-                .ok_or_else(|| CatalogRefusal::UnknownCode(code.clone()).into()),
+    /// The item that a store means, and the units that one of them stands for. An unknown id stands for itself.
+    pub(crate) fn resolve(&self, named: &ItemRef, at: Option<UtcMillis>) -> Result<Identified, Refusal> {
+        let Ok(found) = if self.rules().labels_are_read {
+            identify(&DatedCatalog(self, at), self.catalog.scale_labels(), named)
+        } else {
+            Ok(self.identify_by_key(named, at))
+        };
+        match (found, named) {
+            (Some(found), _) => Ok(found),
+            (None, ItemRef::Id(item)) => Ok(item.clone().into()),
+            (None, ItemRef::Code(code)) => Err(CatalogRefusal::UnknownCode(code.clone()).into()),
         }
+    }
+
+    /// The rule of model version 7, which knows only ids and the keys of codes.
+    fn identify_by_key(&self, named: &ItemRef, at: Option<UtcMillis>) -> Option<Identified> {
+        let by_id =
+            |id: &str| ItemId::verbatim(id).ok().filter(|item| self.is_item(item, at)).map(Identified::from);
+        let by_code = |code: &str| {
+            self.code_as_of(code, at)
+                .map(|(item, qty)| Identified { item, per_scan: PerScan::Units(qty.get()) })
+        };
+        match named {
+            ItemRef::Id(item) => by_id(item.as_str()).or_else(|| by_code(item.as_str())),
+            ItemRef::Code(code) => by_code(code.as_str()).or_else(|| by_id(code.as_str())),
+        }
+    }
+
+    /// The item that a count means. Only an event's id may be a code, because an import names a new item by counting it.
+    pub(crate) fn counted_item(&self, fact: &FactRef<'_>) -> Identified {
+        let may_be_code = self.rules().labels_are_read && fact.event.is_some();
+        let found = may_be_code.then(|| self.resolve(&fact.item.clone().into(), fact.occurred_at).ok());
+        found.flatten().unwrap_or_else(|| fact.item.clone().into())
+    }
+
+    /// Whether a fact creates the row that a store lacks for an item. An unknown store or item is more likely a mistyped id.
+    pub(crate) fn fact_creates_row(&self, store: &StoreId, item: &ItemId) -> bool {
+        self.rules().facts_create_rows
+            && self.catalog.contains(item)
+            && self.catalog.components(item).is_none()
+            && (self.stores.find(store.as_str()).is_some() || self.monitors.get(store).is_some())
     }
 
     fn is_item(&self, item: &ItemId, at: Option<UtcMillis>) -> bool {
@@ -159,14 +228,19 @@ impl Inventory {
     }
 
     pub(crate) fn has_rows(&self, item: &ItemId) -> bool {
-        self.items.find(item.as_str()).is_some_and(|item| !self.rows.of_item(item).is_empty())
+        !self.item_slots(item).is_empty()
+    }
+
+    pub(crate) fn item_slots(&self, item: &ItemId) -> &[u32] {
+        self.items.find(item.as_str()).map_or(&[], |item| self.rows.of_item(item))
     }
 
     /// The view that stands in for a row that does not exist, in the reply to a sale or receipt that named a kit or a code. A kit's
     /// balances are the whole kits that its components make up. Any other such view is blank.
     pub(crate) fn stand_in_view(&self, key: RowKey) -> RowView {
         let mut view = rows::view(&Row::new((0, 0), Number::default(), 0), key, RowExtra::default(), 0);
-        let Ok((item, _)) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
+        let Ok(found) = self.resolve(&ItemRef::Id(view.row.item.clone()), None) else { return view };
+        let item = self.stocked_as(&view.row.store, &found.item);
         let Some(components) = self.catalog.components(&item) else {
             return self.row(&view.row.store, &item).unwrap_or(view);
         };

@@ -65,9 +65,9 @@ impl Inventory {
             (&report.store, item.clone(), FactKind::Count { counted, as_of_seq })
         } else if let Command::StoreEvent(event) = command.plain() {
             let StoreEventKind::Scan { code, kind } = &event.kind else { return None };
-            (&event.store, self.resolve(&ItemRef::Code(code.clone()), occurred_at).ok()?.0, *kind)
+            (&event.store, self.resolve(&ItemRef::Code(code.clone()), occurred_at).ok()?.item, *kind)
         } else {
-            command.fact().map(|fact| (fact.store, fact.item.clone(), fact.kind))?
+            command.fact().map(|fact| (fact.store, self.counted_item(&fact).item, fact.kind))?
         };
         let FactKind::Count { as_of_seq, .. } = kind else { return None };
         // The clock of a sender that counts at this moment may be slightly ahead.
@@ -78,7 +78,7 @@ impl Inventory {
         };
         Some(CountQuery {
             seq_is_last_seen: seq_is_last_seen && stated.is_some(),
-            ..self.row_query(store, &item, stated, as_of_seq)
+            ..self.row_query(store, &self.stocked_as(store, &item), stated, as_of_seq)
         })
     }
 
@@ -237,6 +237,10 @@ impl CountQuery {
                 // A row's chain holds only movements, so this ledger is corrupt. The audit reports that.
                 return Ok(RowHistory::OutOfReach { oldest: next.next() });
             };
+            if let Some(before_rename) = movement.tagged().and_then(|tagged| tagged.continues) {
+                next = before_rename;
+                continue;
+            }
             if movement.kind == MovementKind::Created {
                 if self.stated.is_none() {
                     return Ok(RowHistory::CreatedLater);

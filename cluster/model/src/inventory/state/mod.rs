@@ -2,6 +2,7 @@
 //!
 //! `apply` and `commands` mutate its fields, and `snapshot` copies and restores them. Nothing in this folder changes the state.
 
+mod aliases;
 mod allocation;
 mod archive_lookup;
 mod archived;
@@ -14,6 +15,7 @@ mod lists;
 mod memory;
 mod prefetch;
 mod read;
+mod renaming;
 mod rerouting;
 mod reversal_lookup;
 mod scope;

@@ -16,10 +16,10 @@ use crate::inventory::tables::rows;
 use crate::inventory::tables::transfers::Transfer;
 use crate::version::{ARCHIVE_VERSION, Rules};
 use crate::{
-    ApiKeyView, ClusterTime, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind, HoldView,
-    ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
-    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TransferDetail, TransferId, TransferView,
-    codec,
+    ApiKeyView, ClusterTime, Command, Config, DeadLetterId, DeadLetterView, Digest, HoldId, HoldKind,
+    HoldView, ItemId, LetterStatus, Line, OrderId, OrderStatus, OrderView, Quantity, Reason, RowKey, RowView,
+    SecretHash, Seq, StoreId, SubscriptionId, SubscriptionView, TaggedItem, TransferDetail, TransferId,
+    TransferView, codec,
 };
 
 /// The interval between ticks while records wait to be archived, in milliseconds. It paces the eviction of a large backlog.
@@ -365,7 +365,7 @@ impl Inventory {
         TransferView {
             transfer: transfer.id,
             status: transfer.status,
-            item: from.item,
+            item: to.item,
             from: from.store,
             to: to.store,
             qty: transfer.qty,
@@ -407,6 +407,18 @@ impl StateReader for Inventory {
 
     fn order(&self, order: OrderId) -> Option<OrderView> {
         Inventory::order(self, order)
+    }
+
+    fn item_tags(&self, item: &ItemId) -> TaggedItem {
+        self.catalog.tags(item).clone()
+    }
+
+    fn without_aliases(&self, command: &Command) -> Option<Command> {
+        Inventory::without_aliases(self, command)
+    }
+
+    fn current_row(&self, row: RowKey) -> RowKey {
+        RowKey { item: self.stocked_as(&row.store, &row.item), ..row }
     }
 
     fn row_or_blank(&self, key: RowKey) -> RowView {

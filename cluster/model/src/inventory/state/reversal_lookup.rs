@@ -156,15 +156,15 @@ impl ReversalQuery {
         }
     }
 
-    /// The movements of an event of which only the last record is stored. A receipt has two if it exceeds its delivery.
+    /// The movements of an event of which only the last record is stored. It has two if it exceeds the delivery or order with its reference.
     fn event_ending_at<E>(
         &self,
         last: Seq,
         read: &mut impl FnMut(Seq) -> Result<Record, Stop<E>>,
     ) -> Result<Vec<Movement>, Stop<E>> {
         let named = self.named_by(last, read)?;
-        let receipt = named.last().filter(|it| it.kind == MovementKind::Received);
-        let Some(first) = receipt.and_then(|it| it.tagged()?.first_seq) else { return Ok(named) };
+        let excess = named.last().filter(|it| matches!(it.kind, MovementKind::Received | MovementKind::Sold));
+        let Some(first) = excess.and_then(|it| it.tagged()?.first_seq) else { return Ok(named) };
         let mut all = event_movements(first, last, read)?;
         all.retain(|it| it.goods_moved() != 0);
         Ok(if all.len() > 1 { all } else { named })

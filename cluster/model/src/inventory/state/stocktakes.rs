@@ -9,6 +9,7 @@ use std::ops::Bound;
 use super::{CountQuery, Inventory, Scan};
 use crate::inventory::tables::rows::{Row, signed};
 use crate::inventory::tables::stocktakes::Stocktake;
+use crate::version::Rules;
 use crate::{
     CountLookup, CountResult, ItemId, LineCursor, Moment, Record, Seq, StocktakeId, StocktakeLine,
     StocktakeView, StoreId, Tally,
@@ -28,12 +29,17 @@ pub struct PlannedCount {
 impl PlannedCount {
     /// An item is counted at its last tally on the sales floor, because sales happen there, and otherwise at its last tally. An
     /// uncounted row is counted at the opening, so that goods which have arrived since then stay.
-    pub fn of(stocktake: &Stocktake, item: &ItemId) -> Self {
-        Self::of_tallies(stocktake, &Vec::from_iter(stocktake.tallies_of(item)))
+    pub fn of(stocktake: &Stocktake, item: &ItemId, rules: Rules) -> Self {
+        Self::of_tallies(stocktake, &Vec::from_iter(stocktake.tallies_of(item)), rules)
     }
 
-    fn of_tallies(stocktake: &Stocktake, tallies: &[Tally]) -> Self {
-        let is_on_floor = |tally: &Tally| tally.place.as_ref().is_some_and(crate::Place::is_sales_floor);
+    fn of_tallies(stocktake: &Stocktake, tallies: &[Tally], rules: Rules) -> Self {
+        let is_on_floor = |tally: &Tally| {
+            tally.place.as_ref().is_some_and(|place| {
+                place.is_sales_floor()
+                    || (rules.sales_floor_is_translated && place.is_translated_sales_floor())
+            })
+        };
         let decisive = tallies.iter().max_by_key(|tally| (is_on_floor(tally), tally.occurred));
         Self {
             tallied: decisive.map(|_| tallies.iter().map(|tally| tally.qty).sum()),
@@ -249,7 +255,8 @@ impl Inventory {
 
     fn line_query(&self, stocktake: &Stocktake, item: &ItemId) -> LineQuery {
         let mut tallies: Vec<Tally> = stocktake.tallies_of(item).collect();
-        let (store, planned) = (&stocktake.header.store, PlannedCount::of_tallies(stocktake, &tallies));
+        let (store, planned) =
+            (&stocktake.header.store, PlannedCount::of_tallies(stocktake, &tallies, self.rules()));
         let query = |moment: Moment| self.row_query(store, item, Some(moment.at), moment.seq);
         tallies.sort_by_key(|tally| tally.occurred);
         let ends = tallies.first().zip(tallies.last()).map(|(first, last)| [first.occurred, last.occurred]);

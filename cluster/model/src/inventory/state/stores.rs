@@ -25,7 +25,13 @@ impl Inventory {
     /// The last checkpoint that a store's heartbeats have stated.
     #[must_use]
     pub fn checkpoint(&self, store: &StoreId) -> Option<&Reference> {
-        self.monitors.get(store)?.checkpoint.as_ref()
+        self.monitors.get(store)?.tagged.checkpoint.as_ref()
+    }
+
+    /// The warning in a store's last heartbeat.
+    #[must_use]
+    pub fn store_warning(&self, store: &StoreId) -> Option<&Reference> {
+        self.monitors.get(store)?.tagged.warning.as_ref()
     }
 
     /// Whether a store's events are overdue, so that its stock may be lower than the books say.

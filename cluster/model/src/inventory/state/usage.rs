@@ -87,7 +87,12 @@ impl Inventory {
             // What a record takes, and what each of its lines or entries adds. A test compares them with the allocator's figures.
             let (record, line) = match class {
                 Class::Pending | Class::Unannounced | Class::Followed | Class::Prepaid => (1500, 550),
-                Class::Catalog | Class::Marks | Class::Documents | Class::Runs | Class::Carts => (170, 50),
+                Class::Catalog
+                | Class::Marks
+                | Class::Documents
+                | Class::Runs
+                | Class::Carts
+                | Class::References => (170, 50),
             };
             self.recent.count(class) * record + self.recent.weight(class) * line
         };

@@ -13,13 +13,13 @@ use super::digest::{self, DigestKind};
 use crate::collections::index::Index;
 use crate::collections::paged::Paged;
 use crate::types::values::barcode::key_of;
-use crate::{CatalogItem, Code, ItemId, ItemName, Quantity, codec};
+use crate::{CatalogItem, Code, ItemId, ItemName, Quantity, ScaleLabel, TaggedItem, codec};
 
 /// A kit's components, each with its quantity in one kit.
 pub type Components = Arc<[(ItemId, Quantity)]>;
 
 /// Catalog entries in pages of 4 KiB.
-pub type CatalogPages = Paged<CatalogEntry, 127>;
+pub type CatalogPages = Paged<CatalogEntry, 102>;
 
 /// A stored catalog entry.
 #[derive(Clone)]
@@ -28,19 +28,20 @@ pub struct CatalogEntry {
     /// these types allows a line feed or a tab.
     text: Arc<str>,
     pub components: Option<Components>,
+    tagged: Option<Arc<TaggedItem>>,
 }
 
 impl CatalogEntry {
     /// The entry of `id`, which is deleted if there is no `item`.
     pub fn new(id: &ItemId, item: Option<&CatalogItem>) -> Self {
-        item.map_or_else(|| Self { text: id.as_str().into(), components: None }, Self::of)
+        item.map_or_else(|| Self { text: id.as_str().into(), components: None, tagged: None }, Self::of)
     }
 
     fn of(item: &CatalogItem) -> Self {
         let mut text = format!("{}\n{}", item.item, item.name.as_ref().map_or("", ItemName::as_str));
         text.extend(item.codes.iter().map(|(code, qty)| format!("\n{code}\t{}", qty.get())));
         let components = (!item.components.is_empty()).then(|| item.components.as_slice().into());
-        Self { text: text.into(), components }
+        Self { text: text.into(), components, tagged: item.tagged.if_any().cloned().map(Arc::new) }
     }
 
     pub fn id(&self) -> &str {
@@ -54,6 +55,10 @@ impl CatalogEntry {
     /// The name, which is empty if the item has none, or `None` if the entry is deleted.
     pub fn name(&self) -> Option<&str> {
         self.text.split('\n').nth(1)
+    }
+
+    pub fn tags(&self) -> &TaggedItem {
+        self.tagged.as_deref().unwrap_or(&TaggedItem::NONE)
     }
 
     fn codes(&self) -> impl Iterator<Item = (&str, Quantity)> {
@@ -70,13 +75,21 @@ impl CatalogEntry {
             name: ItemName::verbatim(self.name()?).ok(),
             codes: self.codes().filter_map(|(code, qty)| Some((Code::verbatim(code).ok()?, qty))).collect(),
             components: self.components.as_deref().unwrap_or_default().to_vec(),
+            tagged: self.tags().clone(),
         })
     }
 
     /// The entry's contribution to the digest. A deleted entry has one too, because it determines the slots of later entries.
     pub fn digest(&self) -> u128 {
-        digest::hash(DigestKind::CatalogItem, &codec::encode(&(&*self.text, self.components.as_deref())))
+        let mut bytes = codec::encode(&(&*self.text, self.components.as_deref()));
+        bytes.extend(self.tagged.as_deref().map(codec::encode).unwrap_or_default());
+        digest::hash(DigestKind::CatalogItem, &bytes)
     }
+}
+
+/// The contribution of the scale-label rules to the digest.
+pub fn labels_digest(rules: &[ScaleLabel]) -> u128 {
+    if rules.is_empty() { 0 } else { digest::hash(DigestKind::ScaleLabels, &codec::encode(&rules)) }
 }
 
 /// The table of catalog entries and its indexes.
@@ -88,7 +101,11 @@ pub struct Catalog {
     /// For each item that is a component, the slots of the kits that have it.
     kits_with: BTreeMap<ItemId, BTreeSet<u32>>,
     live: u64,
-    /// The sums of the digests of all entries, and of the kits.
+    /// The number of entries with tagged fields. Without any, a sale need not look its item up.
+    tagged: u64,
+    aliases: u64,
+    scale_labels: Vec<ScaleLabel>,
+    /// The sums of the digests of all entries and scale-label rules, and of the kits.
     digests: (u128, u128),
     pub revisions: CatalogRevisions,
 }
@@ -111,6 +128,33 @@ impl Catalog {
         self.entries.get(self.slot(item)?).view()
     }
 
+    pub fn contains(&self, item: &ItemId) -> bool {
+        self.slot(item).is_some_and(|ix| self.entries.get(ix).name().is_some())
+    }
+
+    /// An item's tagged fields, which have their defaults if it has no entry.
+    #[inline]
+    pub fn tags(&self, item: &ItemId) -> &TaggedItem {
+        let slot = if self.tagged > 0 { self.slot(item) } else { None };
+        slot.map_or(&TaggedItem::NONE, |ix| self.entries.get(ix).tags())
+    }
+
+    #[inline]
+    pub const fn has_aliases(&self) -> bool {
+        self.aliases > 0
+    }
+
+    pub fn scale_labels(&self) -> &[ScaleLabel] {
+        &self.scale_labels
+    }
+
+    /// Replaces the rules, and returns what that adds to the digest.
+    pub fn set_scale_labels(&mut self, rules: Vec<ScaleLabel>) -> u128 {
+        let change = labels_digest(&rules).wrapping_sub(labels_digest(&self.scale_labels));
+        (self.scale_labels, self.digests.0) = (rules, self.digests.0.wrapping_add(change));
+        change
+    }
+
     #[inline]
     pub fn has_kits(&self) -> bool {
         !self.kits_with.is_empty()
@@ -129,6 +173,10 @@ impl Catalog {
             .into_iter()
             .flatten()
             .filter_map(|&ix| self.entries.get(ix).components.as_ref())
+    }
+
+    pub fn kit_entries_with(&self, item: &ItemId) -> impl Iterator<Item = CatalogItem> {
+        self.kits_with.get(item).into_iter().flatten().filter_map(|&ix| self.entries.get(ix).view())
     }
 
     pub fn is_component(&self, item: &ItemId) -> bool {
@@ -161,6 +209,8 @@ impl Catalog {
     fn add_to_indexes(&mut self, ix: u32) {
         let entry = self.entries.get(ix);
         entry.codes().for_each(|(code, _)| self.by_code.insert(hash(&key_of(code)), ix));
+        self.tagged += u64::from(entry.tagged.is_some());
+        self.aliases += u64::from(entry.tags().merged_into.is_some());
         self.live += u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_add(entry.digest());
         let Some(components) = &entry.components else { return };
@@ -173,6 +223,8 @@ impl Catalog {
     fn remove_from_indexes(&mut self, ix: u32) {
         let entry = self.entries.get(ix);
         entry.codes().for_each(|(code, _)| self.by_code.remove(hash(&key_of(code)), ix));
+        self.tagged -= u64::from(entry.tagged.is_some());
+        self.aliases -= u64::from(entry.tags().merged_into.is_some());
         self.live -= u64::from(entry.name().is_some());
         self.digests.0 = self.digests.0.wrapping_sub(entry.digest());
         let Some(components) = &entry.components else { return };

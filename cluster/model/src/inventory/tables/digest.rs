@@ -54,6 +54,7 @@ pub enum DigestKind {
     TaggedTransfer,
     Recent,
     CatalogRevision,
+    ScaleLabels,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -22,6 +22,8 @@ pub struct Report {
     pub actor: Option<Actor>,
     pub reason: Option<Reason>,
     pub reference: Option<Reference>,
+    /// Whether it is a till's sale whose reference has named the order.
+    pub is_rung_up: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,6 +81,8 @@ pub struct Followed {
     pub first_booked: Vec<(Seq, Option<ItemId>)>,
     /// What it has handed over for an immediate order.
     pub handed_over: Vec<PrepaidLine>,
+    /// By row, the units of an order that it has not booked, because they were both rung up and handed over.
+    pub paired: Vec<(u32, u64)>,
     /// For a void, the id that it names.
     pub voided_id: Option<EventId>,
     pub is_pending: bool,
@@ -106,6 +110,12 @@ impl Followed {
 
     pub fn document(&self) -> Option<ArchiveId> {
         self.report.as_ref()?.what.document()
+    }
+
+    /// The order that it has rung up, or with whose sale on a till it is paired.
+    pub fn rung_up_order(&self) -> Option<OrderId> {
+        let report = self.report.as_ref().filter(|report| report.is_rung_up || !self.paired.is_empty())?;
+        if let Happening::Sale(order) = report.what { order } else { None }
     }
 
     pub fn voided_event(&self) -> Option<u128> {

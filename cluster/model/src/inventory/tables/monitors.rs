@@ -6,6 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::digest::{self, DigestKind};
+use crate::codec::tagged::tagged;
 use crate::{ClusterTime, Liveness, Reference, StoreId, codec};
 
 /// The state of one store that sends heartbeats.
@@ -16,9 +17,19 @@ pub struct Monitor {
     pub deadline: ClusterTime,
     /// The store does not become silent before this time, because the cluster itself was unavailable.
     pub excused_until: ClusterTime,
-    /// The last checkpoint that a heartbeat has stated. Snapshots have it in a chunk of its own.
+    /// Snapshots have these in a chunk of their own.
     #[serde(skip)]
-    pub checkpoint: Option<Reference>,
+    pub tagged: TaggedMonitor,
+}
+
+tagged! {
+    /// The fields of a monitor from model version 8 on.
+    pub struct TaggedMonitor {
+        /// The last checkpoint that a heartbeat has stated.
+        1 => pub checkpoint: Option<Reference>,
+        /// As in the last heartbeat.
+        2 => pub warning: Option<Reference>,
+    }
 }
 
 impl Monitor {
@@ -27,8 +38,8 @@ impl Monitor {
     }
 
     pub fn digest(&self, store: &StoreId) -> u128 {
-        let encoded = match &self.checkpoint {
-            Some(checkpoint) => codec::encode(&(store, self, checkpoint)),
+        let encoded = match self.tagged.if_any() {
+            Some(tagged) => codec::encode(&(store, self, tagged)),
             None => codec::encode(&(store, self)),
         };
         digest::hash(DigestKind::Monitor, &encoded)

@@ -15,9 +15,12 @@ use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
 use crate::inventory::tables::followed::{Followed, MAX_VOID_CHAIN, Report};
 use crate::{
-    ArchiveId, ClusterTime, DeadLetterId, HoldId, ItemId, OrderId, Original, Quantity, Reference, RunId, Seq,
-    StoreId, TransferId, UtcMillis, codec,
+    ArchiveId, ClusterTime, CountTime, DeadLetterId, HoldId, ItemId, MergeBalances, OrderId, Original,
+    Quantity, Reference, RunId, Seq, StoreId, TransferId, UtcMillis, codec,
 };
+
+/// The most orders with one reference that a till's sale considers, in memory and in the archive. It bounds the work of the sale.
+pub const MAX_ORDERS_PER_REFERENCE: usize = 8;
 
 /// The classes of records. Each has its own limit, so that a flood of one cannot displace another.
 #[derive(Clone, Copy)]
@@ -28,7 +31,7 @@ pub enum Class {
     Unannounced,
     /// Voids, voided events, and events that have settled.
     Followed,
-    /// The hand-overs of immediate orders, which are everyday events.
+    /// The hand-overs of immediate orders and those on a till, which are everyday events.
     Prepaid,
     Catalog,
     Marks,
@@ -38,10 +41,12 @@ pub enum Class {
     Runs,
     /// The kits in carts.
     Carts,
+    /// The references of archived orders, which a till may yet ring up.
+    References,
 }
 
 impl Class {
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -51,13 +56,14 @@ impl Class {
         Self::Documents,
         Self::Runs,
         Self::Carts,
+        Self::References,
     ];
 
     /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
             Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid => 50_000,
-            Self::Catalog | Self::Carts => 500_000,
+            Self::Catalog | Self::Carts | Self::References => 500_000,
             Self::Marks | Self::Documents | Self::Runs => 100_000,
         }
     }
@@ -89,6 +95,19 @@ pub enum Memo {
     Blocked(Vec<TransferId>),
     /// The kits as they were when a cart was filled.
     Cart(Vec<(ItemId, Components)>),
+    /// The archived orders with a [`Topic::OrderReference`].
+    Orders(Vec<OrderId>),
+    Merge(Box<MergedRow>),
+}
+
+/// What late reports need to know about a row that a merge has removed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MergedRow {
+    /// When the row was merged, in the form that orders it with counts.
+    pub time: CountTime,
+    pub latest_count: Option<CountTime>,
+    /// `None` if the target had no row.
+    pub balances: Option<MergeBalances>,
 }
 
 /// What a record is about, or is found by.
@@ -111,6 +130,12 @@ pub enum Topic<'a> {
     Payment(OrderId),
     Departure(TransferId),
     Cart(HoldId),
+    OrderReference(&'a StoreId, &'a Reference),
+    /// See [`Followed::rung_up_order`].
+    RungUp(OrderId),
+    Merge(&'a StoreId, &'a ItemId),
+    /// The receipts that wait under any [`Topic::Reference`] of the row.
+    Unannounced(&'a StoreId, &'a ItemId),
 }
 
 impl Topic<'_> {
@@ -137,9 +162,11 @@ impl Recent {
             Memo::Code(past) => (Class::Catalog, past.len()),
             Memo::Kit(past) => (Class::Catalog, past.iter().map(|(_, parts)| parts.len()).sum()),
             Memo::Mark(_) | Memo::Preorder(_) => (Class::Marks, 1),
+            Memo::Merge(_) => (Class::Catalog, 1),
             Memo::Time(_) => (Class::Documents, 1),
             Memo::Blocked(transfers) => (Class::Documents, transfers.len()),
             Memo::Cart(kits) => (Class::Carts, kits.iter().map(|(_, parts)| parts.len()).sum()),
+            Memo::Orders(orders) => (Class::References, orders.len()),
             Memo::Run(..) => (Class::Runs, 1),
         };
         (
@@ -154,7 +181,7 @@ fn class_of(event: &Followed) -> Class {
     match &event.report {
         Some(report) if event.is_pending && report.what.document().is_none() => Class::Unannounced,
         _ if event.is_pending => Class::Pending,
-        _ if !event.handed_over.is_empty() => Class::Prepaid,
+        _ if !event.handed_over.is_empty() || event.rung_up_order().is_some() => Class::Prepaid,
         _ => Class::Followed,
     }
 }
@@ -167,8 +194,12 @@ fn topics_of(event: &Followed) -> Vec<u128> {
         .chain(event.first_booked.iter().map(|(seq, _)| *seq));
     let mut topics = Vec::from_iter(seqs.map(|seq| Topic::Movement(seq).id()));
     topics.extend(event.notice().map(|letter| Topic::Notice(letter).id()));
+    topics.extend(event.rung_up_order().map(|order| Topic::RungUp(order).id()));
     if event.is_pending || !event.handed_over.is_empty() {
         topics.extend(event.report.iter().flat_map(awaited_topics));
+    }
+    if let (Some(report), Class::Unannounced) = (&event.report, class_of(event)) {
+        topics.extend(report.goods.iter().map(|(item, _)| Topic::Unannounced(&report.store, item).id()));
     }
     let unmoved = event.handed_over.iter().filter(|line| line.sale.is_none() && !line.is_dated);
     topics.extend(unmoved.map(|line| payment_topic(line.row, line.paid_seq.0)));
@@ -220,6 +251,10 @@ impl RecentTable {
 
     pub fn blocked_transfers(&self, topic: &Topic<'_>) -> &[TransferId] {
         if let Some(Memo::Blocked(transfers)) = self.get(topic.id()) { transfers } else { &[] }
+    }
+
+    pub fn archived_orders(&self, topic: &Topic<'_>) -> &[OrderId] {
+        if let Some(Memo::Orders(orders)) = self.get(topic.id()) { orders } else { &[] }
     }
 
     /// The events that a topic finds, with their ids.

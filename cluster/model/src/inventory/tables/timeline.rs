@@ -141,6 +141,11 @@ impl Timeline {
         self.set_row(sum, row, RowTimes { latest_count: time.into(), ..self.of_row(row.0) });
     }
 
+    /// Gives a new row the times of the row `old`, whose history it continues.
+    pub fn inherit(&mut self, sum: &mut u128, row: (u32, RowNames), old: u32) {
+        self.set_row(sum, row, self.of_row(old));
+    }
+
     /// Clears a removed row's recorded times, so that the row has no previous stock count if it is created again.
     pub fn clear_row(&mut self, sum: &mut u128, row: (u32, RowNames)) {
         self.set_row(sum, row, RowTimes::default());

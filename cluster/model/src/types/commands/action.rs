@@ -4,8 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Amount, Command, Effect, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role, Target,
-    TransferId, UtcMillis,
+    Amount, Command, Effect, Merge, OrderId, PaymentId, Properties, Quantity, Reason, RefundId, Role,
+    ScaleLabel, Target, TransferId, UtcMillis,
 };
 
 /// A command of model version 8 or later. It converts into a [`Command`].
@@ -41,6 +41,13 @@ pub enum Action {
         /// The new expected time, if that changes too.
         expected_at: Option<Option<UtcMillis>>,
     },
+    /// Takes the next step in merging one item into another.
+    Merge(Merge),
+    /// Replaces the rules by which scale labels are read.
+    SetScaleLabels {
+        /// One rule for each prefix.
+        rules: Vec<ScaleLabel>,
+    },
 }
 
 impl From<Action> for Command {
@@ -56,6 +63,13 @@ impl Action {
             Self::Refund { order, .. } | Self::Chargeback { order, .. } => {
                 Properties::new(Role::Sell, Target::Order(order), Effect::Updates, true, 8)
             }
+            Self::Merge(_) => Properties {
+                batchable: false,
+                ..Properties::new(Role::Stock, Target::Cluster, Effect::Grows, false, 8)
+            },
+            Self::SetScaleLabels { .. } => {
+                Properties::new(Role::Stock, Target::Cluster, Effect::Updates, false, 8)
+            }
             Self::AmendDelivery { transfer, .. } => {
                 Properties::new(Role::Stock, Target::Transfer(transfer), Effect::Updates, false, 8)
             }
@@ -67,7 +81,7 @@ impl Action {
         match self {
             Self::Refund { payment, refund, .. } => (payment.as_ref(), Some(refund)),
             Self::Chargeback { payment, .. } => (Some(payment), None),
-            Self::AmendDelivery { .. } => (None, None),
+            Self::AmendDelivery { .. } | Self::Merge(_) | Self::SetScaleLabels { .. } => (None, None),
         }
     }
 
@@ -75,6 +89,9 @@ impl Action {
     pub(crate) const fn work(&self) -> u64 {
         match self {
             Self::Refund { .. } | Self::Chargeback { .. } | Self::AmendDelivery { .. } => 2,
+            Self::SetScaleLabels { .. } => crate::MAX_SCALE_LABELS as u64,
+            // No entry has room for two steps.
+            Self::Merge(_) => crate::MAX_MERGED_RECORDS as u64 * 3,
         }
     }
 }

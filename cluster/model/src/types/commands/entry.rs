@@ -81,6 +81,7 @@ impl Request {
                 ..
             } => SUBSCRIPTION_BYTES,
             Command::StoreEvent(event) => event.items().count() * LINE_BYTES,
+            Command::Action(action) => crate::codec::encode(action).len(),
             Command::PutCatalogItem(entry) => (1 + entry.codes.len() + entry.components.len()) * LINE_BYTES,
             Command::Order { action: OrderAction::Pick { cleared, .. }, .. } => {
                 (lines + cleared.len()) * LINE_BYTES

@@ -3,8 +3,9 @@
 
 use crate::types::values::id_rules::{Rule, is_ascii_id};
 use crate::{
-    ApiKeyAction, Command, EnrolmentAction, Event, ItemRef, LetterAction, Line, Occurred, OrderAction,
-    Origin, PaymentId, RefundId, Source, StocktakeAction, StocktakeScope, StoreEventKind, SubscriptionAction,
+    Action, ApiKeyAction, Command, EnrolmentAction, Event, ItemRef, LetterAction, Line, Occurred,
+    OrderAction, Origin, PaymentId, RefundId, Source, StocktakeAction, StocktakeScope, StoreEventKind,
+    SubscriptionAction,
 };
 
 impl Command {
@@ -131,6 +132,10 @@ impl Command {
                 }
             }
             Self::Action(action) => {
+                if let Action::Merge(merge) = &**action {
+                    visit(merge.item.as_str());
+                    visit(merge.into.as_str());
+                }
                 let (payment, refund) = action.ids();
                 payment
                     .map(PaymentId::as_str)

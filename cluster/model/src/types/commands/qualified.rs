@@ -12,7 +12,7 @@ use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
     Amount, Command, HoldId, LetterBody, Metadata, PaymentId, Reference, Request, Rerouting, RowKey, RunId,
-    SignalBasis, StoreId, Target, UtcMillis, codec,
+    SignalBasis, StoreId, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -83,6 +83,14 @@ tagged! {
         6 => pub refunded: Option<Amount>,
         /// How far a heartbeat's sender has delivered its events, in its own terms.
         7 => pub checkpoint: Option<Reference>,
+        /// If set, whether a catalog item's events move stock from now on.
+        8 => pub tracked: Option<bool>,
+        /// If set, a catalog item's unit from now on.
+        9 => pub unit: Option<Option<Unit>>,
+        /// Whether an item's stored quantities are meant in its new unit.
+        10 => pub keep_quantities: bool,
+        /// What needs an operator in the store that sends a heartbeat.
+        11 => pub warning: Option<Reference>,
     }
 }
 

@@ -3,6 +3,7 @@
 //! It starts with the replies in the encoding that released clients read. A client that asks for details gets them appended, if
 //! there are any. It therefore also reads the responses of older nodes.
 
+use std::borrow::Cow;
 use std::mem::swap;
 
 use bincode::de::BorrowDecoder;
@@ -13,8 +14,9 @@ use serde::{Deserialize, Serialize};
 use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
-    Backorder, HoldDetail, HoldStatus, OrderDetail, OrderProgress, OrderStatus, Outcome, RefundKey, Refusal,
-    Reply, RowDetail, SignalBasis, TaggedOrder, TaggedTransfer, TransferDetail, UtcMillis,
+    Backorder, CatalogRefusal, HoldDetail, HoldStatus, MergeRefusal, OrderDetail, OrderProgress, OrderStatus,
+    Outcome, RefundKey, Refusal, Reply, RowDetail, SignalBasis, TaggedItem, TaggedOrder, TaggedTransfer,
+    TransferDetail, UtcMillis,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -34,6 +36,7 @@ pub(crate) enum OutcomeDetail {
 pub(crate) enum TaggedOutcome {
     Order(TaggedOrder),
     Transfer(TaggedTransfer),
+    CatalogItem(TaggedItem),
 }
 
 impl TaggedOutcome {
@@ -41,6 +44,7 @@ impl TaggedOutcome {
         match reply.result.as_ref().ok()? {
             Outcome::Order(order) => order.detail.as_ref()?.tagged.if_any().cloned().map(Self::Order),
             Outcome::Transfer(transfer) => transfer.detail.tagged.if_any().cloned().map(Self::Transfer),
+            Outcome::CatalogItem(item) => item.tagged.if_any().cloned().map(Self::CatalogItem),
             _ => None,
         }
     }
@@ -49,6 +53,7 @@ impl TaggedOutcome {
         match (self, reply.result.as_mut().ok()?) {
             (Self::Order(tagged), Outcome::Order(order)) => order.detail.as_mut()?.tagged = tagged,
             (Self::Transfer(tagged), Outcome::Transfer(transfer)) => transfer.detail.tagged = tagged,
+            (Self::CatalogItem(tagged), Outcome::CatalogItem(item)) => item.tagged = tagged,
             _ => return None,
         }
         Some(())
@@ -144,7 +149,7 @@ impl OutcomeDetail {
 #[must_use]
 pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
     match by_position(replies, TaggedOutcome::of) {
-        tagged if tagged.is_empty() => encode_version_7_replies(replies),
+        tagged if tagged.is_empty() => encode_with_details(replies),
         tagged => codec::encode_fast(&(replies, by_position(replies, OutcomeDetail::of), tagged)),
     }
 }
@@ -152,6 +157,28 @@ pub fn encode_replies(replies: &[Reply]) -> Vec<u8> {
 /// Encodes replies without their tagged fields, for a client that knows no later model version than 7.
 #[must_use]
 pub fn encode_version_7_replies(replies: &[Reply]) -> Vec<u8> {
+    let mut known = Cow::Borrowed(replies);
+    for (position, refusal) in by_position(replies, version_7_refusal) {
+        known.to_mut()[position].result = Err(refusal.into());
+    }
+    encode_with_details(&known)
+}
+
+/// The closest refusal of model version 7, if a released command has got a later one.
+fn version_7_refusal(reply: &Reply) -> Option<CatalogRefusal> {
+    let Err(Refusal::Catalog(refusal)) = &reply.result else { return None };
+    match refusal {
+        CatalogRefusal::UnitInUse(item) => Some(CatalogRefusal::HasRows(item.clone())),
+        CatalogRefusal::WeightRequired(item)
+        | CatalogRefusal::IsAlias(item, _)
+        | CatalogRefusal::Merge(MergeRefusal::EarlierCount(item)) => {
+            Some(CatalogRefusal::UnknownItem(item.clone()))
+        }
+        _ => None,
+    }
+}
+
+fn encode_with_details(replies: &[Reply]) -> Vec<u8> {
     let details = by_position(replies, OutcomeDetail::of);
     if details.is_empty() { codec::encode_fast(replies) } else { codec::encode_fast(&(replies, details)) }
 }

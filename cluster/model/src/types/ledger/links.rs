@@ -24,6 +24,10 @@ tagged! {
         7 => pub ends_kit: bool,
         /// The destination of a transfer of blocked goods, which are never incoming.
         8 => pub blocked_to: Option<StoreId>,
+        /// For the creation of a renamed item's row, the movement of the old row after which it continues that history.
+        9 => pub continues: Option<Seq>,
+        /// Whether a reversal's original is on a row that was merged into this one. Its units are part of `adjusted` here.
+        10 => pub corrects_merged_row: bool,
     }
 }
 
@@ -49,6 +53,8 @@ pub enum ReasonCode {
     Rerouted,
     /// It repairs a fault of an older model version.
     Repair,
+    /// One item was merged into another. No goods moved.
+    Merged,
 }
 
 impl ReasonCode {
@@ -65,6 +71,7 @@ impl ReasonCode {
             Self::LinesReplaced => "LINES_REPLACED",
             Self::Rerouted => "REROUTED",
             Self::Repair => "REPAIR",
+            Self::Merged => "MERGED",
         }
     }
 }

@@ -125,6 +125,7 @@ impl Original {
             is_return: movement.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return)),
             is_prepaid: movement.kind == MovementKind::Sold
                 && movement.reason_code() == Some(ReasonCode::Matched),
+            is_merge: movement.reason_code() == Some(ReasonCode::Merged),
             is_sale_on_books: movement.is_sale_on_books(),
             count: movement.tagged().and_then(|tagged| tagged.count),
             ..self.tagged
@@ -213,6 +214,8 @@ tagged! {
         6 => pub read_at: Seq,
         /// Whether the movement stands in for the sale of an immediate order.
         7 => pub is_prepaid: bool,
+        /// Whether the movement is one half of a merge.
+        8 => pub is_merge: bool,
     }
 }
 

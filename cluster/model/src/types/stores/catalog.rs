@@ -3,7 +3,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Code, ItemId, ItemName, Quantity};
+use crate::codec::tagged::tagged;
+use crate::{Code, ItemId, ItemName, Quantity, Unit};
 
 /// The most items that the catalog can have had. A deleted item counts until it is put back.
 pub const MAX_CATALOG_ITEMS: u64 = 10_000_000;
@@ -26,13 +27,32 @@ pub struct CatalogItem {
     pub codes: Vec<(Code, Quantity)>,
     /// For a kit, each component with its quantity in one kit. A kit has no rows.
     pub components: Vec<(ItemId, Quantity)>,
+    /// The fields from model version 8 on. A put ignores them, and changes them as its [`crate::TaggedOptions`] say.
+    #[serde(skip)]
+    pub tagged: TaggedItem,
+}
+
+tagged! {
+    /// The fields of a catalog entry from model version 8 on.
+    pub struct TaggedItem {
+        /// Whether the item's events move nothing, as for a bag or a fee.
+        1 => pub untracked: bool,
+        /// The unit in which people state its quantities.
+        2 => pub unit: Option<Unit>,
+        /// The item for which this one is an alias.
+        3 => pub merged_into: Option<ItemId>,
+    }
+}
+
+impl TaggedItem {
+    pub(crate) const NONE: Self = Self { untracked: false, unit: None, merged_into: None };
 }
 
 impl CatalogItem {
     /// An entry without a name, codes or components.
     #[must_use]
     pub const fn new(item: ItemId) -> Self {
-        Self { item, name: None, codes: Vec::new(), components: Vec::new() }
+        Self { item, name: None, codes: Vec::new(), components: Vec::new(), tagged: TaggedItem::NONE }
     }
 }
 
@@ -74,4 +94,16 @@ pub enum CatalogRefusal {
     IsKit(ItemId),
     /// The catalog has [`MAX_CATALOG_ITEMS`] items.
     Full,
+    /// The unit exceeds [`crate::MAX_UNIT_NAME_BYTES`] or [`crate::MAX_UNIT_DECIMALS`].
+    InvalidUnit,
+    /// The item has quantities whose meaning would change with its unit.
+    UnitInUse(ItemId),
+    /// The item is weighed, and neither its label nor the event states a weight.
+    WeightRequired(ItemId),
+    /// The scale-label rule at this position is malformed, overlaps an earlier one, or is one too many.
+    InvalidScaleLabel(u64),
+    /// The first item has been merged into the second.
+    IsAlias(ItemId, ItemId),
+    /// The request contradicts a merge.
+    Merge(crate::MergeRefusal),
 }

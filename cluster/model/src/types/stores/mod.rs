@@ -3,5 +3,7 @@
 pub mod catalog;
 pub mod fact;
 pub mod heartbeat;
+pub mod letter;
+pub mod merge;
 pub mod stocktake;
 pub mod store_event;

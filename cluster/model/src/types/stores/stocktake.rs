@@ -163,6 +163,17 @@ impl Place {
         name == "floor"
             || ["salesfloor", "shopfloor", "shelf", "aisle"].iter().any(|start| name.starts_with(start))
     }
+
+    /// Whether this names the sales floor in Spanish or Portuguese.
+    pub(crate) fn is_translated_sales_floor(&self) -> bool {
+        const NAMES: &str = "piso sala tienda loja salao";
+        const STARTS: &str = "pisodeventa pisoventa saladeventa salondeventa areadeventa anaquel estante pasillo gondola \
+            exhibicion mostrador areadevenda pisodevenda salaodevenda chaodeloja prateleira corredor";
+        let name = self.as_str().to_ascii_lowercase().replace(['á', 'Á', 'ã', 'Ã'], "a");
+        let mut name = name.replace(['ó', 'Ó', 'ô', 'Ô'], "o");
+        name.retain(|c| c.is_ascii_alphanumeric());
+        NAMES.split(' ').any(|whole| name == whole) || STARTS.split(' ').any(|start| name.starts_with(start))
+    }
 }
 
 /// The progress of a stocktake.
@@ -363,6 +374,9 @@ mod tests {
         let is_on_floor = |name| Place::new(name).unwrap().is_sales_floor();
         assert!(["SALES_FLOOR", "floor", "Shop floor 2", "Aisle 4", "shelf-B"].into_iter().all(is_on_floor));
         assert!(!["BACK_ROOM", "Floor 2 stockroom", "back shelf"].into_iter().any(is_on_floor));
+        let is_on_floor = |name| Place::new(name).unwrap().is_translated_sales_floor();
+        assert!(["Piso de venta", "ÁREA DE VENDAS", "Gôndola 3", "Loja"].into_iter().all(is_on_floor));
+        assert!(!["Bodega", "Trastienda", "Piso 2 almacén", "Depósito"].into_iter().any(is_on_floor));
     }
 
     #[test]

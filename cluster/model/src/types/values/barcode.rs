@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use crate::Code;
 
 /// The number of digits to which GS1 pads every GTIN.
-const GTIN_DIGITS: usize = 14;
+pub(crate) const GTIN_DIGITS: usize = 14;
 
 /// The character with which a scanner ends a field of variable length in a GS1 element string.
 pub(crate) const GROUP_SEPARATOR: char = '\u{1d}';
@@ -21,11 +21,15 @@ impl Code {
 }
 
 pub(crate) fn key_of(code: &str) -> Cow<'_, str> {
-    // A scanner can prefix the symbology, as in `]E0` or `]C1`.
-    let data = code.strip_prefix(']').and_then(|rest| rest.get(2..)).unwrap_or(code);
+    let data = without_symbology(code);
     let gtin =
         Some(data).filter(|data| is_gtin(data)).or_else(|| in_link(data)).or_else(|| in_elements(data));
     gtin.map_or(Cow::Borrowed(code), |gtin| Cow::Owned(format!("{gtin:0>GTIN_DIGITS$}")))
+}
+
+/// A scanner can prefix the symbology, as in `]E0` or `]C1`.
+pub(crate) fn without_symbology(code: &str) -> &str {
+    code.strip_prefix(']').and_then(|rest| rest.get(2..)).unwrap_or(code)
 }
 
 /// The check digit is not verified here, because shops number their own goods without one.
@@ -34,7 +38,7 @@ fn is_gtin(text: &str) -> bool {
 }
 
 /// The GTIN in a GS1 Digital Link, such as `https://example.com/01/09506000134352/10/LOT`.
-fn in_link(text: &str) -> Option<&str> {
+pub(crate) fn in_link(text: &str) -> Option<&str> {
     let (scheme, address) = text.split_once("://")?;
     if !scheme.eq_ignore_ascii_case("https") && !scheme.eq_ignore_ascii_case("http") {
         return None;
@@ -45,7 +49,7 @@ fn in_link(text: &str) -> Option<&str> {
 }
 
 /// The GTIN in a GS1 element string, with its application identifiers in parentheses or as it is scanned.
-fn in_elements(text: &str) -> Option<&str> {
+pub(crate) fn in_elements(text: &str) -> Option<&str> {
     if text.starts_with('(') {
         return text.split_once("(01)")?.1.split(['(', ' ']).next().filter(|gtin| is_gtin(gtin));
     }
@@ -65,7 +69,7 @@ fn in_elements(text: &str) -> Option<&str> {
     })
 }
 
-fn has_check_digit(gtin: &str) -> bool {
+pub(crate) fn has_check_digit(gtin: &str) -> bool {
     let weighted = gtin.bytes().rev().zip([1, 3].into_iter().cycle());
     is_gtin(gtin) && weighted.map(|(digit, weight)| u32::from(digit - b'0') * weight).sum::<u32>() % 10 == 0
 }

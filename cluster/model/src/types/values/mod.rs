@@ -14,3 +14,4 @@ pub mod registry;
 mod schema;
 pub mod signal;
 pub mod time;
+pub mod unit;

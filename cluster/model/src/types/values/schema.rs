@@ -13,8 +13,8 @@ use crate::types::values::id_rules::{
 use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
     Actor, Code, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
-    ItemId, ItemName, MAX_TOTAL, Metadata, OrderId, Owner, PaymentId, Place, Quantity, Reason, Reference,
-    RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId,
+    ItemId, ItemName, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place, Quantity, Reason,
+    Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId,
     TransferId, WebhookUrl,
 };
 
@@ -71,6 +71,10 @@ schemas! {
     Quantity = json_schema!({
         "description": "A quantity, in the item's own smallest unit.",
         "type": "integer", "minimum": 1, "maximum": MAX_TOTAL,
+    });
+    MergeBalances = json_schema!({
+        "description": "What a store with rows of both items has after a merge: their sum, or the target's balance.",
+        "type": "string", "enum": ["ADD", "KEEP"],
     });
     SignalBasis = json_schema!({
         "description": "The quantity that a row's signals follow.",

@@ -12,7 +12,11 @@ impl Show for CatalogItem {
             [format!("entry {}", self.item), if_some("name", self.name.as_ref())]
                 .into_iter()
                 .chain(codes)
-                .chain(parts),
+                .chain(parts)
+                .chain(
+                    self.tagged.unit.iter().map(|unit| format!("unit {}/{}", unit.name(), unit.decimals())),
+                )
+                .chain(self.tagged.untracked.then(|| "untracked".to_owned())),
             ", ",
         )
     }

@@ -9,7 +9,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   preordered?: number, signalBasis?: string, oversold: boolean, retired: boolean, lastSeq: number }} Row
- * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[] }} CatalogItem
+ * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], unit?: import("./store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
@@ -29,6 +29,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
  *   tallies: Tally[] }} StocktakeLine
  * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean, catalogDigest?: string,
+ *   scaleLabels?: import("./store-labels.js").ScaleLabel[],
  *   rows?: (Partial<Row> & Pick<Row, "itemId" | "lastSeq">)[], removedRows?: string[], items?: CatalogItem[], removedItems?: string[],
  *   orders?: Order[], removedOrders?: string[], transfers?: Transfer[], removedTransfers?: string[], blocks?: Block[],
  *   removedBlocks?: string[], stocktakes?: Stocktake[], movements?: Movement[] }} StoreChanges

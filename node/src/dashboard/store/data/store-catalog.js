@@ -1,13 +1,14 @@
 // @ts-check
 // Items' names and codes: from the copy where possible, and otherwise from the cluster.
 
-import { number } from "./dom.js";
+import { times, unitOf } from "./store-amounts.js";
 import { findCatalogItem, findRow, recover } from "./store-api.js";
 import { codeKey } from "./store-barcode.js";
 import { request } from "./store-connection.js";
 import { changed, copy, isFollowed, putRows } from "./store-copy.js";
+import { identify } from "./store-labels.js";
 
-/** @typedef {{ itemId: string, qty: number }} Match An item, and the units that one scan of the code stands for. */
+/** @typedef {import("./store-labels.js").Match} Match */
 
 /** @type {{ of: unknown, codes: Map<string, Match>, words: Map<string, string> }} */
 let index = { of: null, codes: new Map(), words: new Map() };
@@ -16,7 +17,7 @@ let index = { of: null, codes: new Map(), words: new Map() };
 export const nameOf = (item) => copy.catalog.items.get(item)?.name || item;
 
 /** @type {(qty: number, item: string) => string} */
-export const units = (qty, item) => `${number(qty)} × ${nameOf(item)}`;
+export const units = (qty, item) => `${times(qty, item)} ${nameOf(item)}`;
 
 /** @param {string} item */
 export const isKit = (item) => (copy.catalog.items.get(item)?.components.length ?? 0) > 0;
@@ -45,7 +46,10 @@ function putCatalogItem(item) {
  * As in the cluster, an item's id wins over a code that is spelled like it.
  * @type {(code: string) => Match | null}
  */
-export const matchInCopy = (code) => (copy.rows.has(code) ? { itemId: code, qty: 1 } : (indexed().codes.get(codeKey(code)) ?? null));
+export function matchInCopy(code) {
+  const isItem = (/** @type {string} */ id) => copy.rows.has(id);
+  return isItem(code) ? { itemId: code, qty: 1 } : identify(code, { codes: indexed().codes, isItem, unitOf, scaleLabels: copy.catalog.scaleLabels ?? [] });
+}
 
 /** @type {(code: string) => Promise<Match | null>} */
 export async function matchInCluster(code) {
@@ -57,7 +61,7 @@ export async function matchInCluster(code) {
   }
   if (items.length === 0) return null;
   putCatalogItem(items[0]);
-  return { itemId: items[0].itemId, qty: codeQty };
+  return { itemId: items[0].itemId, qty: codeQty ?? 0 };
 }
 
 /**

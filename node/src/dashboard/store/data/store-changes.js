@@ -60,6 +60,7 @@ function applyLine(line) {
   for (const item of removedRows) if (copy.rows.delete(item)) changed("rows");
   for (const row of rows) putRow({ storeId: copy.store, ...ROW_DEFAULTS, ...row });
   const droppedEntries = applyCatalog(line);
+  applyScaleLabels(line);
   applyLists(line);
   if (rows.length > 0 && !line.current) markGap();
   remember(movements);
@@ -84,6 +85,13 @@ function applyCatalog({ items = [], removedItems = [], catalogDigest = latestDig
     changed("catalog");
   }
   return unfollowed;
+}
+
+/** @param {StoreChanges} line */
+function applyScaleLabels({ catalogDigest, scaleLabels = [] }) {
+  if (!catalogDigest || JSON.stringify(scaleLabels) === JSON.stringify(copy.catalog.scaleLabels ?? [])) return;
+  copy.catalog.scaleLabels = scaleLabels;
+  changed("catalog");
 }
 
 /** @param {StoreChanges} line */

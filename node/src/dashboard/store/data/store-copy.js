@@ -37,7 +37,7 @@ export const copy = {
   store: "",
   /** @type {Map<string, Row>} */
   rows: new Map(),
-  /** @type {{ digest: string, items: Map<string, import("./store-api.js").CatalogItem> }} */
+  /** @type {{ digest: string, items: Map<string, import("./store-api.js").CatalogItem>, scaleLabels?: import("./store-labels.js").ScaleLabel[] }} */
   catalog: { digest: "", items: new Map() },
   /** `cursor` is the feed position of the rows below model version 8, and `seenAt` the last time at which the node responded. */
   status: { modelVersion: 0, clockOffsetMs: 0, seenAt: 0, snapshotAt: 0, cursor: "" },

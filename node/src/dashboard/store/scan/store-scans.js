@@ -1,6 +1,7 @@
 // @ts-check
 // Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
 
+import { unitOf } from "./store-amounts.js";
 import { matchInCluster, matchInCopy } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { isOnline } from "./store-connection.js";
@@ -81,10 +82,12 @@ export class Scans {
     }
   }
 
-  /** @type {(input: Input, match: import("./store-catalog.js").Match | null, isChecked: boolean) => void} */
-  #deliver({ code, isScan, at }, match, isChecked) {
+  /** @type {(input: Input, found: import("./store-catalog.js").Match | null, isChecked: boolean) => void} */
+  #deliver({ code, isScan, at }, found, isChecked) {
     const { screen, context } = this.host.current();
     if (document.querySelector("dialog[open]")) return rejectScan(`${code} was ignored, because a dialog is open.`);
+    // The plain code of a weighed item does not mean one gram.
+    const match = found?.qty === 1 && unitOf(found.itemId) ? { ...found, qty: 0 } : found;
     if (match && screen.scan) return screen.scan(context, { ...match, at });
     if (match) return navigate(address({ store: copy.store, item: match.itemId }), { scannedUnits: match.qty });
     const record = recordWith(code);

@@ -2,6 +2,7 @@
 // Counting in a stocktake: each scan adds its units, and the keypad replaces them with a number. Both are saved at once.
 
 import { h, number } from "./dom.js";
+import { amount, decimalsOf, times, toWhole } from "./store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "./store-api.js";
 import { isKit, matchInCopy, nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
@@ -21,7 +22,7 @@ import { randomId } from "./store-write.js";
 /** No shelf holds a million units, and the cluster refuses a tally that is far larger. */
 const MAX_DIGITS = 6;
 /** A longer number from a keyboard is more likely an item's code than a quantity. */
-const TYPED_QUANTITY = /^\d{1,4}$/;
+const TYPED_QUANTITY = /^\d{1,4}([.,]\d+)?$/;
 /** Bounds what a counting phone reads of other phones' tallies, unless the stocktake has a list of items. */
 const MAX_PREFETCHED_LINES = 1000;
 /** Every scan refreshes the screen, so after reading the lines a phone pauses this long for each of them. */
@@ -52,13 +53,13 @@ function revise(change) {
  * @type {(digits: string, isNew?: boolean) => void}
  */
 function type(digits, isNew = false) {
-  typed = String(Number(digits.slice(0, MAX_DIGITS)));
+  typed = String(Number(digits.slice(0, MAX_DIGITS + decimalsOf(current?.itemId ?? ""))));
   revise({ qty: Number(typed), ...(isNew ? { occurredAt: now() } : {}) });
 }
 
 function remove() {
   if (!current) return;
-  notify(`Removed ${number(current.qty)} × ${nameOf(current.itemId)}.`, "good");
+  notify(`Removed ${times(current.qty, current.itemId)} ${nameOf(current.itemId)}.`, "good");
   revise({ withdrawn: true });
   deselect();
 }
@@ -78,7 +79,7 @@ function tallyCard(tally) {
   const line = stocktakeLines(tally.stocktakeId).get(tally.itemId) ?? { itemId: tally.itemId, tallies: [tally] };
   const others = line.tallies.filter(({ tallyId }) => tallyId !== tally.tallyId);
   const { expected, change, isLarge } = difference(line);
-  const earlier = others.map(({ qty, place, by }) => `${number(qty)} (${[place && placeName(place).toLowerCase(), by].filter(Boolean).join(", ")})`).join(" + ");
+  const earlier = others.map(({ qty, place, by }) => `${amount(qty, tally.itemId)} (${[place && placeName(place).toLowerCase(), by].filter(Boolean).join(", ")})`).join(" + ");
   const digit = (/** @type {string} */ key) => button(key, () => type(typed + key, typed === ""), { class: "s-secondary", "data-digit": key });
   const keys = [
     ..."123456789".split("").map(digit),
@@ -91,8 +92,8 @@ function tallyCard(tally) {
   return h(
     "section",
     { class: "s-card s-tally", id: "store-tally", "data-key": tally.tallyId, "aria-label": "Item being counted" },
-    h("div", { class: "s-tally-top", role: "status" }, h("h3", {}, itemName(tally.itemId)), h("b", {}, number(tally.qty))),
-    h("small", {}, others.length > 0 ? userText(`Already counted: ${earlier}. Together ${number(total(line))}. `) : "Scan again to add, or enter the number. ", isSuspect && badge(`The records have ${number(expected)}`, "bad")),
+    h("div", { class: "s-tally-top", role: "status" }, h("h3", {}, itemName(tally.itemId)), h("b", {}, amount(tally.qty, tally.itemId))),
+    h("small", {}, others.length > 0 ? userText(`Already counted: ${earlier}. Together ${amount(total(line), tally.itemId)}. `) : "Scan again to add, or enter the number. ", isSuspect && badge(`The records have ${amount(expected, tally.itemId)}`, "bad")),
     h("div", { class: "s-keypad" }, keys),
   );
 }
@@ -165,7 +166,9 @@ export const countingScreen = {
 
   enter(context, text) {
     if (!current || !mayCount(context) || !TYPED_QUANTITY.test(text) || matchInCopy(text)) return false;
-    type(text, true);
+    const qty = toWhole(text, current.itemId);
+    if (qty === null) return false;
+    type(String(qty), true);
     beep("good");
     return true;
   },
@@ -184,8 +187,12 @@ export const countingScreen = {
       return rejectScan(`${nameOf(itemId)} ${problem}.`);
     }
     typed = "";
-    if (current?.itemId === itemId) revise({ qty: current.qty + qty });
-    else saveTally((current = { stocktakeId, itemId, tallyId: randomId(), qty, place: copy.notes.place, occurredAt: at, revision: 0 }));
+    if (current?.itemId === itemId && qty > 0) revise({ qty: current.qty + qty });
+    else {
+      current = { stocktakeId, itemId, tallyId: randomId(), qty, place: copy.notes.place, occurredAt: at, revision: 0 };
+      // Goods that have to be weighed are not counted until their weight is entered.
+      if (qty > 0) saveTally(current);
+    }
     hideToast();
     // Below the camera's picture, the keypad may not fit on the screen.
     requestAnimationFrame(() => document.getElementById("store-tally")?.scrollIntoView({ block: "nearest" }));

@@ -1,13 +1,14 @@
 // @ts-check
 // Goods to receive: the list, and one delivery, which is all the open transfers that share a reference.
 
-import { count, h, number } from "./dom.js";
+import { count, h } from "./dom.js";
+import { amount, times, totalAmount } from "./store-amounts.js";
 import { hasRole } from "./store-api.js";
 import { isKit, nameOf } from "./store-catalog.js";
 import { copy } from "./store-copy.js";
 import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, itemName, linkButton, loading, moreButton, userText } from "./store-dom.js";
 import { pollList } from "./store-poll.js";
-import { endDelivery, receiveGoods, receiveUnannounced, sender, unitsInTransit } from "./store-receipts.js";
+import { endDelivery, receiveGoods, receiveUnannounced, sender } from "./store-receipts.js";
 import { transfers } from "./store-records.js";
 import { address, navigate } from "./store-route.js";
 import { rejectScan } from "./store-toast.js";
@@ -36,8 +37,8 @@ export function transferCard({ caller, route }, transfer) {
   return h(
     "li",
     { class: "s-card", "data-key": transfer.transferId },
-    h("div", { class: "s-line" }, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemLink(route.store, itemId), transfer.fromBlockId ? badge("Blocked", "warn") : null),
-    h("small", {}, origin([transfer]), reference ? [" · ", userText(reference)] : null, received > 0 ? ` · ${number(received)} already received` : ""),
+    h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemLink(route.store, itemId), transfer.fromBlockId ? badge("Blocked", "warn") : null),
+    h("small", {}, origin([transfer]), reference ? [" · ", userText(reference)] : null, received > 0 ? ` · ${amount(received, itemId)} already received` : ""),
     hasRole(caller, "stock") && actions(receiveButton(transfer)),
   );
 }
@@ -48,7 +49,7 @@ const deliveryCard = (store, reference, lines) =>
     "li",
     { class: "s-card", "data-key": `delivery ${reference}` },
     h("div", { class: "s-card-top" }, h("h3", {}, userText(reference)), h("small", {}, count(lines.length, "line", "lines"))),
-    h("small", {}, origin(lines), ` · ${count(unitsInTransit(lines), "unit", "units")}`),
+    h("small", {}, origin(lines), ` · ${totalAmount(lines, (line) => line.inTransit)}`),
     actions(linkButton("Open", { store, tab: "receive", delivery: reference }, { "data-open": "delivery", "aria-label": `Open ${reference}` })),
   );
 
@@ -94,7 +95,7 @@ export const deliveryScreen = {
       h(
         "li",
         { class: "s-row", "data-key": line.transferId },
-        h("div", {}, h("span", { class: "s-label" }, itemName(line.itemId)), h("small", {}, `${number(line.inTransit)} expected`, line.received > 0 && ` · ${number(line.received)} already received`, line.fromBlockId && badge("Blocked", "warn"))),
+        h("div", {}, h("span", { class: "s-label" }, itemName(line.itemId)), h("small", {}, `${amount(line.inTransit, line.itemId)} expected`, line.received > 0 && ` · ${amount(line.received, line.itemId)} already received`, line.fromBlockId && badge("Blocked", "warn"))),
         mayReceive && receiveButton(line, { class: "s-secondary" }),
       );
     return [

@@ -2,6 +2,7 @@
 // One item: what can be done with it, its balance as a sum, its blocks and incoming goods, other stores' stock, and its history.
 
 import { h, number } from "./dom.js";
+import { amount } from "./store-amounts.js";
 import { fitsInPath, hasRole, listHistory, stockElsewhere } from "./store-api.js";
 import { isKit, nameOf, readItem } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
@@ -70,7 +71,7 @@ export const itemScreen = {
       h("section", { class: "s-card", "data-key": "balance", "aria-label": "Balance" }, headline(row), hasRole(caller, "stock") && tasks(context, row), unsentNote, balance(row)),
       group("blocks", "Blocked", blocked),
       group("incoming", "On its way", incoming.map((transfer) => transferCard(context, transfer))),
-      elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere) : null,
+      elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere, route.item) : null,
     ];
     const right = card("history", "History", history ? movements : loading(), history ? moreButton(route, history) : null);
     return [back, title, h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
@@ -115,8 +116,8 @@ function notCarried({ caller, route }) {
 
 /** @param {Row} row */
 function headline(row) {
-  if (!row.oversold) return h("p", { class: "s-headline" }, h("b", {}, number(Math.max(0, row.sellable))), " can be sold now");
-  return h("p", { class: "s-headline", "data-state": "bad" }, h("b", {}, number(-(row.available + row.backorderLimit))), " more needed than the store has");
+  if (!row.oversold) return h("p", { class: "s-headline" }, h("b", {}, amount(Math.max(0, row.sellable), row.itemId)), " can be sold now");
+  return h("p", { class: "s-headline", "data-state": "bad" }, h("b", {}, amount(-(row.available + row.backorderLimit), row.itemId)), " more needed than the store has");
 }
 
 /** @param {Row} row */
@@ -127,7 +128,7 @@ function balance(row) {
       "div",
       { "data-key": key, class: sign === "=" ? "s-total" : key === "incoming" ? "s-apart" : undefined },
       h("dt", {}, label, hint ? h("small", {}, ` ${hint}`) : null),
-      h("dd", { "data-state": value < 0 ? "bad" : value === 0 && sign !== "=" ? "quiet" : undefined }, h("span", { class: "s-sign" }, `${sign} `), number(value)),
+      h("dd", { "data-state": value < 0 ? "bad" : value === 0 && sign !== "=" ? "quiet" : undefined }, h("span", { class: "s-sign" }, `${sign} `), amount(value, row.itemId)),
     );
   const ifOnSale = row.available - row.safetyStock + row.backorderLimit;
   return h(
@@ -146,8 +147,8 @@ function balance(row) {
   );
 }
 
-/** @param {import("./store-api.js").StoreStock[]} stores */
-function otherStores(stores) {
+/** @type {(stores: import("./store-api.js").StoreStock[], item: string) => HTMLElement} */
+function otherStores(stores, item) {
   const sorted = stores.toSorted((a, b) => b.sellable - a.sellable);
   /** @param {import("./store-api.js").StoreStock} stock */
   const entry = ({ storeId, sellable }) =>
@@ -155,7 +156,7 @@ function otherStores(stores) {
       "li",
       { class: "s-row", "data-key": storeId },
       h("span", { class: "s-label" }, userText(storeId)),
-      h("div", { class: "s-figure" }, h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, number(Math.max(0, sellable))), h("small", {}, "to sell")),
+      h("div", { class: "s-figure" }, h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, amount(Math.max(0, sellable), item)), h("small", {}, "to sell")),
     );
   function showAll() {
     showsAllStores = true;

@@ -2,6 +2,7 @@
 // The lists of stock and of blocked goods.
 
 import { h, number } from "./dom.js";
+import { amount, times } from "./store-amounts.js";
 import { hasRole, openLines } from "./store-api.js";
 import { matcher, nameOf } from "./store-catalog.js";
 import { copy, hasShopFloorFeatures } from "./store-copy.js";
@@ -62,9 +63,9 @@ export const stockScreen = {
     /** @param {Row} row */
     function entry(row) {
       const { itemId } = row;
-      const details = [nameOf(itemId) !== itemId && [userText(itemId), " · "], `${number(row.onHand)} on hand`, incoming.has(itemId) && ` · ${number(incoming.get(itemId))} incoming`].flat();
+      const details = [nameOf(itemId) !== itemId && [userText(itemId), " · "], `${amount(row.onHand, itemId)} on hand`, incoming.has(itemId) && ` · ${amount(incoming.get(itemId), itemId)} incoming`].flat();
       const label = h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, details, " ", stockBadge(row)));
-      const figure = h("div", { class: "s-figure" }, h("b", { "data-state": row.oversold ? "bad" : undefined }, number(row.sellable)), h("small", {}, "to sell"));
+      const figure = h("div", { class: "s-figure" }, h("b", { "data-state": row.oversold ? "bad" : undefined }, amount(row.sellable, itemId)), h("small", {}, "to sell"));
       return h("li", { "data-key": itemId }, h("a", { class: "s-row", href: address({ store, q, filter: active.filter, item: itemId }) }, label, figure));
     }
     const noMatch = `No item${active.filter ? " under this filter" : ""} has a name or code like “${q}”.`;
@@ -92,7 +93,7 @@ export function blockCards({ caller, route }, block) {
     return h(
       "li",
       { class: "s-card", "data-key": `${block.holdId}/${line.itemId}` },
-      h("div", { class: "s-line" }, h("b", { class: "s-qty" }, `${number(line.reserved)} ×`), itemLink(route.store, line.itemId)),
+      h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
       h("small", {}, userText(block.reason)),
       hasRole(caller, "stock") && actions(action("Release", "release"), action("Write off", "write-off"), hasShopFloorFeatures() && send),
     );

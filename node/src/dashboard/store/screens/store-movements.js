@@ -1,9 +1,10 @@
 // @ts-check
 // Movements in plain words, for an item's history and the store's activity.
 
-import { h, number } from "./dom.js";
+import { h } from "./dom.js";
 import { readBacklog, recentMovements } from "./store-activity.js";
-import { badge, button, dateTime, emptyState, heading, itemLink, loading, signed, userText } from "./store-dom.js";
+import { amount, signed } from "./store-amounts.js";
+import { badge, button, dateTime, emptyState, heading, itemLink, loading, userText } from "./store-dom.js";
 import { WASTE } from "./store-outgoing.js";
 import { undoMovement } from "./store-reversal.js";
 
@@ -56,6 +57,7 @@ function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounte
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
   if (alreadyCounted) return { label: "Already in the last count", factor };
   if (reasonCode === "MATCHED") return { label: reversedKind ? "Earlier entry replaced" : "Order's sale redated", factor };
+  if (reasonCode === "MERGED" && kind === "ADJUSTED") return { label: "Items merged", factor };
   if (bookEntry) return { label: "Set from the books", factor };
   if (superseded) return { label: "Counted before a later count", factor };
   if (kind === "ADJUSTED" && (reasonCode === "WASTE" || reason?.startsWith(WASTE))) return { label: "Waste", factor };
@@ -83,12 +85,12 @@ export function movementList(movements, { store, mayUndo }) {
   function entry(movement) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
-    const amount = factor === 0 ? (movement.qty === 0 ? "" : number(Math.abs(movement.qty))) : signed(change || 0);
+    const moved = factor === 0 ? (movement.qty === 0 ? "" : amount(Math.abs(movement.qty), movement.itemId)) : signed(change || 0, movement.itemId);
     const details = [movement.actor && `by ${movement.actor}`, movement.reason?.replace(WASTE, ""), movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
     const isReversed = reversed.has(movement.seq);
     const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
     const undo =
-      mayUndo && !isReversed && movement.reasonCode !== "MATCHED" && (movement.kind in REVERSALS || movement === lastCount)
+      mayUndo && !isReversed && movement.reasonCode !== "MATCHED" && movement.reasonCode !== "MERGED" && (movement.kind in REVERSALS || movement === lastCount)
         ? button("Undo", () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
         : null;
     return h(
@@ -96,7 +98,7 @@ export function movementList(movements, { store, mayUndo }) {
       { class: "s-row", "data-key": movement.seq },
       h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? "Matched" : "Undone") : null), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
       undo,
-      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, amount), h("small", {}, `${number(movement.onHand)} on hand`)),
+      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, moved), h("small", {}, `${amount(movement.onHand, movement.itemId)} on hand`)),
     );
   }
   return h("ul", { class: "s-rows s-movements" }, movements.map(entry));

@@ -1,7 +1,8 @@
 // @ts-check
 // Orders to pick: the list, and one order, whose lines are checked by scanning them. Backordered units are shown, and never picked.
 
-import { count, h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { amount, times, totalAmount, unitOf } from "./store-amounts.js";
 import { openLines, unitsInStore } from "./store-api.js";
 import { isKit, nameOf } from "./store-catalog.js";
 import { copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
@@ -45,9 +46,9 @@ function badges(order) {
 
 /** @param {Line} line */
 const lineNotes = ({ itemId, confirmed, backordered, expectedAt }) => [
-  confirmed > 0 && badge(`${number(confirmed)} handed over`),
+  confirmed > 0 && badge(`${amount(confirmed, itemId)} handed over`),
   copy.rows.get(itemId)?.oversold && badge("Short", "bad"),
-  backordered ? h("p", { class: "s-waiting" }, `Waiting for ${number(backordered)}, ${expectedAt ? `expected ${dateTime(expectedAt)}` : "no delivery date"}`) : null,
+  backordered ? h("p", { class: "s-waiting" }, `Waiting for ${amount(backordered, itemId)}, ${expectedAt ? `expected ${dateTime(expectedAt)}` : "no delivery date"}`) : null,
 ];
 
 /** @param {Order} order */
@@ -63,13 +64,13 @@ function orderCard({ caller, route: { store } }, order) {
   const [lines, name] = [openLines(order, store), orderName(order)];
   /** @param {Line} line */
   const entry = (line) =>
-    h("li", { "data-key": line.itemId }, h("b", { class: "s-qty" }, `${number(line.reserved)} ×`), itemLink(store, line.itemId), line.picked ? badge(`${number(line.picked)} picked`, "good") : null, lineNotes(line));
+    h("li", { "data-key": line.itemId }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(store, line.itemId), line.picked ? badge(`${amount(line.picked, line.itemId)} picked`, "good") : null, lineNotes(line));
   const verb = readySince(order) ? "Open" : "Pick";
   const open = linkButton(verb, { store, tab: "pick", order: order.orderId }, { class: readySince(order) ? "s-secondary" : undefined, "data-action": "pick", "data-key": "pick", "aria-label": `${verb} ${name}` });
   return h(
     "li",
     { class: "s-card", "data-key": order.orderId },
-    h("div", { class: "s-card-top" }, h("h3", { title: order.orderId }, userText(name)), h("small", {}, count(openUnits(lines), "unit", "units"))),
+    h("div", { class: "s-card-top" }, h("h3", { title: order.orderId }, userText(name)), h("small", {}, totalAmount(lines, (line) => line.reserved))),
     badges(order),
     h("ul", { class: "s-lines" }, lines.map(entry)),
     mayPick(caller) && actions(handOverButton(order), open),
@@ -105,12 +106,13 @@ function checkedLine(order, line, mayChange) {
   const [have, name] = [picked(order, line), nameOf(line.itemId)];
   /** @type {(text: string, action: string, label: string, isPossible: boolean, onClick: () => void) => HTMLElement} */
   const control = (text, action, label, isPossible, onClick) => button(text, onClick, { class: "s-secondary", "data-action": action, "aria-label": `${label} ${name}`, disabled: isPossible ? undefined : "" });
+  const isWeighed = unitOf(line.itemId) !== undefined;
   const controls = [
     control("Substitute", "substitute", "Substitute", have < line.reserved, () => replace(line.itemId)),
-    control("−", "unpick", "Put back one", have > 0, () => setPicked(order, line, have - 1)),
-    control("+", "pick-one", "Pick one", have < unitsInStore(line), () => setPicked(order, line, have + 1)),
+    control("−", "unpick", isWeighed ? "Put back all" : "Put back one", have > 0, () => setPicked(order, line, isWeighed ? 0 : have - 1)),
+    control("+", "pick-one", isWeighed ? "Pick all" : "Pick one", have < unitsInStore(line), () => setPicked(order, line, isWeighed ? unitsInStore(line) : have + 1)),
   ];
-  const progress = h("b", { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" }, `${number(have)} of ${number(line.reserved)}`);
+  const progress = h("b", { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" }, `${amount(have, line.itemId)} of ${amount(line.reserved, line.itemId)}`);
   const prompt = [h("p", { role: "status" }, "Scan the substitute, or type its name above."), button("Cancel", () => replace(""), { class: "s-secondary" })];
   return h(
     "li",
@@ -137,11 +139,12 @@ export const orderScreen = {
     const line = lines.find((other) => other.itemId === itemId);
     if (!line) return rejectScan(`${name} is not on this order.`);
     const [have, total] = [picked(order, line), picked(order, line) + qty];
-    if (have === line.reserved) return rejectScan(`All ${number(have)} of ${name} are already picked.`);
-    if (total > line.reserved) return rejectScan(`That is a pack of ${number(qty)} × ${name}, and only ${number(line.reserved - have)} more are needed.`);
+    if (have === line.reserved) return rejectScan(`All ${amount(have, itemId)} of ${name} are already picked.`);
+    if (qty === 0) return rejectScan(`This code has no weight. Weigh ${name}, and tap + if it is all there.`);
+    if (total > line.reserved) return rejectScan(`That is a pack of ${times(qty, itemId)} ${name}, and only ${amount(line.reserved - have, itemId)} more are needed.`);
     if (total > unitsInStore(line)) return rejectScan(`The records have no more ${name} for this order. Receive its delivery or count it first.`);
     setPicked(order, line, total);
-    notify(`Picked ${number(total)} of ${number(line.reserved)}: ${name}.`, "good");
+    notify(`Picked ${amount(total, itemId)} of ${amount(line.reserved, itemId)}: ${name}.`, "good");
     beep("good");
     document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" });
   },
@@ -159,7 +162,7 @@ export const orderScreen = {
     const first = isComplete ? !readySince(order) && ready : lines.some((line) => unitsInStore(line) > 0) && short;
     return [
       back,
-      heading(userText(orderName(order)), `${number(have)} of ${count(openUnits(lines), "unit", "units")} picked`),
+      heading(userText(orderName(order)), `${totalAmount(lines, (line) => picked(order, line), amount)} of ${totalAmount(lines, (line) => line.reserved)} picked`),
       h("div", { class: "s-progress", "data-key": "progress" }, badges(order), mayScan && have === 0 && h("p", { class: "s-hint" }, "Scan each unit as you pick it.")),
       h("ul", { class: "s-cards", id: "store-lines" }, lines.map((line) => checkedLine(order, line, mayScan))),
       mayScan && isComplete && !readySince(order) && notice("Press Mark ready. Until then, other phones show the last unit as not picked."),

@@ -2,11 +2,12 @@
 // Stocktakes: the list, and the review of one.
 
 import { count, h, number } from "./dom.js";
+import { amount, signed } from "./store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
 import { copy, hasShopFloorFeatures, putStocktakeLines } from "./store-copy.js";
-import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, signed, userText } from "./store-dom.js";
+import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
 import { pollList } from "./store-poll.js";
 import { stocktakeLines, stocktakes } from "./store-records.js";
 import { cancelStocktake, difference, placeName, postStocktake, saveTally, startStocktake, stocktakeName, total } from "./store-stocktaking.js";
@@ -69,7 +70,7 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
   const { expected, change, isLarge } = difference(line);
   /** @param {import("./store-api.js").Tally} tally */
   function tallyEntry(tally) {
-    const text = `${number(tally.qty)}${tally.place ? ` · ${placeName(tally.place)}` : ""}`;
+    const text = `${amount(tally.qty, itemId)}${tally.place ? ` · ${placeName(tally.place)}` : ""}`;
     function remove() {
       saveTally({ ...tally, stocktakeId, itemId, revision: tally.revision + 1, withdrawn: true });
       notify(`Removed ${text} of ${nameOf(itemId)}.`, "good", () => saveTally({ ...tally, stocktakeId, itemId, tallyId: randomId(), revision: 0 }));
@@ -79,15 +80,15 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
   }
   const marks = [
     isLarge && (mayChange && change < 0 && !isOnline() ? badge("May be incomplete", "warn") : badge("Large difference", "bad")),
-    moved ? badge(`${signed(moved)} moved while counting`, "warn") : null,
+    moved ? badge(`${signed(moved, itemId)} moved while counting`, "warn") : null,
     result === "SUPERSEDED" && badge("Counted again since"),
     result === "FAILED" && badge("Not booked: count it again", "bad"),
   ];
-  const figure = h("div", { class: "s-figure" }, h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change)));
+  const figure = h("div", { class: "s-figure" }, h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change, itemId)));
   return h(
     "li",
     { "data-key": itemId },
-    h("div", { class: "s-row" }, h("div", {}, itemLink(store, itemId), h("small", {}, `Counted ${number(total(line))} · records ${number(expected)} `, marks)), figure),
+    h("div", { class: "s-row" }, h("div", {}, itemLink(store, itemId), h("small", {}, `Counted ${amount(total(line), itemId)} · records ${amount(expected, itemId)} `, marks)), figure),
     h("ul", { class: "s-tallies" }, line.tallies.map(tallyEntry)),
   );
 }

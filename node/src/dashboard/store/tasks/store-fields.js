@@ -1,10 +1,11 @@
 // @ts-check
 // The fields of a sheet, and the preview of what they do to the stock.
 
-import { h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { amount, decimalsOf, signed, toDecimal, toWhole, unitOf, unitsOf } from "./store-amounts.js";
 import { byteLength } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
-import { button, signed } from "./store-dom.js";
+import { button } from "./store-dom.js";
 
 /** Barcodes have eight digits or more, so none of them passes as a quantity. */
 const MAX_TYPED_QUANTITY = 9_999_999;
@@ -24,28 +25,32 @@ export class InvalidInput extends Error {
 }
 
 /**
- * A whole number with minus and plus buttons. `read` throws `InvalidInput`, and `peek` returns null instead.
+ * A quantity of an item, with minus and plus buttons. `read` throws `InvalidInput`, and `peek` returns null instead.
+ * @param {string} item
  * @param {{ name: string, label: string, hint?: string, value?: number, min: number, max?: number }} options
  */
-export function quantityField({ name, label, hint, value, min, max = MAX_TYPED_QUANTITY }) {
+export function quantityField(item, { name, label, hint, value, min, max = MAX_TYPED_QUANTITY * 10 ** decimalsOf(item) }) {
   const id = `sheet-${name}`;
+  const [unit, decimals] = [unitOf(item), decimalsOf(item)];
+  // One piece is a likely default, but one gram is not.
+  const start = value === undefined || (unit && min === 1 && value <= 1) ? undefined : toDecimal(value, item);
   const describedBy = hint ? `${id}-hint` : undefined;
   /** @type {HTMLInputElement} */
-  const input = h("input", { id, name, value, inputmode: "numeric", autocomplete: "off", "aria-describedby": describedBy });
+  const input = h("input", { id, name, value: start, inputmode: decimals > 0 ? "decimal" : "numeric", autocomplete: "off", "aria-describedby": describedBy });
   input.addEventListener("focus", () => input.select());
   function peek() {
-    const text = input.value.trim();
-    return /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : null;
+    const qty = toWhole(input.value.trim(), item);
+    return qty !== null && qty >= min && qty <= max ? qty : null;
   }
   function read() {
     const quantity = peek();
-    if (quantity === null) throw new InvalidInput(`Enter a whole number from ${number(min)} to ${number(max)}.`, input);
+    if (quantity === null) throw new InvalidInput(`Enter a ${decimals > 0 ? "number" : "whole number"} from ${amount(min, item)} to ${amount(max, item)}.`, input);
     return quantity;
   }
   /** @type {(text: string, words: string, delta: number) => HTMLElement} */
   function stepper(text, words, delta) {
     const step = () => {
-      input.value = String(Math.min(max, Math.max(min, (peek() ?? 0) + delta)));
+      input.value = toDecimal(Math.min(max, Math.max(min, (peek() ?? 0) + delta * 10 ** decimals)), item);
       input.dispatchEvent(new Event("input", { bubbles: true }));
     };
     return button(text, step, { class: "s-secondary", "aria-label": `${words}: ${label}`, tabindex: "-1" });
@@ -54,7 +59,7 @@ export function quantityField({ name, label, hint, value, min, max = MAX_TYPED_Q
   const element = h(
     "div",
     { class: "s-field" },
-    h("label", { for: id }, label),
+    h("label", { for: id }, unit ? `${label} (${unit.name})` : label),
     hint ? h("small", { id: describedBy }, hint) : null,
     h("div", { class: "s-stepper" }, stepper("−", "One fewer", -1), input, stepper("+", "One more", 1)),
   );
@@ -92,11 +97,14 @@ export function checkboxField(name, label) {
   return { element: h("label", { class: "s-check" }, input, label), input };
 }
 
-/** @type {(before: number, change: number) => boolean} */
-export const isLarge = (before, change) => Math.abs(change) >= Math.min(LARGE.always, Math.max(LARGE.units, Math.abs(before) / 2));
+/** @type {(before: number, change: number, item: string) => boolean} */
+export function isLarge(before, change, item) {
+  const one = 10 ** decimalsOf(item);
+  return Math.abs(change) >= Math.min(LARGE.always * one, Math.max(LARGE.units * one, Math.abs(before) / 2));
+}
 
-/** @type {(before: number, change: number) => string} */
-export const changeText = (before, change) => `${number(before)} → ${number(before + change)} (${change === 0 ? "no change" : signed(change)})`;
+/** @type {(before: number, change: number, item: string) => string} */
+export const changeText = (before, change, item) => `${amount(before, item)} → ${amount(before + change, item)} (${change === 0 ? "no change" : signed(change, item)})`;
 
 /**
  * Shows how the units on hand change. `change` returns null while the fields are incomplete. `question` words a large change.
@@ -109,12 +117,12 @@ export function stockPreview(item, before, change) {
   const element = h("p", { class: "s-preview" });
   function update() {
     const units = change();
-    element.replaceChildren("On hand ", h("b", {}, units === null ? number(before) : changeText(before, units)));
-    element.dataset.state = isLarge(before, units ?? 0) ? "warn" : "";
+    element.replaceChildren("On hand ", h("b", {}, units === null ? amount(before, item) : changeText(before, units, item)));
+    element.dataset.state = isLarge(before, units ?? 0, item) ? "warn" : "";
   }
   function question() {
     const units = change() ?? 0;
-    return isLarge(before, units) ? `This ${units > 0 ? "adds" : "removes"} ${number(Math.abs(units))} units of ${nameOf(item)}: ${number(before)} on hand become ${number(before + units)}.` : null;
+    return isLarge(before, units, item) ? `This ${units > 0 ? "adds" : "removes"} ${unitsOf(Math.abs(units), item)} of ${nameOf(item)}: ${amount(before, item)} on hand become ${amount(before + units, item)}.` : null;
   }
   update();
   return { element, update, question };

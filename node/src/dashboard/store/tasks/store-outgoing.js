@@ -1,7 +1,8 @@
 // @ts-check
 // The sheets for goods that leave without a sale: waste, and shipments to another store.
 
-import { h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { amount } from "./store-amounts.js";
 import { MAX_ID_BYTES, hasOpenUnits } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
@@ -33,13 +34,13 @@ const SHIPMENT_REFUSALS = {
 
 /** @type {(row: Row, qty: number) => string | null} */
 export const beyondAvailable = ({ available, itemId }, qty) =>
-  qty > available ? `The records have only ${units(Math.max(0, available), itemId)} that are not ordered or blocked, and this takes ${number(qty)}.` : null;
+  qty > available ? `The records have only ${units(Math.max(0, available), itemId)} that are not ordered or blocked, and this takes ${amount(qty, itemId)}.` : null;
 
 /** @type {(row: Row, scanned: number) => void} */
 export function recordWaste(row, scanned) {
   const { storeId, itemId } = row;
   function form() {
-    const qty = quantityField({ name: "qty", label: "Units", value: scanned, min: 1 });
+    const qty = quantityField(itemId, { name: "qty", label: "Units", value: scanned, min: 1 });
     const choices = ["Damaged", "Out of date", "Store use"];
     const reason = textField({ name: "reason", label: "Reason", value: choices[0], choices, maxBytes: MAX_WASTE_REASON_BYTES, ifEmpty: "Say why these units are waste." });
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
@@ -99,7 +100,7 @@ export function sendGoods(caller, row, scanned) {
   const { itemId } = row;
   function form() {
     const to = destinationField(caller);
-    const qty = quantityField({ name: "qty", label: "Units", value: scanned, min: 1 });
+    const qty = quantityField(itemId, { name: "qty", label: "Units", value: scanned, min: 1 });
     const reference = textField({ name: "reference", label: "Parcel number (optional)" });
     const preview = stockPreview(itemId, row.onHand, () => -(qty.peek() ?? 0));
     const write = () => ({

@@ -1,7 +1,8 @@
 // @ts-check
 // What a picker records for an order: picked units, readiness, a short pick, a substitute, and the hand-over.
 
-import { h, number, tail } from "./dom.js";
+import { h, tail } from "./dom.js";
+import { amount, times } from "./store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
@@ -185,7 +186,7 @@ export function handOver(order) {
       unpaidNote(order),
       short.length > 0 && !isPicked && notice("The store is short of ", userText(short.map(nameOf).join(", ")), ". Go on only if you have found every unit."),
       h("p", {}, isPicked ? "" : "Nothing of this order has been scanned. ", "Confirm that all of these are leaving the store, with the customer or in a parcel.", isPart ? " The rest stays on the order." : ""),
-      h("ul", { class: "s-lines" }, parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, `${number(qty)} ×`), itemName(line.itemId)))),
+      h("ul", { class: "s-lines" }, parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId)))),
     ],
     write,
     isCurrent: () => hasOpenUnits(`/orders/${orderId}`, parts.map(({ line, qty }) => needing(line, qty))),
@@ -215,11 +216,11 @@ function emptyShelfFields({ itemId, reserved }, index, found) {
   const row = copy.rows.get(itemId) ?? { onHand: 0, committed: 0, blocked: 0 };
   const gone = unsentHandOvers(itemId);
   const [onHand, committed, blocked] = [row.onHand - gone, row.committed - gone, row.blocked];
-  const isEmpty = checkboxField(`empty-${index}`, `There are no more to sell. Correct the stock, which shows ${number(onHand)}.`);
+  const isEmpty = checkboxField(`empty-${index}`, `There are no more to sell. Correct the stock, which shows ${amount(onHand, itemId)}.`);
   // The picker may have some of these at hand, so no default is safe.
   const forOthers = committed - reserved;
-  const hint = `Blocked, or set aside for other customers.${forOthers > 0 ? ` Other paid orders have ${number(forOthers)}: include any that are picked.` : ""}`;
-  const others = quantityField({ name: `others-${index}`, label: "Other units still in the store", hint, value: forOthers > 0 ? undefined : blocked, min: 0 });
+  const hint = `Blocked, or set aside for other customers.${forOthers > 0 ? ` Other paid orders have ${amount(forOthers, itemId)}: include any that are picked.` : ""}`;
+  const others = quantityField(itemId, { name: `others-${index}`, label: "Other units still in the store", hint, value: forOthers > 0 ? undefined : blocked, min: 0 });
   const preview = stockPreview(itemId, onHand, () => (others.peek() === null ? null : (found() ?? 0) + others.read() - onHand));
   /** @type {HTMLElement} */
   const element = h("div", { class: "s-stack" }, isEmpty.element, others.element, preview.element);
@@ -237,7 +238,7 @@ function emptyShelfFields({ itemId, reserved }, index, found) {
     question: () => (isOn() ? preview.question() : null),
     // Picked units are in the store until they are handed over, so the count includes them.
     command: () => isOn() && countCommand(itemId, (found() ?? 0) + others.read(), startedAt, "short pick"),
-    summary: () => isOn() && `counted ${units((found() ?? 0) + others.read(), itemId)} in place of ${number(onHand)}`,
+    summary: () => isOn() && `counted ${units((found() ?? 0) + others.read(), itemId)} in place of ${amount(onHand, itemId)}`,
   };
 }
 
@@ -255,7 +256,7 @@ export function shortPick(caller, order) {
     const entries = lines.map((line, index) => {
       const wanted = unitsInStore(line);
       const value = hasBegun ? Math.min(wanted, picked(order, line)) : wanted;
-      const found = quantityField({ name: `found-${index}`, label: nameOf(line.itemId), hint: `Units found, of ${number(wanted)}`, value, min: 0, max: wanted });
+      const found = quantityField(line.itemId, { name: `found-${index}`, label: nameOf(line.itemId), hint: `Units found, of ${amount(wanted, line.itemId)}`, value, min: 0, max: wanted });
       return { line, found, missing: () => wanted - (found.peek() ?? wanted), shelf: emptyShelfFields(line, index, found.peek) };
     });
     const cancel = checkboxField("cancel", isUnpaid(order) ? "Cancel the missing units" : "Cancel the missing units and refund the customer");
@@ -314,7 +315,7 @@ export function substitute(caller, order, line, itemId) {
   const [found, mayCount] = [picked(order, line), hasRole(caller, "stock")];
   const missing = line.reserved - found;
   function form() {
-    const qty = quantityField({ name: "qty", label: `Units of ${nameOf(itemId)}`, hint: `In place of ${units(missing, line.itemId)}`, value: missing, min: 1 });
+    const qty = quantityField(itemId, { name: "qty", label: `Units of ${nameOf(itemId)}`, hint: `In place of ${units(missing, line.itemId)}`, value: missing, min: 1 });
     const shelf = emptyShelfFields(line, 0, () => found);
     /** @type {number | undefined} */
     let pendingDraft;

@@ -1,7 +1,8 @@
 // @ts-check
 // The sheets for goods that arrive: a whole delivery, one line of it, goods that nobody announced, and a customer's return.
 
-import { count, h, number } from "./dom.js";
+import { count, h } from "./dom.js";
+import { amount, times, totalAmount } from "./store-amounts.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { request } from "./store-connection.js";
@@ -23,7 +24,7 @@ const LARGE_DELIVERY = 100;
 export const sender = (transfer) => transfer.fromStoreId || transfer.supplier || "a supplier";
 
 /** @param {Transfer[]} lines */
-export const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
+const unitsInTransit = (lines) => lines.reduce((sum, { inTransit }) => sum + inTransit, 0);
 
 /** @type {(transfer: Transfer, qty: number) => object} */
 const receipt = ({ transferId, inTransit }, qty) => ({
@@ -49,39 +50,40 @@ const areCurrent = (lines) => async () =>
 const hasOtherLine = ({ transferId, itemId, reference }) =>
   Boolean(reference) && transfers().some((other) => other.transferId !== transferId && other.itemId === itemId && other.reference === reference);
 
-const damagedField = () => quantityField({ name: "damaged", label: "Of these, damaged", hint: "They are blocked, and cannot be sold.", value: 0, min: 0 });
+/** @param {string} item */
+const damagedField = (item) => quantityField(item, { name: "damaged", label: "Of these, damaged", hint: "They are blocked, and cannot be sold.", value: 0, min: 0 });
 
 /** @type {(field: ReturnType<typeof quantityField>, item: string, arrived: number, reason: string) => (ReturnType<typeof newBlock> & { text: string }) | null} */
 function readDamage(field, item, arrived, reason) {
   const qty = field.read();
-  if (qty > arrived) throw new InvalidInput(`At most the ${number(arrived)} that arrived can be damaged.`, field.input);
-  return qty > 0 ? { ...newBlock(item, qty, reason), text: `${number(qty)} damaged` } : null;
+  if (qty > arrived) throw new InvalidInput(`At most the ${amount(arrived, item)} that arrived can be damaged.`, field.input);
+  return qty > 0 ? { ...newBlock(item, qty, reason), text: `${amount(qty, item)} damaged` } : null;
 }
 
 /** @param {Transfer} transfer */
 export function receiveGoods(transfer) {
   const { itemId, inTransit } = transfer;
   function form() {
-    const hint = `${number(inTransit)} expected from ${sender(transfer)}`;
-    const qty = quantityField({ name: "qty", label: "Units that arrived", hint, value: inTransit, min: 0, max: hasShopFloorFeatures() ? undefined : inTransit });
-    const damaged = damagedField();
+    const hint = `${amount(inTransit, itemId)} expected from ${sender(transfer)}`;
+    const qty = quantityField(itemId, { name: "qty", label: "Units that arrived", hint, value: inTransit, min: 0, max: hasShopFloorFeatures() ? undefined : inTransit });
+    const damaged = damagedField(itemId);
     const close = checkboxField("close", "The rest will never arrive: record it as missing");
     const excessNote = notice();
     const excess = () => (qty.peek() ?? inTransit) - inTransit;
     function onInput() {
       close.element.hidden = excess() >= 0;
       excessNote.hidden = excess() <= 0;
-      excessNote.textContent = `${number(excess())} more than expected. All of them are added to the stock.`;
+      excessNote.textContent = `${amount(excess(), itemId)} more than expected. All of them are added to the stock.`;
     }
     function write() {
       const arrived = qty.read();
       const missing = close.input.checked ? Math.max(0, -excess()) : 0;
       if (arrived === 0 && missing === 0) throw new InvalidInput("Enter how many arrived, or record them all as missing.", qty.input);
       // Receive all would book the same units again.
-      if (excess() > 0 && hasOtherLine(transfer)) throw new InvalidInput(`This delivery has another line of this item. Receive ${number(inTransit)} here, and the rest there.`, qty.input);
+      if (excess() > 0 && hasOtherLine(transfer)) throw new InvalidInput(`This delivery has another line of this item. Receive ${amount(inTransit, itemId)} here, and the rest there.`, qty.input);
       const damage = readDamage(damaged, itemId, arrived, ARRIVALS.DELIVERY.damage);
       const after = { ...transfer, received: transfer.received + arrived, inTransit: Math.max(0, inTransit - arrived - missing) };
-      const remarks = [excess() > 0 && `${number(excess())} more than expected`, missing > 0 && `${number(missing)} missing`, damage?.text];
+      const remarks = [excess() > 0 && `${amount(excess(), itemId)} more than expected`, missing > 0 && `${amount(missing, itemId)} missing`, damage?.text];
       return {
         ...batch(arrived > 0 && receipt(transfer, arrived), missing > 0 && closure(transfer, missing), damage?.command),
         effects: { transfers: [after], ...damage?.effects },
@@ -89,7 +91,7 @@ export function receiveGoods(transfer) {
         items: [itemId],
       };
     }
-    const question = () => (excess() > 0 && isLarge(inTransit, excess()) ? `This receives ${units(qty.read(), itemId)}, where ${number(inTransit)} are expected.` : null);
+    const question = () => (excess() > 0 && isLarge(inTransit, excess(), itemId) ? `This receives ${units(qty.read(), itemId)}, where ${amount(inTransit, itemId)} are expected.` : null);
     const blocked = transfer.fromBlockId ? notice("These units are blocked. Keep them off the shelf.") : null;
     return { body: [blocked, qty.element, close.element, excessNote, !blocked && damaged.element], onInput, question, write, isCurrent: areCurrent([transfer]) };
   }
@@ -107,11 +109,11 @@ export function endDelivery(reference, lines, ending) {
   function form() {
     const rest = checkboxField("rest", `The rest of what was short has arrived too: ${short.map(({ inTransit, itemId }) => units(inTransit, itemId)).join("; ")}`);
     const chosen = () => lines.filter((line) => rest.input.checked || !short.includes(line));
-    const total = () => `${count(chosen().length, "line", "lines")} with ${count(unitsInTransit(chosen()), "unit", "units")}`;
+    const total = () => `${count(chosen().length, "line", "lines")} with ${totalAmount(chosen(), (line) => line.inTransit)}`;
     const [totalText, list] = [h("strong"), h("ul", { class: "s-lines" })];
     function onInput() {
       totalText.textContent = total();
-      list.replaceChildren(...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, `${number(inTransit)} ×`), itemName(itemId))));
+      list.replaceChildren(...chosen().map(({ itemId, inTransit }) => h("li", {}, h("b", { class: "s-qty" }, times(inTransit, itemId)), itemName(itemId))));
     }
     function write() {
       if (chosen().length === 0) throw new InvalidInput("Only lines that were short are left. Tick the box if their rest has arrived.", rest.input);
@@ -147,8 +149,8 @@ export function receiveUnannounced({ itemId, qty: scanned }, kind, reference) {
   const words = ARRIVALS[kind];
   function form() {
     const [storeId, row] = [copy.store, copy.rows.get(itemId)];
-    const qty = quantityField({ name: "qty", label: words.label, value: scanned, min: 1 });
-    const damaged = damagedField();
+    const qty = quantityField(itemId, { name: "qty", label: words.label, value: scanned, min: 1 });
+    const damaged = damagedField(itemId);
     const paper = textField({ name: "reference", label: words.paper, value: reference });
     const preview = stockPreview(itemId, row?.onHand ?? 0, qty.peek);
     const expected = kind === "DELIVERY" ? unitsInTransit(transfers().filter((transfer) => transfer.itemId === itemId)) : 0;
@@ -167,7 +169,7 @@ export function receiveUnannounced({ itemId, qty: scanned }, kind, reference) {
     }
     return {
       body: [
-        expected > 0 && notice(`${number(expected)} of this item are announced. If these are those, cancel and receive them there, or they stay expected.`),
+        expected > 0 && notice(`${amount(expected, itemId)} of this item are announced. If these are those, cancel and receive them there, or they stay expected.`),
         !row && notice("This adds the item to the store."),
         qty.element,
         damaged.element,

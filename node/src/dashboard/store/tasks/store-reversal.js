@@ -2,6 +2,7 @@
 // The sheet that undoes a movement from an item's history, together with what was booked with it.
 
 import { count, h } from "./dom.js";
+import { amount, unitOf, unitsOf } from "./store-amounts.js";
 import { listHistory, openLines, recover } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
 import { request } from "./store-connection.js";
@@ -43,8 +44,8 @@ async function releaseDamaged({ holdId, storeId, itemId, qty: damaged }) {
   const qty = block ? (openLines(block, storeId).find((line) => line.itemId === itemId)?.reserved ?? 0) : 0;
   return {
     element: notice(
-      qty > 0 && `This also removes the block of ${count(qty, "damaged unit", "damaged units")}. `,
-      qty < damaged && `${count(damaged - qty, "damaged unit is", "damaged units are")} no longer blocked. Undo any write-off or shipment of them first.`,
+      qty > 0 && `This also removes the block of ${unitOf(itemId) ? amount(qty, itemId) : count(qty, "damaged unit", "damaged units")}. `,
+      qty < damaged && `${unitOf(itemId) ? `${amount(damaged - qty, itemId)} is` : count(damaged - qty, "damaged unit is", "damaged units are")} no longer blocked. Undo any write-off or shipment of them first.`,
     ),
     command: (reason) => qty > 0 && { op: "releaseBlock", holdId, lines: [{ storeId, itemId, qty }], ifOpenQty: qty, reason },
   };
@@ -56,7 +57,7 @@ async function releaseDamaged({ holdId, storeId, itemId, qty: damaged }) {
  */
 async function expectMissing({ transferId, storeId, itemId, qty }, history) {
   const transfer = await findRecord(`/transfers/${transferId}`);
-  const missing = count(Math.abs(qty), "unit", "units");
+  const missing = unitsOf(Math.abs(qty), itemId);
   if (!transfer || transfer.fromStoreId) return { element: notice(`The shortfall of ${missing} stays. When you receive this again, enter all that arrived, even if fewer are expected.`) };
   const { supplier, expectedAt } = transfer;
   /** @param {Movement} movement */

@@ -2,6 +2,7 @@
 // The writes of a stocktake: open it, add and correct tallies, and post or cancel it.
 
 import { count, h, number } from "./dom.js";
+import { amount, totalAmount } from "./store-amounts.js";
 import { MAX_ID_BYTES, listStocktakeLines, recover, stocktakePath } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
@@ -42,7 +43,7 @@ export const total = (line) => line.tallies.reduce((sum, { qty }) => sum + qty, 
 export function difference(line) {
   const expected = line.expected ?? copy.rows.get(line.itemId)?.onHand ?? 0;
   const change = line.result === "SUPERSEDED" ? 0 : (line.variance ?? total(line) - expected);
-  return { expected, change, isLarge: isLarge(expected, change) };
+  return { expected, change, isLarge: isLarge(expected, change, line.itemId) };
 }
 
 export function startStocktake() {
@@ -85,12 +86,10 @@ async function readCorrections(stocktakeId) {
   return items.filter((line) => line.tallies.length > 0 && difference(line).change !== 0);
 }
 
-/** @param {StocktakeLine[]} lines */
-function sums(lines) {
-  const changes = lines.map((line) => line.variance ?? 0);
-  const sum = (/** @type {number} */ sign) => changes.reduce((all, change) => all + Math.max(0, sign * change), 0);
-  return { added: sum(1), removed: sum(-1) };
-}
+/** @param {StocktakeLine} line */
+const added = ({ variance }) => Math.max(0, variance ?? 0);
+/** @param {StocktakeLine} line */
+const removed = ({ variance }) => Math.max(0, -(variance ?? 0));
 
 /** @param {Stocktake} stocktake */
 export function postStocktake(stocktake) {
@@ -103,23 +102,22 @@ export function postStocktake(stocktake) {
     const others = stocktakes().filter((other) => other.status === "OPEN" && other.stocktakeId !== stocktakeId);
     const unchanged = superseded.length > 0 ? "This corrects no counted item." : "Every count agrees with the records.";
     const large = lines.filter((line) => difference(line).isLarge).toSorted((a, b) => Math.abs(difference(b).change) - Math.abs(difference(a).change));
-    const { added, removed } = sums(lines);
     const scope = prefix || scopeItems ? "of this stocktake" : "of the whole store";
     const zero = checkboxField("zero", `Set every uncounted item ${scope} to 0`);
     /** @param {StocktakeLine} line */
-    const entry = (line) => h("li", {}, itemName(line.itemId), h("b", {}, changeText(difference(line).expected, difference(line).change)));
+    const entry = (line) => h("li", {}, itemName(line.itemId), h("b", {}, changeText(difference(line).expected, difference(line).change, line.itemId)));
     const fingerprint = (/** @type {StocktakeLine[]} */ all) => JSON.stringify(all.map((line) => [line.itemId, total(line)]));
     async function question() {
       const emptied = zero.input.checked ? (await listStocktakeLines(stocktakeId, { filter: "uncounted" }, Infinity)).items.filter(({ variance }) => variance) : [];
       const texts = [
         large.length > 0 && `This makes ${count(large.length, "large correction", "large corrections")}.`,
-        emptied.length > 0 && `This removes ${count(sums(emptied).removed, "unit", "units")} of ${count(emptied.length, "item", "items")} that nobody counted.`,
+        emptied.length > 0 && `This removes ${totalAmount(emptied, removed)} of ${count(emptied.length, "item", "items")} that nobody counted.`,
       ];
       return texts.filter(Boolean).join(" ") || null;
     }
     return {
       body: [
-        h("p", {}, lines.length === 0 ? unchanged : h("strong", {}, `This corrects ${count(lines.length, "item", "items")}: it adds ${count(added, "unit", "units")} and removes ${number(removed)}.`)),
+        h("p", {}, lines.length === 0 ? unchanged : h("strong", {}, `This corrects ${count(lines.length, "item", "items")}: it adds ${totalAmount(lines, added)} and removes ${totalAmount(lines, removed, amount)}.`)),
         large.length > 0 && h("ul", { class: "s-lines s-large", "aria-label": "Large corrections" }, large.slice(0, MAX_NAMED).map(entry)),
         large.length > MAX_NAMED && h("p", { class: "s-hint" }, `The review has ${number(large.length - MAX_NAMED)} more large corrections.`),
         superseded.length > 0 && notice(`${count(superseded.length, "item is", "items are")} superseded by a later count, which stands.`),

@@ -1,7 +1,8 @@
 // @ts-check
 // The sheets that correct an item's stock: count, block, release and write off.
 
-import { count, h, number } from "./dom.js";
+import { count, h } from "./dom.js";
+import { amount } from "./store-amounts.js";
 import { hasOpenUnits } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
@@ -21,14 +22,14 @@ import { FEWER_IN_RECORDS, batch, conditions, dated, randomId, recordId } from "
 export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: "Reason", value, ifEmpty, ifTooLong: "The reason is too long. Shorten it." });
 
 /** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
-export const blockedUnitsField = ({ reason }, { reserved }) =>
-  quantityField({ name: "qty", label: "Units", hint: `${number(reserved)} blocked: ${reason}`, value: reserved, min: 1, max: reserved });
+export const blockedUnitsField = ({ reason }, { itemId, reserved }) =>
+  quantityField(itemId, { name: "qty", label: "Units", hint: `${amount(reserved, itemId)} blocked: ${reason}`, value: reserved, min: 1, max: reserved });
 
 /** @type {(block: Block, line: Line, qty: number) => Block} */
 export const blockWithout = (block, line, qty) => ({ ...block, lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)) });
 
 /** @type {(response: { outcomes: { body: Row }[] }) => string} */
-export const onHandAfter = ({ outcomes }) => `${number(outcomes[0].body.onHand)} on hand.`;
+export const onHandAfter = ({ outcomes }) => `${amount(outcomes[0].body.onHand, outcomes[0].body.itemId)} on hand.`;
 
 /**
  * The command that blocks units, and the block that it creates.
@@ -52,7 +53,7 @@ export const countCommand = (itemId, counted, occurredAt, reason) => ({ op: "cou
 export function countShelf({ itemId, onHand, reserved }) {
   function form() {
     const startedAt = now();
-    const counted = quantityField({ name: "counted", label: "Units in the store", min: 0 });
+    const counted = quantityField(itemId, { name: "counted", label: "Units in the store", min: 0 });
     const preview = stockPreview(itemId, onHand, () => (counted.peek() === null ? null : counted.read() - onHand));
     const setAside = reserved > 0 ? ` The records have ${count(reserved, "such unit", "such units")}.` : "";
     return {
@@ -77,7 +78,7 @@ export function blockGoods(row) {
   function form() {
     const max = row.onHand - row.blocked;
     if (max < 1) throw new Error("The records show no units left to block. If there are some, count the shelf first.");
-    const qty = quantityField({ name: "qty", label: "Units to block", value: 1, min: 1, max });
+    const qty = quantityField(itemId, { name: "qty", label: "Units to block", value: 1, min: 1, max });
     const reason = reasonField("Damaged", "Say why these units must not be sold.");
     const warning = notice("Some of these units are promised to customers, whose orders will be short.");
     function write() {

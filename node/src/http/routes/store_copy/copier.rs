@@ -8,8 +8,8 @@ use std::str::FromStr;
 use holdfast_api::{CopyPart, Problem, Stocktake};
 use holdfast_model::{
     CatalogItem, HoldFilter, HoldId, HoldKind, HoldView, Inventory, ItemId, OrderId, OrderQuery,
-    OrderSelection, OrderView, RowFilter, RowView, Scan, TransferFilter, TransferId, TransferStatus,
-    TransferView,
+    OrderSelection, OrderView, RowFilter, RowView, ScaleLabel, Scan, TransferFilter, TransferId,
+    TransferStatus, TransferView,
 };
 
 use super::position::{List, Load, Position, Selection, invalid_token};
@@ -29,6 +29,7 @@ pub struct Batch {
     pub blocks: Changes<HoldView, HoldId>,
     pub stocktakes: Option<Vec<Stocktake>>,
     pub catalog_digest: Option<u128>,
+    pub scale_labels: Vec<ScaleLabel>,
 }
 
 /// The records to put into one list, and the ids to remove from it.
@@ -143,7 +144,7 @@ impl Copier {
 
     fn has_catalog_changes(&self, inventory: &Inventory) -> bool {
         (self.selection.has(CopyPart::Items) || self.selection.has(CopyPart::Catalog))
-            && (self.catalog_digest.is_none()
+            && (self.catalog_digest != Some(inventory.catalog_digest())
                 || inventory.catalog_revision() > self.position.catalog_revision)
     }
 
@@ -174,6 +175,7 @@ impl Copier {
         if is_current {
             self.catalog_digest = Some(inventory.catalog_digest());
             batch.catalog_digest = self.catalog_digest;
+            batch.scale_labels = inventory.scale_labels().to_vec();
         }
         is_current
     }

@@ -263,6 +263,7 @@ impl CopyStream {
             line.removed_transfers = texts(&batch.transfers.removed);
             line.removed_blocks = texts(&batch.blocks.removed);
             line.stocktakes = batch.stocktakes;
+            line.scale_labels.clone_from(&batch.scale_labels);
             line.catalog_digest = batch.catalog_digest.map(|digest| format!("{digest:032x}"));
             line.movements =
                 movements.iter().filter_map(|record| record.movement()).map(Into::into).collect();

@@ -17,4 +17,5 @@ pub mod store_phone;
 pub mod store_sync;
 pub mod store_tasks;
 pub mod store_view;
+pub mod store_weights;
 pub mod unicode_ids;

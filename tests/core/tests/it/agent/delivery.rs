@@ -154,3 +154,56 @@ async fn a_full_dead_letter_queue_defers_only_the_refused_events() {
     store.delivered().await;
     assert_eq!((store.letters().await.len(), store.gone("A").await), (3, 1));
 }
+
+#[tokio::test]
+async fn a_store_stays_live_and_selling_however_many_letters_wait() {
+    let store = Store::open(&[]).await;
+    let till = store.agent.http();
+    store.configure(json!({"maxDeadLetters": 1})).await;
+    for batch in 'a'..='t' {
+        let bag = |number| event(&format!("{batch}{number}"), "SALE", json!({"itemId": "BAG", "qty": 1}));
+        store.report((0..501).map(bag).collect()).await.expect(200);
+    }
+    until(&till, "/status", |status| status["waitingLetters"] == 10_019).await;
+    let sold_at = time(now_ms());
+    store.report(sale("good", 1)).await.expect(200);
+    let status =
+        until(&store.centre, "/stores/S1", |it| it["completeThrough"].as_str() > Some(&sold_at)).await;
+    assert_eq!((&status["backlog"], &status["silent"]), (&json!(0), &json!(false)));
+    assert!(status["warning"].as_str().unwrap().starts_with("10019 dead letters"), "{status}");
+    assert!(status["checkpoint"].as_str().unwrap().starts_with("1."), "a restore must resend them: {status}");
+    store.until_gone("A", 1).await;
+    let page = till.get("/dead-letters/waiting?limit=2&after=2").await.expect(200).body;
+    assert!(page["deadLetters"][0]["body"].as_str().unwrap().contains("\"a2\""), "{page}");
+    assert_eq!(page["next"], 4);
+}
+
+#[tokio::test]
+async fn waiting_sales_do_not_lower_a_row_that_was_created_from_the_shelf() {
+    let store = Store::open(&[]).await;
+    store.configure(json!({"maxDeadLetters": 1})).await;
+    let earlier = json!({"itemId": "Z", "qty": 1, "occurredAt": time(now_ms() - 60_000)});
+    store
+        .report((0..121).map(|id| event(&id.to_string(), "SALE", earlier.clone())).collect())
+        .await
+        .expect(200);
+    until(&store.agent.http(), "/status", |status| status["waitingLetters"] == 120).await;
+    let create = json!({"op": "createSku", "storeId": "S1", "itemId": "Z", "available": 7});
+    store.centre.post("/batch", json!({"commands": [create]})).await.expect(200);
+    store.delivered().await;
+    let row = store.centre.get("/inventory/S1/items/Z").await.body;
+    assert_eq!([&row["onHand"], &row["sold"]], [7, 120]);
+}
+
+#[tokio::test]
+async fn a_sale_that_is_pending_during_a_merge_counts_once_under_the_new_id() {
+    let store = Store::open(&[]).await;
+    let till = store.agent.http();
+    store.link.cut(true);
+    store.report(sale("offline", 3)).await.expect(200);
+    store.centre.post("/catalog/A/merge", json!({"into": "B", "balances": "ADD"})).await.expect(200);
+    store.link.cut(false);
+    store.delivered().await;
+    let row = until(&till, "/state/S1/A", |row| row["onHand"] == 2 * OPENING - 3).await;
+    assert_eq!((&row["itemId"], &row["pendingEvents"]), (&json!("B"), &json!(0)));
+}

@@ -44,6 +44,8 @@ async fn the_agent_sends_released_requests_until_the_model_version_is_raised() {
     std::fs::rename(fixture.dir().join("node"), &node.dir).unwrap();
     cluster.start_node(0);
     let centre = cluster.leader_http().await;
+    // The new agent would otherwise report the loss of the fixture's outbox.
+    centre.send(reqwest::Method::DELETE, "/stores/S1/heartbeat", &[], None).await.expect(200);
     let mut agent = prepare_agent(fixture.dir(), &cluster, "S1", &FAST);
     agent.connect_to(std::slice::from_ref(&link.address));
     agent.run();

@@ -5,5 +5,6 @@ mod delivery;
 mod following;
 mod heartbeats;
 mod lookups;
+mod reinstalls;
 mod restores;
 mod security;

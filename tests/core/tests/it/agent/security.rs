@@ -25,7 +25,7 @@ async fn an_agent_works_with_its_stores_key_and_admits_only_its_own_tills() {
     let (anyone, till) = (agent.http(), agent.http().with_key(Some(TILL_KEY)));
     for stranger in [anyone.clone(), anyone.with_key(Some(holdfast_kit::ADMIN_KEY))] {
         stranger.post("/stores/S1/events", sale("stranger", 9)).await.expect_problem(401, "unauthenticated");
-        for path in ["/state/S1/A", "/status", "/catalog/A"] {
+        for path in ["/state/S1/A", "/status", "/catalog/A", "/dead-letters", "/dead-letters/waiting"] {
             stranger.get(path).await.expect_problem(401, "unauthenticated");
         }
     }
@@ -37,6 +37,8 @@ async fn an_agent_works_with_its_stores_key_and_admits_only_its_own_tills() {
     delivered(&till).await;
     assert_eq!(centre.get("/inventory/S1/items/A").await.body["sold"], 3);
     assert_eq!(centre.get("/dead-letters").await.body["deadLetters"][0]["storeId"], "S1");
+    assert_eq!(till.get("/dead-letters").await.expect(200).body["deadLetters"][0]["storeId"], "S1");
+    till.get("/dead-letters?storeId=S2").await.expect_problem(403, "forbidden");
     until(&till, "/state/S1/A", |row| row["pendingEvents"] == 0).await;
     until(&centre, "/stores/S1", |status| status["monitored"] == true).await;
 

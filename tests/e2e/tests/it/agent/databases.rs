@@ -20,9 +20,8 @@ async fn postgres_rows_that_commit_out_of_order_are_all_booked_once() {
     postgres.execute(&[table, &insert(5000), &insert(1)].concat()).await;
     let sources = Sources::new();
     std::fs::write(sources.path("password"), Postgres::PASSWORD).unwrap();
-    // Without an overlap in time, only the open transaction can keep the agent from moving past its row.
     let file = sources.write(&format!(
-        "postgres = '{}'\npassword_file = 'password'\nca = '{}'\nstart_after = 1\noverlap_seconds = 0\n{QUERY}",
+        "postgres = '{}'\npassword_file = 'password'\nca = '{}'\nstart_after = 1\noverlap_seconds = 0\nreconcile_seconds = 10\n{QUERY}",
         postgres.url(),
         postgres.certificates.ca().display()
     ));
@@ -37,7 +36,6 @@ async fn postgres_rows_that_commit_out_of_order_are_all_booked_once() {
     for round in 1..=4 {
         postgres.execute(&insert(10)).await;
         store.until_gone("A", 1 + 10 * round).await;
-        // A start reads the overlap again at once.
         store.crash_and_restart().await;
     }
     input.write_all(b"COMMIT;\n").await.unwrap();
@@ -69,7 +67,9 @@ async fn a_sqlite_till_is_previewed_and_read_including_a_late_row() {
     };
     insert(1, 5000.0);
     insert(3, 2.0);
-    let file = sources.write(&format!("sqlite = 'pos.db'\nstart_after = 1\ntime_zone = 'UTC'\n{QUERY}"));
+    let file = sources.write(&format!(
+        "sqlite = 'pos.db'\nstart_after = 1\nreconcile_seconds = 1\ntime_zone = 'UTC'\n{QUERY}"
+    ));
     let mut store = Store::prepare(&["--sources", &file]).await;
 
     let mut preview = Command::new(binary("holdfast-agent"));

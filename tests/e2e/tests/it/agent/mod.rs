@@ -1,5 +1,9 @@
-//! The store agent's sources and its disk.
+//! The store agent's sources, its write-back and its disk.
 
+mod connections;
 mod databases;
 mod disk;
+mod exports;
 mod folders;
+mod reconciliation;
+mod write_back;

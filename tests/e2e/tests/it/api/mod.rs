@@ -13,6 +13,7 @@ pub mod heartbeats;
 pub mod json_bodies;
 pub mod late_facts;
 pub mod lists;
+mod merges;
 pub mod quoted_keys;
 pub mod registry;
 pub mod retention;

@@ -66,3 +66,17 @@ async fn the_sdk_streams_a_search_across_pages() {
         Some(ErrorCode::UnknownItem)
     );
 }
+
+#[tokio::test]
+async fn units_and_scale_labels_are_set_and_shown() {
+    let shell = Shell::start().await;
+    shell.shows("catalog put BAG --tracked false", 0, &["BAG no"]).await;
+    shell.shows("catalog put CHEESE --unit kg --decimals 7", 2, &["0 to 6 decimals"]).await;
+    shell.shows("catalog put CHEESE --code 123 --unit kg --decimals 3", 0, &["0.001 kg"]).await;
+    shell.shows("catalog scale-labels --set 21IIIW", 1, &["invalid_scale_label"]).await;
+    shell.shows("catalog scale-labels --set 21IIIIIWWWWW:kg:2 --set 22IIIIIPPPPP", 0, &["0.01 kg"]).await;
+    shell.shows("catalog find 2100123003501", 0, &["CHEESE", "units per scan: 3500"]).await;
+    shell.shows("catalog find 2200123004994", 0, &["CHEESE", "no weight"]).await;
+    shell.json("catalog scale-labels --clear").await;
+    assert_eq!(shell.json("catalog scale-labels").await, json!({"rules": []}));
+}

@@ -7,7 +7,7 @@ use tempfile::TempDir;
 use tokio::process::Command;
 
 pub struct Shell {
-    cluster: Cluster,
+    pub cluster: Cluster,
     cli: Cli,
     pub dir: TempDir,
 }

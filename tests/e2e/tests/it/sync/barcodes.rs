@@ -175,3 +175,46 @@ async fn a_store_key_reads_the_catalog_through_the_sync_service() {
     sync.http().with_key(None).get("/catalog").await.expect_problem(401, "unauthenticated");
     sync.http().with_key(Some(ADMIN_KEY)).send(Method::PUT, "/catalog/X", &[], Some(entry)).await.expect(405);
 }
+
+#[tokio::test]
+async fn the_shared_vectors_are_found_and_booked() {
+    let (shop, vectors) = (Shop::start().await, include_str!("../../../../data/barcodes.json"));
+    let vectors: Value = serde_json::from_str(vectors).unwrap();
+    let rules = json!({"rules": vectors["scaleLabels"]});
+    shop.node.send(Method::PUT, "/scale-labels", &[], Some(rules)).await.expect(200);
+    for item in vectors["items"].as_array().unwrap() {
+        shop.put(item["itemId"].as_str().unwrap(), json!({"codes": item["codes"], "unit": item["unit"]}))
+            .await;
+    }
+    for (number, scan) in vectors["scans"].as_array().unwrap().iter().enumerate() {
+        let url =
+            reqwest::Url::parse_with_params("http://localhost/", [("code", scan["code"].as_str().unwrap())])
+                .unwrap();
+        let page = shop.http.get(&format!("/catalog?{}", url.query().unwrap())).await.expect(200).body;
+        let expected = (&scan["itemId"], &scan["qty"]);
+        assert_eq!((&page["items"][0]["itemId"], &page["codeQty"]), expected, "{scan}");
+
+        let event = shop.event(&format!("e{number}"), "SALE", json!({"code": scan["code"], "qty": 1})).await;
+        let result = shop.send(&event).await;
+        if scan["qty"].is_null() {
+            let code = if scan["itemId"].is_null() { "unknown_code" } else { "weight_required" };
+            assert_eq!(result["problem"]["code"], code, "{scan}");
+        } else {
+            let after = result["seq"].as_u64().unwrap() - 1;
+            let sold =
+                &shop.node.get(&format!("/movements?after={after}")).await.expect(200).body["movements"][0];
+            assert_eq!((&sold["itemId"], &sold["qty"]), expected, "{scan}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_untracked_item_is_acknowledged_and_can_be_voided() {
+    let shop = Shop::start().await;
+    shop.put("BAG", json!({"tracked": false, "codes": [{"code": "B1"}]})).await;
+    for (id, line) in [("e1", json!({"itemId": "BAG", "qty": 1})), ("e2", json!({"code": "B1", "qty": 1}))] {
+        shop.book(id, "SALE", line).await;
+        assert_eq!(shop.book(&format!("void-{id}"), "VOID", json!({"voidsEventId": id})).await, [100, 100]);
+    }
+    shop.node.get("/inventory/S1/items/BAG").await.expect(404);
+}

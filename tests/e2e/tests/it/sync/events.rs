@@ -128,7 +128,8 @@ async fn an_inapplicable_event_is_dead_lettered_once_intact_and_can_be_replayed(
     leader.post("/admin/newSKU", body).await.expect(201);
     let replayed = http.post(&replay, json!({})).await.expect(200).body;
     assert_eq!(replayed["result"]["status"], "APPLIED");
-    assert_eq!(leader.get("/inventory/S1/items/B").await.expect(200).body["onHand"], 4);
+    let row = leader.get("/inventory/S1/items/B").await.expect(200).body;
+    assert_eq!([&row["sold"], &row["onHand"]], [5, 9], "the opening stock includes the earlier sale");
     http.post(&replay, json!({})).await.expect_problem(404, "unknown_dead_letter");
     let again = http.post(path, json!([unknown])).await.expect(200).body;
     assert_eq!(statuses(&again), ["REPEATED"]);

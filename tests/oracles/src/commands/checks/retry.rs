@@ -81,8 +81,11 @@ fn retriable<'a>(entry: &'a Entry, applied: &'a Applied) -> Vec<(&'a Request, &'
         !matches!(request.command, Command::Atomic { .. } | Command::ArchiveLookup(_))
     });
     let (count, forgets) = (sent.len(), entry.requests.iter().any(changes_retention));
+    let last_merge = sent.iter().rposition(|(request, _)| Kind::of(&request.command) == Kind::Merge);
     let is_safe = |&(position, (request, reply)): &(usize, (&Request, &Reply))| match request.key {
         _ if forgets && (count > 1 || reply.replayed) => false,
+        // After a merge, the refusal names the new id.
+        Some(_) if reply.result.is_err() && Some(position) < last_merge => false,
         Some(_) => is_stored(reply),
         None => position + 1 == count && reply.result.is_ok() && request.command.properties().idempotent,
     };

@@ -39,7 +39,9 @@ impl Draw<'_> {
 
     pub fn keep_letter(&mut self) -> Command {
         let direction = self.one_of(&[Direction::ToStore, Direction::FromStore]);
-        let body = LetterBody::new(vec![0xff; self.one_of(&[0, 600])]);
+        // Deleting the letter of an event uses up its id.
+        let event = self.maybe(2, |draw| format!(r#"{{"eventId":"{}"}}"#, draw.event().id).into_bytes());
+        let body = LetterBody::new(event.unwrap_or_else(|| vec![0xff; self.one_of(&[0, 600])]));
         let action = LetterAction::Keep { store: self.store(), direction, reason: self.text(), body };
         self.letter(action)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{
     Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
-    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Target, VERSION_8,
+    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Target, Unit, VERSION_8,
 };
 use uuid::Uuid;
 
@@ -97,9 +97,14 @@ impl Draw<'_> {
                 .then(|| version.filter(|_| !self.chance(6)).unwrap_or_else(|| self.number(3)));
             tagged.run = on(IMPORTING).then(|| RunId::from_uuid(Uuid::from_u128(self.rng.u128(1..3))));
             tagged.book_entry = on(COUNTING);
+            tagged.warning = on(&[K::Heartbeat]).then(|| self.text());
             tagged.checkpoint = on(&[K::Heartbeat]).then(|| self.text());
             tagged.seq_is_last_seen = on(COUNTING) || on(COUNTING);
             tagged.correction = on(&[K::PutCatalogItem, K::DeleteCatalogItem]);
+            tagged.tracked = on(&[K::PutCatalogItem]).then(|| self.rng.bool());
+            tagged.unit =
+                on(&[K::PutCatalogItem]).then(|| Unit::new("kg", 3).ok().filter(|_| self.rng.bool()));
+            tagged.keep_quantities = tagged.unit.is_some() && self.rng.bool();
             tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
         }
         command.with_options(options)

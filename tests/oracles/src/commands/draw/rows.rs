@@ -1,8 +1,9 @@
 //! Commands on stock rows and the catalog, facts, reversals and voids.
 
 use holdfast_model::{
-    CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, MovementKind, Occurred, OrderEventKind,
-    ReceiptKind, Record, Reverse, RowKey, RowView, StoreEventKind,
+    Action, CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances, MovementKind,
+    Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, ScaleLabel, StoreEventKind,
+    Unit,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed};
@@ -13,6 +14,17 @@ pub fn count_as_empty(RowKey { store, item }: RowKey) -> Command {
 }
 
 impl Draw<'_> {
+    /// Often a step of one store, so that other commands meet a merge that has not finished.
+    pub fn merge(&mut self) -> Command {
+        let item = self.item();
+        let begun = self.state.catalog_item(&item).and_then(|entry| entry.tagged.merged_into);
+        let into = begun.filter(|_| !self.is_careless()).unwrap_or_else(|| self.any_item());
+        let balances = self.one_of(&[None, Some(MergeBalances::Add), Some(MergeBalances::Keep)]);
+        let mut merge = Merge::new(item, into, balances);
+        merge.max_stores = self.one_of(&[0, 1, 3, u16::MAX]);
+        Action::Merge(merge).into()
+    }
+
     pub fn opening(&mut self) -> Vec<Command> {
         let (stores, items) = (&STORES[..self.habits.stores], &ITEMS[..self.habits.items]);
         let mut commands = vec![Command::SetGroup { group: parsed("G0"), stores: STORES.map(parsed).into() }];
@@ -156,6 +168,17 @@ impl Draw<'_> {
         let known = self.prefer(events.into_iter(), |_| true).filter(|_| !self.chance(5));
         let (store, event) = known.unwrap_or_else(|| (self.store(), self.event().id));
         self.store_event(store, StoreEventKind::Void { event })
+    }
+
+    pub fn set_scale_labels(&mut self) -> Command {
+        let rules = self.several(|draw| {
+            let mut rule =
+                ScaleLabel::new(draw.one_of(&["21IIIIIWWWWW", "22IIIIIXPPPP", "23IIIIIWWWWW", "é"]));
+            let (name, decimals) = draw.one_of(&[("kg", 3), ("lb", 2)]);
+            rule.unit = Unit::new(name, decimals).ok().filter(|_| draw.rng.bool());
+            rule
+        });
+        Action::SetScaleLabels { rules }.into()
     }
 
     pub fn put_catalog_item(&mut self) -> Command {

@@ -3,7 +3,7 @@
 
 use holdfast_model::{
     Action, Checkout, Command, Direction, Event, Fact, FactKind, FulfillmentMode, Goods, LetterAction,
-    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, StoreEvent,
+    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference, StoreEvent,
     StoreEventKind, StoreId, notice_id,
 };
 
@@ -20,6 +20,9 @@ impl Draw<'_> {
             6 => self.count_story(),
             _ => self.catalog_story(),
         };
+        if self.chance(4) {
+            commands.insert(self.rng.usize(..=commands.len()), self.merge());
+        }
         // Most voids name the newest event, so that they form chains.
         while self.rng.bool()
             && let Some((store, event)) =
@@ -68,6 +71,8 @@ impl Draw<'_> {
         let mode = if self.chance(3) { FulfillmentMode::Immediate } else { FulfillmentMode::Deferred };
         let mut checkout = Checkout::new(goods, mode);
         checkout.ttl_ms = self.maybe(3, Self::ttl_ms);
+        let reference: Option<Reference> = self.note();
+        checkout.reference.clone_from(&reference);
         let (payment, amount) = (self.label("p", 6), Some(self.amount()));
         let pay = OrderAction::Pay { payment, outcome: PaymentOutcome::Succeeded, amount, reacquire: true };
         let mut commands = Vec::from(
@@ -80,6 +85,13 @@ impl Draw<'_> {
                 .map(|it| (self.item_ref(it.item.clone()), self.maybe(3, Self::qty).unwrap_or(it.qty)));
             let kind = StoreEventKind::Fulfillment { order, items: items.collect() };
             commands.push(self.new_store_event(&line.store, kind));
+        }
+        if reference.is_some() {
+            let sold = FactKind::Sale(self.maybe(3, Self::qty).unwrap_or(line.qty));
+            let mut rung_up =
+                Fact::new(line.store.clone(), line.item.clone(), sold, Occurred::Event(self.new_event()));
+            rung_up.reference = reference;
+            commands.push(rung_up.into_command());
         }
         if self.rng.bool() {
             let (store, item, qty) = (self.store(), self.item_ref(line.item), self.qty());

@@ -6,12 +6,12 @@ mod workloads;
 use std::sync::Arc;
 
 use holdfast_model::{
-    Admission, ClusterTime, Command, Entry, Inventory, MAX_ENTRY_WORK, MODEL_VERSION, OrderAction, Refusal,
-    Verdict,
+    Admission, ClusterTime, Command, Entry, Inventory, MAX_ENTRY_WORK, MAX_MERGED_RECORDS, MODEL_VERSION,
+    MergeRefusal, OrderAction, Refusal, Verdict,
 };
 use workloads::{
-    Leader, PLENTY, WORKLOADS, atomic, checkout, forced_edit, kits, line, on_order, pay, reserve,
-    reserve_kits, with,
+    Leader, PLENTY, WORKLOADS, atomic, checkout, forced_edit, kits, line, merge, on_order, pay, reserve,
+    reserve_kits, store, with,
 };
 
 /// Returns each command's refusal, and the number of entries that were proposed.
@@ -49,6 +49,16 @@ fn a_split_batch_has_the_effect_of_one_entry() {
         whole.prepare(batch);
         assert!(split.ledger == whole.ledger, "{name}");
     }
+}
+
+#[test]
+fn a_merge_does_not_start_if_a_later_store_has_too_many_open_orders() {
+    let mut leader = Leader::at_version(MODEL_VERSION);
+    leader.stock(2, 1, PLENTY);
+    leader.prepare((0..=MAX_MERGED_RECORDS as u64).map(|n| checkout(n, [line(1, 0, 1).into()])));
+    let before = leader.inventory.digest();
+    assert_eq!(submit(&mut leader, vec![merge()]).0, [Some(MergeRefusal::TooManyRecords(store(1)).into())]);
+    assert_eq!(leader.inventory.digest(), before);
 }
 
 #[test]

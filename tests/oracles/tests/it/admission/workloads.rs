@@ -5,7 +5,7 @@ use std::ops::Range;
 use holdfast_model::{
     Action, Admission, Amount, Applied, CatalogItem, Checkout, ClusterTime, Command, CommandOptions,
     ConfigChange, EditRequest, Entry, Event, Fetched, FulfillmentMode, Goods, HoldId, Inventory, ItemId,
-    Line, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Record, Reply, Request,
+    Line, Merge, OrderAction, OrderId, Origin, PaymentOutcome, Quantity, ReceiptKind, Record, Reply, Request,
     Rerouting, ReturnRequest, Reverse, RowKey, Seq, Setting, Source, SourcedLine, StoreEvent, StoreEventKind,
     StoreId, UtcMillis, Verdict, share_scopes, split_requests,
 };
@@ -119,6 +119,10 @@ pub fn store(n: u64) -> StoreId {
 
 pub fn item(n: u64) -> ItemId {
     format!("SKU-{n}").parse().unwrap()
+}
+
+pub fn merge() -> Command {
+    Action::Merge(Merge::new(item(0), item(1), None)).into()
 }
 
 pub fn uuid(n: u64) -> Uuid {
@@ -455,6 +459,11 @@ pub const WORKLOADS: &[(&str, Workload)] = &[
             Command::PutCatalogItem(Box::new(entry))
         };
         (0..1000).map(put).collect()
+    }),
+    ("a merge of 1,000 rows with 15,000 orders", |leader| {
+        leader.stock(1000, 1, PLENTY);
+        leader.prepare((0..15_000).flat_map(|n| [checkout(n, [line(n % 1000, 0, 1).into()]), pay(n, 0)]));
+        vec![merge(); 2]
     }),
     ("groups of 1,000 stores", |_| {
         (0..300)

@@ -61,6 +61,7 @@ impl CurrentCatalog {
 fn entry_of(item: api::CatalogItem) -> CatalogItem {
     let mut entry = CatalogItem::new(item.item_id);
     entry.name = item.name;
+    (entry.tagged.untracked, entry.tagged.unit) = (!item.tracked, item.unit);
     entry.codes = item.codes.into_iter().map(|code| (code.code, code.qty)).collect();
     entry.components = item.components.into_iter().map(|part| (part.item_id, part.qty)).collect();
     entry

@@ -76,6 +76,8 @@ pub fn plan(
         let mut after = before.clone().unwrap_or_else(|| CatalogItem::new(stated.item.clone()));
         let mut faults = Vec::new();
         after.name = stated.name.clone().or(after.name);
+        after.tagged.unit = stated.unit.clone().or(after.tagged.unit);
+        after.tagged.untracked = stated.tracked.map_or(after.tagged.untracked, |tracked| !tracked);
         merge_codes(&mut after, &stated, &mut current.owners, &mut faults);
         if stated.replaces_components && stated.components.is_empty() {
             after.components.clear();

@@ -5,6 +5,7 @@ mod current;
 mod merge;
 mod report;
 mod table;
+mod units;
 
 use std::collections::HashSet;
 
@@ -16,6 +17,7 @@ use self::current::CurrentCatalog;
 use self::merge::Change;
 pub use self::report::CatalogReport;
 pub use self::table::CatalogTable;
+pub use self::units::introduce_units;
 use super::commands::BATCH;
 use super::table::StockTable;
 use crate::model_version;
@@ -42,21 +44,26 @@ pub async fn apply(
 ) -> Result<HashSet<ItemId>, Error> {
     let current = CurrentCatalog::fetch(client, &file).await?;
     let (changes, mut kits) = merge::plan(file, current, stock, is_correction, report);
-    let put = |entry: &CatalogItem| put(entry, is_correction);
     let bar = out.progress(changes.len() as u64, "catalog");
     if !report.is_dry_run() {
         // A code may move between two items in either direction, so every entry gives up what it loses first.
         let reduced: Vec<CatalogItem> = changes.iter().filter_map(Change::reduced).collect();
         for entries in reduced.chunks(BATCH) {
             // If one of these is refused, so is the complete entry, which reports it.
-            client.batch_repeatable(&Vec::from_iter(entries.iter().map(put))).await?;
+            client
+                .batch_repeatable(&Vec::from_iter(
+                    entries.iter().map(|entry| put(Some(entry), entry, is_correction)),
+                ))
+                .await?;
         }
     }
     for changes in changes.chunks(BATCH) {
         let mut replies = Vec::new();
         if !report.is_dry_run() {
             replies = client
-                .batch_repeatable(&Vec::from_iter(changes.iter().map(|change| put(&change.after))))
+                .batch_repeatable(&Vec::from_iter(
+                    changes.iter().map(|change| put(change.before.as_ref(), &change.after, is_correction)),
+                ))
                 .await?;
         }
         for (index, change) in changes.iter().enumerate() {
@@ -65,6 +72,11 @@ pub async fn apply(
                 continue;
             };
             let (problem, item) = (Problem::from(refusal), &change.after.item);
+            // The file's quantities have been read in the unit that was refused.
+            let unit_before = change.before.as_ref().and_then(|before| before.tagged.unit.as_ref());
+            if unit_before != change.after.tagged.unit.as_ref() && stock.has_item(item) {
+                return Err(Error::Refused(problem.into()));
+            }
             report.problem(change.line, item, format!("{}: {}", problem.code.as_str(), problem.detail));
             if change.before.as_ref().is_none_or(|before| before.components.is_empty()) {
                 kits.remove(item);
@@ -77,7 +89,14 @@ pub async fn apply(
 }
 
 /// Putting an entry twice has no further effect, so it needs no idempotency key.
-fn put(entry: &CatalogItem, is_correction: bool) -> BatchCommand {
-    let command = Command::PutCatalogItem(Box::new(entry.clone()));
-    BatchCommand { command: command.with_tagged(|it| it.correction = is_correction), idempotency_key: None }
+fn put(before: Option<&CatalogItem>, after: &CatalogItem, is_correction: bool) -> BatchCommand {
+    let mut entry = after.clone();
+    let (old, new) =
+        (before.map(|before| before.tagged.clone()).unwrap_or_default(), std::mem::take(&mut entry.tagged));
+    let command = Command::PutCatalogItem(Box::new(entry)).with_tagged(|it| {
+        it.correction = is_correction;
+        it.tracked = (new.untracked != old.untracked).then_some(!new.untracked);
+        it.unit = (new.unit != old.unit).then_some(new.unit);
+    });
+    BatchCommand { command, idempotency_key: None }
 }

@@ -123,6 +123,10 @@ fn describe(entry: &CatalogItem) -> String {
     };
     let mut parts = Vec::from_iter(entry.name.iter().map(ToString::to_string));
     parts.extend(entry.codes.iter().map(|code| times(code.code.as_str(), code.qty)));
+    parts.extend(
+        entry.unit.iter().map(|unit| format!("in {} with {} decimals", unit.name(), unit.decimals())),
+    );
+    parts.extend((!entry.tracked).then(|| "not tracked".to_owned()));
     if !entry.components.is_empty() {
         let components = entry.components.iter().map(|part| times(part.item_id.as_str(), part.qty));
         parts.push(format!("kit of {}", Vec::from_iter(components).join(" + ")));

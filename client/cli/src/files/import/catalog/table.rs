@@ -48,6 +48,12 @@ impl CatalogTable {
             }
             _ => {}
         }
+        if stated.tracked.is_some_and(|tracked| *entry.tracked.get_or_insert(tracked) != tracked) {
+            faults.push("tracked differs from an earlier line, which is used".to_owned());
+        }
+        if stated.unit.is_some_and(|unit| *entry.unit.get_or_insert_with(|| unit.clone()) != unit) {
+            faults.push("the unit differs from an earlier line, which is used".to_owned());
+        }
         // Most items have one code, and all entries are held in memory.
         entry.codes.reserve_exact(stated.codes.len().saturating_sub(entry.codes.len()));
         for (code, qty) in stated.codes {

@@ -21,13 +21,13 @@ impl Inventory {
 
     #[cold]
     fn store_notices(&mut self, step: &mut Step) {
-        for notice in step.notices.drain(..) {
+        for notice in std::mem::take(&mut step.notices) {
             let (id, action) = match notice {
                 Notice::Raise(id, keep) => (id, keep),
                 Notice::Close(id) => (id, LetterAction::Remove),
             };
             // A notice may never have been stored, and a full table has an alert of its own. The order shows what has happened in any case.
-            _ = self.act_on_letter(id, self.letters.find(id.uuid()), &action);
+            _ = self.act_on_letter(step, id, self.letters.find(id.uuid()), &action);
         }
     }
 

@@ -4,31 +4,59 @@
 
 use std::collections::BTreeSet;
 
-use crate::inventory::commands::booking::success::{Decision, Success};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{
     CatalogItem, CatalogRefusal, Code, ItemId, MAX_CATALOG_CODE_BYTES, MAX_CATALOG_ITEMS, MAX_ITEM_PARTS,
-    Outcome, Quantity,
+    MAX_SCALE_LABELS, Outcome, Policy, Quantity, ScaleLabel, TaggedOptions, Unit,
 };
 
 /// The most earlier meanings that one code or kit keeps. It allows several changes on each day of the default event window.
 const MAX_PAST_ENTRIES: usize = 64;
 
 impl Inventory {
-    pub(crate) fn put_catalog_item(&mut self, item: &CatalogItem, is_correction: bool) -> Decision {
-        self.check_catalog_item(item)?;
-        self.set_catalog_entry(&item.item, Some(item), is_correction);
-        Ok(Success::applied(Outcome::CatalogItem(Box::new(item.clone()))))
+    pub(crate) fn put_catalog_item(&mut self, stated: &CatalogItem, options: &TaggedOptions) -> Decision {
+        let entry = self.entry_after_put(stated, options);
+        self.check_not_alias(&entry.item)?;
+        self.check_catalog_item(&entry)?;
+        if !options.keep_quantities {
+            self.check_unit_change(&entry.item, entry.tagged.unit.as_ref())?;
+        }
+        self.set_catalog_entry(&entry.item, Some(&entry), options.correction);
+        Ok(Success::applied(Outcome::CatalogItem(Box::new(entry))))
+    }
+
+    /// A put keeps the tagged fields that it does not mention, because a released client cannot send them back.
+    pub(crate) fn entry_after_put(&self, stated: &CatalogItem, options: &TaggedOptions) -> CatalogItem {
+        let mut tagged = self.catalog.tags(&stated.item).clone();
+        tagged.untracked = options.tracked.map_or(tagged.untracked, |tracked| !tracked);
+        tagged.unit = options.unit.clone().unwrap_or(tagged.unit);
+        CatalogItem { tagged, ..stated.clone() }
+    }
+
+    pub(crate) fn set_scale_labels(&mut self, rules: &[ScaleLabel]) -> Decision {
+        for (position, rule) in rules.iter().enumerate() {
+            if position == MAX_SCALE_LABELS
+                || !rule.is_valid()
+                || rules[..position].iter().any(|it| it.overlaps(rule))
+            {
+                return Err(CatalogRefusal::InvalidScaleLabel(position as u64).into());
+            }
+        }
+        self.sums.registry = self.sums.registry.wrapping_add(self.catalog.set_scale_labels(rules.to_vec()));
+        Ok(Success::applied(OutcomeRef::Ticked))
     }
 
     pub(crate) fn delete_catalog_item(&mut self, item: &ItemId, is_correction: bool) -> Decision {
         self.catalog.get(item).ok_or_else(|| CatalogRefusal::UnknownItem(item.clone()))?;
+        self.check_not_alias(item)?;
+        self.check_unit_change(item, None)?;
         self.set_catalog_entry(item, None, is_correction);
         Ok(Success::applied(Outcome::CatalogItemDeleted(item.clone())))
     }
 
-    fn set_catalog_entry(&mut self, id: &ItemId, item: Option<&CatalogItem>, is_correction: bool) {
+    pub(crate) fn set_catalog_entry(&mut self, id: &ItemId, item: Option<&CatalogItem>, is_correction: bool) {
         if self.rules().dated_catalog {
             self.supersede(id, item, is_correction);
         }
@@ -44,12 +72,39 @@ impl Inventory {
         }
     }
 
+    pub(crate) fn check_not_alias(&self, item: &ItemId) -> Result<(), CatalogRefusal> {
+        let into = self.catalog.tags(item).merged_into.clone();
+        into.map_or(Ok(()), |into| Err(CatalogRefusal::IsAlias(item.clone(), into)))
+    }
+
+    /// Refuses a unit in which the item's stored quantities would read differently, as 12 would become 0.012 kg.
+    fn check_unit_change(&self, item: &ItemId, new: Option<&Unit>) -> Result<(), CatalogRefusal> {
+        let reads_the_same = match (self.catalog.tags(item).unit.as_ref(), new) {
+            (Some(old), Some(new)) => old.decimals() == new.decimals() && old.is_named(new.name()),
+            (old, new) => !old.or(new).is_some_and(Unit::is_measure),
+        };
+        let has_quantities = |&ix: &u32| {
+            let row = self.rows.get(ix);
+            let has_policy = row.policy() != Policy::default() || self.extras.get(ix).low_stock_at > Some(0);
+            row.on_hand() != 0 || has_policy || self.has_open_claims(ix)
+        };
+        if !reads_the_same
+            && (self.catalog.is_component(item) || self.item_slots(item).iter().any(has_quantities))
+        {
+            return Err(CatalogRefusal::UnitInUse(item.clone()));
+        }
+        Ok(())
+    }
+
     fn check_catalog_item(&self, entry: &CatalogItem) -> Result<(), CatalogRefusal> {
         let CatalogItem { item, codes, components, .. } = entry;
         if codes.len().max(components.len()) > MAX_ITEM_PARTS
             || codes.iter().any(|(code, _)| code.as_str().len() > MAX_CATALOG_CODE_BYTES)
         {
             return Err(CatalogRefusal::TooLarge);
+        }
+        if entry.tagged.unit.as_ref().is_some_and(|unit| !unit.is_valid()) {
+            return Err(CatalogRefusal::InvalidUnit);
         }
         if self.catalog.slot_count() >= MAX_CATALOG_ITEMS && self.catalog.slot(item).is_none() {
             return Err(CatalogRefusal::Full);
@@ -76,6 +131,7 @@ impl Inventory {
         }
         let mut parts = BTreeSet::new();
         for (part, _) in components {
+            self.check_not_alias(part)?;
             if !parts.insert(part) {
                 return Err(CatalogRefusal::RepeatedComponent(part.clone()));
             }

@@ -11,8 +11,8 @@ use crate::inventory::state::{Inventory, components_of};
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::recent::{Memo, Topic};
 use crate::{
-    HoldId, ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source, SourcedLine,
-    StoreId, UtcMillis,
+    HoldId, Identified, ItemId, ItemRef, Line, OrderId, Quantity, Refusal, RowKey, ShortLine, Source,
+    SourcedLine, StoreId, UtcMillis,
 };
 
 #[derive(Default)]
@@ -104,12 +104,45 @@ impl Inventory {
         at: Option<UtcMillis>,
         order: Option<OrderId>,
     ) -> Result<Vec<(ItemId, Quantity)>, Refusal> {
-        let (item, per_code) = self.resolve(named, at)?;
-        let qty = qty.get().saturating_mul(per_code);
+        let (item, qty) = self.units_of(self.resolve(named, at)?, qty.get())?;
         match order.filter(|_| self.rules().dated_catalog).and_then(|order| self.orders.find(order)) {
             Some(ix) => components_of(&item, self.kit_as_ordered(ix, &item, at), qty),
+            None if self.catalog.tags(&item).untracked => components_of(&item, None, qty),
             None => components_of(&item, self.kit_as_of(&item, at), qty),
         }
+    }
+
+    /// The item and its units in a `stated` quantity. An untracked item needs no weight.
+    pub(crate) fn units_of(&self, found: Identified, stated: u64) -> Result<(ItemId, u64), Refusal> {
+        let units = if self.catalog.tags(self.final_id(&found.item)).untracked {
+            found.units(stated).unwrap_or(stated)
+        } else {
+            found.units(stated)?
+        };
+        Ok((found.item, units))
+    }
+
+    /// The `goods` that move stock in a store, under the ids that they have there. An untracked item still moves `for_document` while
+    /// its row has open claims, or an order from before it was marked could never end.
+    pub(crate) fn tracked_goods(
+        &self,
+        store: &StoreId,
+        goods: Vec<(ItemId, Quantity)>,
+        for_document: bool,
+    ) -> Vec<(ItemId, Quantity)> {
+        let moves = |item: &ItemId| {
+            !self.catalog.tags(item).untracked
+                || (for_document && self.find_row(store, item).is_some_and(|ix| self.has_open_claims(ix)))
+        };
+        goods
+            .into_iter()
+            .map(|(item, qty)| (self.stocked_as(store, &item), qty))
+            .filter(|(item, _)| moves(item))
+            .collect()
+    }
+
+    pub(super) fn has_open_claims(&self, row: u32) -> bool {
+        self.rows.get(row).reserved > 0 || self.transfers.in_transit_on(row) > 0
     }
 
     fn kit_as_ordered(&self, ix: u32, item: &ItemId, at: Option<UtcMillis>) -> Option<&Components> {
@@ -176,14 +209,20 @@ impl Inventory {
     }
 
     /// Replaces each item that has become a kit since its goods were named with its components, because a kit never has a row.
+    /// Likewise, it replaces one that has become an alias.
     pub(crate) fn without_kits(&self, lines: Vec<Line>) -> Result<Vec<Line>, Refusal> {
-        if !self.rules().dated_catalog || !self.catalog.has_kits() {
+        if !self.rules().dated_catalog {
             return Ok(lines);
         }
         let mut stocked = Vec::new();
         for Line { store, item, qty } in lines {
+            let item = self.stocked_as(&store, &item);
             let parts = components_of(&item, self.catalog.components(&item), qty.get())?;
-            stocked.extend(parts.into_iter().map(|(item, qty)| Line { store: store.clone(), item, qty }));
+            stocked.extend(parts.into_iter().map(|(item, qty)| Line {
+                store: store.clone(),
+                item: self.stocked_as(&store, &item),
+                qty,
+            }));
         }
         Ok(stocked)
     }

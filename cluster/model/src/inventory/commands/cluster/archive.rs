@@ -103,6 +103,7 @@ impl Inventory {
             Evictable::Hold(ix) => Body::Hold(self.remove_hold(ix)),
             Evictable::Transfer(ix) => Body::Transfer(self.remove_transfer(ix)),
             Evictable::Order(ix) => {
+                self.keep_order_reference(ix);
                 let (order, hold) = self.remove_order(ix);
                 Body::Order(order, hold)
             }

@@ -5,8 +5,11 @@
 
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::monitors::Monitor;
-use crate::{ClusterTime, Heartbeat, Liveness, MAX_MONITORED_STORES, Outcome, Reference, Refusal, StoreId};
+use crate::inventory::tables::monitors::{Monitor, TaggedMonitor};
+use crate::{
+    ClusterTime, Heartbeat, Liveness, MAX_MONITORED_STORES, Outcome, Reference, Refusal, StoreId,
+    TaggedOptions,
+};
 
 /// While a store is live, the leader proposes an entry every second. A longer gap than this means that the cluster was unavailable.
 const OUTAGE_MS: u64 = 2000;
@@ -20,7 +23,7 @@ const KEPT_SILENCES: usize = 10;
 const KEPT_AGENTS: usize = 4;
 
 impl Inventory {
-    pub(crate) fn heartbeat(&mut self, heartbeat: &Heartbeat, checkpoint: Option<&Reference>) -> Decision {
+    pub(crate) fn heartbeat(&mut self, heartbeat: &Heartbeat, options: &TaggedOptions) -> Decision {
         let Heartbeat { store, backlog, silent_after_ms, .. } = heartbeat;
         let (now, (now_utc, _)) = (self.clock.now, self.clock.utc());
         let old = self.monitors.get(store).cloned();
@@ -28,7 +31,8 @@ impl Inventory {
             return Err(Refusal::MonitoringFull);
         }
         let excused_until = old.as_ref().map_or(ClusterTime(0), |old| old.excused_until);
-        let checkpoint = checkpoint.or_else(|| old.as_ref()?.checkpoint.as_ref()).cloned();
+        let checkpoint = options.checkpoint.clone().or_else(|| old.as_ref()?.tagged.checkpoint.clone());
+        let tagged = TaggedMonitor { checkpoint, warning: options.warning.clone() };
         let old = old.map(|old| old.liveness);
         let mut liveness = Liveness {
             complete_through: heartbeat.complete_through.min(now_utc),
@@ -51,7 +55,7 @@ impl Inventory {
             None if deadline <= now => liveness.silent_since = Some(now_utc),
             Some(_) | None => {}
         }
-        self.set_monitor(store, Some(Monitor { liveness, deadline, excused_until, checkpoint }));
+        self.set_monitor(store, Some(Monitor { liveness, deadline, excused_until, tagged }));
         Ok(Success::applied(Outcome::Store(Box::new(self.store(store)))))
     }
 

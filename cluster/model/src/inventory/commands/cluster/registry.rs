@@ -1,8 +1,10 @@
 //! Creates, updates and removes webhook subscriptions and dead letters. These commands move no stock, so they write nothing to the
 //! ledger.
 
+use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::commands::op::requests::SubscriptionRequest;
+use crate::inventory::dedup::StoredOutcome;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::registry::{
     DeadLetter, LIVE_SECRETS, RegistryRecord, Subscription, letter_bytes,
@@ -64,6 +66,7 @@ impl Inventory {
 
     pub(crate) fn act_on_letter(
         &mut self,
+        step: &Step,
         id: DeadLetterId,
         found: Option<u32>,
         action: &LetterAction,
@@ -92,6 +95,12 @@ impl Inventory {
                 Ok(Success::applied(Outcome::DeadLetter(id)))
             }
             LetterAction::Remove => {
+                // As after a void, the event books nothing if its store sends it again.
+                if let Some(event) = self.discarded_event(id)
+                    && self.known_event(step, event).is_none()
+                {
+                    self.remember_event(event, 0, StoredOutcome::voided());
+                }
                 let letter = self.letters.remove(known?);
                 self.letter_bytes -= letter.bytes();
                 self.sums.registry = self.sums.registry.wrapping_sub(letter.digest());

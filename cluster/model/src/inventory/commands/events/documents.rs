@@ -87,7 +87,7 @@ impl Inventory {
     }
 
     /// By row, what the buyer has yet to get, if the order is at that stage.
-    fn units_to_hand_over(&self, ix: u32) -> Option<BTreeMap<u32, u64>> {
+    pub(crate) fn units_to_hand_over(&self, ix: u32) -> Option<BTreeMap<u32, u64>> {
         let (order, hold) = (self.orders.get(ix), self.holds.get(self.hold_of(ix)));
         if order.awaits_fulfillment() {
             return Some(hold.reserved_lines().collect());
@@ -98,7 +98,7 @@ impl Inventory {
             .events_of(Topic::Document(ArchiveId::Order(order.id)).id())
             .flat_map(|(_, it)| &it.handed_over)
         {
-            units.entry(*row).and_modify(|left| *left = left.saturating_sub(*qty));
+            units.entry(self.current_slot(*row)).and_modify(|left| *left = left.saturating_sub(*qty));
         }
         (order.status == OrderStatus::Paid).then_some(units)
     }

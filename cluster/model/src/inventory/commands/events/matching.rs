@@ -97,7 +97,7 @@ impl Inventory {
         }
     }
 
-    fn settle_event(&mut self, step: &mut Step, id: u128) {
+    pub(crate) fn settle_event(&mut self, step: &mut Step, id: u128) {
         let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { return };
         if let Happening::Void(_, Some(order)) = report.what {
             let event = event.clone();
@@ -110,7 +110,9 @@ impl Inventory {
             return;
         }
         let rows =
-            Vec::from_iter(event.uncovered().filter_map(|it| self.find_row(&it.row.store, &it.row.item)));
+            Vec::from_iter(event.uncovered().filter_map(|it| {
+                self.find_row(&it.row.store, &self.stocked_as(&it.row.store, &it.row.item))
+            }));
         if !self.can_cover(report, &rows) || self.check_report(report).is_err() {
             return;
         }
@@ -228,6 +230,8 @@ impl Inventory {
             order.flat_map(|order| self.recent.events_of(Topic::Document(ArchiveId::Order(order)).id()));
         let sales =
             events.flat_map(|(_, event)| event.uncovered()).filter(|it| it.kind == MovementKind::Sold);
-        sales.filter_map(|it| Some((it.row_number?, it.delta.unsigned_abs())))
+        sales.filter_map(|it| {
+            Some((self.rows.get(self.row_of_original(it).ok()?.slot()).number.get(), it.delta.unsigned_abs()))
+        })
     }
 }

@@ -8,4 +8,5 @@ pub mod reopening;
 pub mod reports;
 pub mod reversal;
 pub mod store_events;
+pub mod till_orders;
 pub mod voids;

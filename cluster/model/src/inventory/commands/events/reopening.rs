@@ -92,18 +92,18 @@ impl Inventory {
         row: u32,
         returnable: Option<&mut Returnable>,
     ) -> Result<Reopening, Irreversible> {
-        let (order, qty) = (self.orders.get(ix), original.delta.unsigned_abs());
+        let (order, qty, key) = (self.orders.get(ix), original.delta.unsigned_abs(), self.row_key(row));
         if original.kind == MovementKind::Received {
             // An order event follows its movements.
             let part = order.returns().iter().position(|part| part.seq > original.seq);
             let has_units = |&part: &usize| {
                 let known = &order.returns()[part];
-                let lines = known.lines.iter().filter(|line| arrives_on(known, line, &original.row));
+                let lines = known.lines.iter().filter(|line| arrives_on(known, line, &key));
                 lines.map(|line| u128::from(line.qty.get())).sum::<u128>() == u128::from(qty)
             };
             // An item that has become a kit came back as its components.
             let has_kit = |part: usize| {
-                order.returns()[part].lines.iter().any(|line| self.is_part_of(&line.item, &original.row.item))
+                order.returns()[part].lines.iter().any(|line| self.is_part_of(&line.item, &key.item))
             };
             return part
                 .filter(|part| has_units(part) || has_kit(*part))
@@ -114,10 +114,7 @@ impl Inventory {
             return Err(Irreversible::SoldAtPayment);
         }
         let has_units = |&part: &usize| {
-            order.fulfillments()[part]
-                .lines
-                .iter()
-                .any(|line| is_on(line, &original.row) && line.qty.get() == qty)
+            order.fulfillments()[part].lines.iter().any(|line| is_on(line, &key) && line.qty.get() == qty)
         };
         let part = order.fulfillments().iter().position(|part| part.seq > original.seq).filter(has_units);
         let part = part.filter(|_| original.kind == MovementKind::Confirmed).ok_or(Irreversible::Kind)?;
@@ -250,8 +247,8 @@ impl Inventory {
         else {
             return None;
         };
-        let rows = booked.iter().map(|(one, _)| (&one.original.row.store, &one.original.row.item));
-        let positions: BTreeMap<_, usize> = rows.zip(0..).collect();
+        let rows = Vec::from_iter(booked.iter().map(|(one, _)| self.row_key(one.row.slot())));
+        let positions: BTreeMap<_, usize> = rows.iter().map(|row| (&row.store, &row.item)).zip(0..).collect();
         let returned = self
             .orders
             .get(ix)

@@ -22,6 +22,7 @@ impl Report {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
+            is_rung_up: false,
         }
     }
 
@@ -58,6 +59,7 @@ impl Report {
             actor: actor.cloned(),
             reason,
             reference,
+            is_rung_up: false,
         })
     }
 
@@ -94,18 +96,21 @@ impl Inventory {
         fact: &FactRef<'_>,
         seq_is_last_seen: bool,
     ) -> Result<Report, Refusal> {
-        let item = fact.item.clone();
         let (what, qty) = match fact.kind {
             FactKind::Sale(qty) => (Happening::Sale(None), Some(qty)),
             FactKind::Receipt(qty, ReceiptKind::Delivery) => (Happening::Delivery(None), Some(qty)),
             FactKind::Receipt(qty, ReceiptKind::Return) => (Happening::Return(None), Some(qty)),
             FactKind::Count { counted, as_of_seq } => {
-                (Happening::Count { item: item.clone(), counted, as_of_seq, seq_is_last_seen }, None)
+                let (item, counted) = self.units_of(self.counted_item(fact), counted)?;
+                (Happening::Count { item, counted, as_of_seq, seq_is_last_seen }, None)
             }
         };
-        let goods =
-            qty.map_or(Ok(Vec::new()), |qty| self.goods_of(&ItemRef::Id(item), qty, fact.occurred_at, None))?;
-        Ok(Report { goods, occurred_at: fact.occurred_at, ..Report::new(fact.store, fact.event, by, what) })
+        let goods = qty.map_or(Ok(Vec::new()), |qty| {
+            self.goods_of(&fact.item.clone().into(), qty, fact.occurred_at, None)
+        })?;
+        let goods = self.tracked_goods(fact.store, goods, false);
+        let report = Report::new(fact.store, fact.event, by, what);
+        Ok(self.with_rung_up_order(Report { goods, occurred_at: fact.occurred_at, ..report }))
     }
 
     pub(crate) fn report_of_event(
@@ -129,7 +134,8 @@ impl Inventory {
         };
         let mut report = Report::new(&event.store, Some(&event.event), by, what);
         for (named, qty) in event.items() {
-            report.goods.extend(self.goods_of(named, qty, report.occurred_at, order)?);
+            let goods = self.goods_of(named, qty, report.occurred_at, order)?;
+            report.goods.extend(self.tracked_goods(&event.store, goods, event.document().is_some()));
         }
         Ok(report)
     }
@@ -141,19 +147,17 @@ impl Inventory {
         code: &Code,
         kind: FactKind,
     ) -> Result<(ItemId, FactKind), Refusal> {
-        let (item, per_code) = self.resolve(&ItemRef::Code(code.clone()), Some(event.event.occurred_at))?;
+        let found = self.resolve(&ItemRef::Code(code.clone()), Some(event.event.occurred_at))?;
+        let units = |stated| self.units_of(found.clone(), stated).map(|(_, units)| units);
         let times = |qty: Quantity| {
-            Quantity::new(qty.get().saturating_mul(per_code))
-                .map_err(|_| Refusal::QuantityOutOfRange { row: None })
+            Quantity::new(units(qty.get())?).map_err(|_| Refusal::QuantityOutOfRange { row: None })
         };
         let kind = match kind {
             FactKind::Sale(qty) => FactKind::Sale(times(qty)?),
             FactKind::Receipt(qty, kind) => FactKind::Receipt(times(qty)?, kind),
-            FactKind::Count { counted, as_of_seq } => {
-                FactKind::Count { counted: counted.saturating_mul(per_code), as_of_seq }
-            }
+            FactKind::Count { counted, as_of_seq } => FactKind::Count { counted: units(counted)?, as_of_seq },
         };
-        Ok((item, kind))
+        Ok((found.item, kind))
     }
 
     /// The movements that have counted or moved goods from position `first` up to the record `last`, as a look-up would find them.

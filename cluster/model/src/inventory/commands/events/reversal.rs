@@ -127,7 +127,7 @@ impl Inventory {
     pub(crate) fn row_of_original(&self, original: &Original) -> Result<LiveRow, Refusal> {
         let row = self.find_live_row(&original.row.store, &original.row.item);
         let row = row.filter(|&ix| Some(self.rows.get(ix.slot()).number.get()) == original.row_number);
-        row.ok_or(irreversible(Irreversible::RowRemoved))
+        row.or_else(|| self.merged_row_of(original)).ok_or(irreversible(Irreversible::RowRemoved))
     }
 
     /// Checks the originals that are not reversed yet.
@@ -235,6 +235,7 @@ impl Inventory {
             }
         });
         self.tag_last(step, |tagged| tagged.corrects = Some(original.seq));
+        self.account_for_merged_reversal(step, ix, original);
         let seq = self.clock.last_seq;
         if let Some(time) = original.occurred_at {
             self.note_change(ix.slot(), seq, time, delta);
@@ -251,10 +252,10 @@ impl Inventory {
         if crate::planted::is(crate::planted::Bug::ReversalAddedAfterCount) {
             return false;
         }
-        self.timeline
-            .of_row(ix.slot())
-            .latest_count
-            .is_some_and(|count| count.includes(original, self.clock.utc()))
+        self.was_balance_dropped(&original.row)
+            || self
+                .latest_count_of(ix.slot(), &original.row.item)
+                .is_some_and(|count| count.includes(original, self.clock.utc()))
     }
 }
 
@@ -272,7 +273,7 @@ fn is_reversible(original: &Original) -> bool {
         MovementKind::Adjusted => original.delta != 0,
         _ => false,
     };
-    has_its_sign && original.delta.unsigned_abs() <= MAX_TOTAL
+    has_its_sign && !original.tagged.is_merge && original.delta.unsigned_abs() <= MAX_TOTAL
 }
 
 /// Takes a movement out of a row's balances and totals. With `reserves`, its units are reserved again. Returns `None` if a total
@@ -280,6 +281,8 @@ fn is_reversible(original: &Original) -> bool {
 fn take_back_movement(row: &mut Row, original: &Original, reserves: bool) -> Option<()> {
     let (delta, qty) = (-original.delta, original.delta.unsigned_abs());
     let total = match original.kind {
+        // A merge has brought the units here as an adjustment.
+        _ if original.row_number != Some(row.number.get()) => None,
         MovementKind::Sold | MovementKind::Confirmed => Some(&mut row.sold),
         MovementKind::Received => Some(&mut row.received),
         MovementKind::TransferIn => Some(&mut row.transferred_in),

@@ -3,7 +3,7 @@
 use super::documents::Cover;
 use super::reports::scanned_fact;
 use crate::inventory::commands::booking::step::{Attribution, RowName, Step};
-use crate::inventory::commands::booking::success::{Decision, Success};
+use crate::inventory::commands::booking::success::{Decision, OutcomeRef, Success};
 use crate::inventory::commands::op::lines::{MergedLine, merge, part_of};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::{Followed, Happening, Report};
@@ -33,10 +33,19 @@ impl Inventory {
                 let (item, kind) = self.resolve_scan(event, code, *kind)?;
                 // The code may have moved to another item since the leader looked the count up.
                 self.check_lookup_row(&event.store, &item, event.count_lookup)?;
-                self.report_fact(step, by, &scanned_fact(event, &item, kind), true).map(|_| None)?
+                self.report_fact(step, by, &scanned_fact(event, &item, kind), true)?;
+                if self.clock.last_seq == before
+                    && self.recent.event(event_id(&event.store, &event.event.id)).is_none()
+                {
+                    return Ok(acknowledged());
+                }
+                None
             }
             _ => {
                 let report = self.report_of_event(by, event, false)?;
+                if report.goods.is_empty() && event.items().next().is_some() {
+                    return Ok(acknowledged());
+                }
                 let is_kit = report.goods.len() > event.items().count();
                 let conflict = self.book_and_follow(step, report)?;
                 if is_kit && self.clock.last_seq > before {
@@ -55,7 +64,8 @@ impl Inventory {
         item: &ItemId,
         lookup: Option<CountLookup>,
     ) -> Result<(), Refusal> {
-        let row_number = self.find_row(store, item).map(|ix| self.rows.get(ix).number.get());
+        let row_number =
+            self.find_row(store, &self.stocked_as(store, item)).map(|ix| self.rows.get(ix).number.get());
         if matches!(lookup, Some(CountLookup::Past(past)) if past.row_number != row_number) {
             Err(Refusal::StaleLookup)
         } else {
@@ -76,7 +86,10 @@ impl Inventory {
         let id = report.event.as_ref().map_or_else(|| unnamed.id(), |event| event_id(&report.store, event));
         let (event, conflict) = self.book_report(step, report, false)?;
         if self.rules().pending_matches
-            && (event.is_pending || !event.handed_over.is_empty() || self.recent.event(id).is_some())
+            && (event.is_pending
+                || !event.handed_over.is_empty()
+                || event.rung_up_order().is_some()
+                || self.recent.event(id).is_some())
         {
             self.follow(step, id, event.first_booked_until(self.clock.last_seq));
         }
@@ -101,8 +114,11 @@ impl Inventory {
         mut report: Report,
         has_waited: bool,
     ) -> Result<(Followed, Option<Conflict>), Refusal> {
-        let (lines, first, (now, _)) = (report.lines(), step.records.len(), self.clock.utc());
-        let merged = merge(&lines)?;
+        // An item may have been merged while the report waited.
+        report.goods.iter_mut().for_each(|(item, _)| *item = self.stocked_as(&report.store, item));
+        let ((lines, paired), first, (now, _)) =
+            (self.without_paired(&report), step.records.len(), self.clock.utc());
+        let merged = if lines.is_empty() && !paired.is_empty() { Default::default() } else { merge(&lines)? };
         let cover = match self.cover(step, &report, &merged) {
             // Its goods have been taken back for this, and must be booked.
             Err(_) if has_waited => Cover::default(),
@@ -128,7 +144,7 @@ impl Inventory {
             self.date_movements_at(step, first, report.event.as_ref(), accepted);
             self.note_occurrence(step, first, occurred_at.min(now));
         }
-        let mut event = Followed::default();
+        let mut event = Followed { paired, ..Followed::default() };
         let conflict =
             cover.conflict.filter(|conflict| !rest.is_empty() || *conflict == Conflict::SoldAtPayment);
         if self.rules().pending_matches {
@@ -152,6 +168,11 @@ impl Inventory {
         }
         Ok((event, conflict))
     }
+}
+
+/// The result of an event that has only untracked goods. A booking without records would look like an early void to its own void.
+fn acknowledged() -> Success {
+    Success::applied(OutcomeRef::Ticked)
 }
 
 /// The movement for units that no document covers.

@@ -97,6 +97,14 @@ impl Inventory {
         self.set_memo(Topic::PreorderLine(cart, row).id(), Some(Memo::Preorder(ahead)));
     }
 
+    /// Keeps a cart's distance from the front of the queue when a merge moves its line to another row.
+    pub(crate) fn move_preorder(&mut self, cart: HoldId, old: u32, new: u32) {
+        if let Some(&Memo::Preorder(ahead)) = self.recent.get(Topic::PreorderLine(cart, old).id()) {
+            let ahead = ahead - self.arrived(old) + self.arrived(new);
+            self.set_memo(Topic::PreorderLine(cart, new).id(), Some(Memo::Preorder(ahead)));
+        }
+    }
+
     fn arrived(&self, row: u32) -> i64 {
         signed(self.rows.get(row).received.get() + self.rows.get(row).transferred_in.get())
     }

@@ -67,7 +67,7 @@ pub enum Op<'a> {
     Transfer(TransferId, TransferOp, Conditions),
     Stocktake(StocktakeId, &'a StocktakeAction),
     /// With whether the change is a correction.
-    PutCatalogItem(&'a CatalogItem, bool),
+    PutCatalogItem(&'a CatalogItem, &'a TaggedOptions),
     DeleteCatalogItem(&'a ItemId, bool),
     SetGroup(&'a GroupId, &'a [StoreId]),
     DeleteGroup(&'a GroupId),

@@ -45,21 +45,24 @@ impl Inventory {
             FactKind::Sale(qty) => (qty, None),
             FactKind::Receipt(qty, kind) => (qty, Some(kind)),
             FactKind::Count { counted, as_of_seq } => {
-                let ix = self.known_row(name)?;
-                self.book_count(step, by, ix, fact, counted, as_of_seq)?;
-                return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
+                return self.report_count(step, by, fact, counted, as_of_seq);
             }
         };
         let may_match = may_match
             && self.rules().pending_matches
             && receipt == Some(ReceiptKind::Delivery)
             && fact.reference.is_some();
+        let may_ring_up = receipt.is_none() && !self.orders_to_ring_up(store, fact.reference).is_empty();
         let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
-        if let Some(ix) = self.find_live_row(store, item).filter(|_| !is_kit && !may_match) {
+        let is_plain = !is_kit && !self.catalog.tags(item).untracked;
+        if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
             self.book_change(step, by, ix, fact, qty, receipt)?;
             return Ok(Success::applied(OutcomeRef::Row(ix.slot())));
         }
         let report = self.report_of_fact(by, fact, false)?;
+        if report.goods.is_empty() {
+            return Ok(self.success_on(name));
+        }
         let (lines, mut missing) = (self.without_kits(report.lines())?, Vec::new());
         let merged = merge(&lines)?;
         let lines = Vec::from_iter(merged.iter().filter_map(|merged| part_of(merged.line, merged.qty)));
@@ -69,13 +72,15 @@ impl Inventory {
             match self.find_row(store, item) {
                 Some(ix) => _ = self.check_change(ix, fact, *qty, receipt)?,
                 None if creates_rows && self.items.find(item.as_str()).is_some() => {}
+                None if self.fact_creates_row(store, item) => {}
                 None => missing.push(RowName { store, item }.key()),
             }
         }
         if !missing.is_empty() {
             return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
         }
-        if may_match {
+        let before = self.clock.last_seq;
+        if may_match || report.is_rung_up {
             self.book_and_follow(step, report)?;
         } else {
             for Line { item, qty, .. } in &lines {
@@ -83,13 +88,64 @@ impl Inventory {
                 self.book_change(step, by, ix, fact, *qty, receipt).expect("every row has been checked");
             }
         }
-        if lines.len() > 1 {
+        if lines.len() > 1 && self.clock.last_seq > before {
             self.tag_last(step, |tagged| tagged.ends_kit = true);
         }
-        Ok(Success::applied(
-            self.find_row(store, item)
-                .map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
-        ))
+        Ok(self.success_on(name))
+    }
+
+    fn report_count(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        fact: &FactRef<'_>,
+        counted: u64,
+        as_of_seq: Option<Seq>,
+    ) -> Decision {
+        let (store, (item, counted)) = (fact.store, self.units_of(self.counted_item(fact), counted)?);
+        if let Some(CountLookup::Past(past)) = fact.lookup
+            && self.added_after(store, &item, Some(past.time)).is_some()
+        {
+            return Err(crate::MergeRefusal::EarlierCount(item).into());
+        }
+        let (item, named) = (&self.stocked_as(store, &item), RowName { store, item: fact.item });
+        if self.catalog.tags(item).untracked {
+            return Ok(self.success_on(named));
+        }
+        if item != fact.item {
+            // The code may have moved to another item since the leader looked the count up.
+            self.check_lookup_row(store, item, fact.lookup.copied())?;
+        }
+        let name = RowName { store, item };
+        let (ix, lookup) = match self.known_row(name) {
+            Ok(ix) => (ix, fact.lookup.copied()),
+            Err(unknown) if !self.fact_creates_row(store, item) => return Err(unknown),
+            Err(_) if counted > MAX_TOTAL => return Err(out_of_range(name.key())),
+            Err(_) => {
+                let past = self.past_count(fact, as_of_seq)?;
+                let ix = self.create_row(step, by, name, 0);
+                // A new row has no history, so nothing can refuse the count from here on.
+                let (row_number, read_at) =
+                    (Some(self.rows.get(ix.slot()).number.get()), self.clock.last_seq);
+                let past = past.map(|past| PastCount {
+                    row_number,
+                    read_at,
+                    history: RowHistory::SeenByCount(0),
+                    ..past
+                });
+                (ix, Some(past.map_or(CountLookup::OnArrival, CountLookup::Past)))
+            }
+        };
+        self.book_count(step, by, ix, &FactRef { lookup: lookup.as_ref(), ..*fact }, counted, as_of_seq)?;
+        Ok(self.success_on(named))
+    }
+
+    /// The result of a fact, with the row that it has named or what stands in for that.
+    fn success_on(&self, name: RowName<'_>) -> Success {
+        let row = self.find_row(name.store, name.item);
+        Success::applied(
+            row.map_or_else(|| Outcome::Row(self.stand_in_view(name.key())).into(), OutcomeRef::Row),
+        )
     }
 
     /// Records a sale, or a receipt if `receipt_kind` is set. If the row's latest stock count already includes the change, a
@@ -135,7 +191,9 @@ impl Inventory {
             Some(_) => (signed(qty), row.received.get() + qty),
         };
         self.check_overflow(ix, delta, total)?;
-        let is_counted = self.stated_time(fact).is_some_and(|time| self.is_counted(ix, time));
+        let is_counted = self.stated_time(fact).is_some_and(|time| {
+            self.latest_count_of(ix, fact.item).is_some_and(|count| time <= count.utc(self.clock.utc()))
+        });
         #[cfg(feature = "planted-bugs")]
         let is_counted = is_counted
             && !(delta < 0 && crate::planted::is(crate::planted::Bug::LateSaleSubtractedAfterCount));
@@ -154,18 +212,10 @@ impl Inventory {
         counted: u64,
         as_of_seq: Option<Seq>,
     ) -> Result<(), Refusal> {
-        let lookup = match fact.lookup {
-            _ if as_of_seq.is_none() && fact.occurred_at.is_none() => CountLookup::OnArrival,
-            Some(lookup) => *lookup,
-            // The leader prepared the command just before the model version was raised.
-            None => return Err(Refusal::StaleLookup),
-        };
         let mut stated_time = None;
-        let (placement, occurred_at) = match lookup {
-            CountLookup::OnArrival => (Placement::Now, None),
-            CountLookup::SeqAhead => return Err(Refusal::SeqAhead { last: self.clock.last_seq }),
-            CountLookup::OutOfReach { oldest } => return Err(Refusal::CursorCompacted { oldest }),
-            CountLookup::Past(past) => {
+        let (placement, occurred_at) = match self.past_count(fact, as_of_seq)? {
+            None => (Placement::Now, None),
+            Some(past) => {
                 let occurred_at = if let CountTime::Seen { at, .. } = past.time {
                     Some(at)
                 } else {
@@ -204,6 +254,19 @@ impl Inventory {
         });
         self.set_latest_count(ix.slot(), time.or(self.timeline.of_row(ix.slot()).latest_count));
         Ok(())
+    }
+
+    /// What the leader has looked up for a count, or `None` if the count takes effect on arrival.
+    fn past_count(&self, fact: &FactRef<'_>, as_of_seq: Option<Seq>) -> Result<Option<PastCount>, Refusal> {
+        match fact.lookup.copied() {
+            _ if as_of_seq.is_none() && fact.occurred_at.is_none() => Ok(None),
+            // The leader prepared the command just before the model version was raised.
+            None => Err(Refusal::StaleLookup),
+            Some(CountLookup::OnArrival) => Ok(None),
+            Some(CountLookup::SeqAhead) => Err(Refusal::SeqAhead { last: self.clock.last_seq }),
+            Some(CountLookup::OutOfReach { oldest }) => Err(Refusal::CursorCompacted { oldest }),
+            Some(CountLookup::Past(past)) => Ok(Some(past)),
+        }
     }
 
     /// Determines where a past stock count falls in the history of row `ix`. It combines `past`, which the leader read from the

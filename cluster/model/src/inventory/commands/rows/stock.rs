@@ -24,15 +24,19 @@ impl Inventory {
         if self.catalog.components(name.item).is_some() {
             return Err(CatalogRefusal::IsKit(name.item.clone()).into());
         }
+        self.check_not_alias(name.item)?;
         if opening > MAX_TOTAL {
             return Err(out_of_range(name.key()));
         }
         Ok(Success::applied(OutcomeRef::Row(self.create_row(step, by, name, opening).slot())))
     }
 
-    /// Refuses the lines of items that no store has ever had.
+    /// Refuses the lines of items that no store has ever had, unless the catalog vouches for them.
     pub(crate) fn check_items_are_known(&self, lines: &[MergedLine<'_>]) -> Result<(), Refusal> {
-        let unknown = lines.iter().filter(|merged| self.items.find(merged.line.item.as_str()).is_none());
+        let unknown = lines.iter().filter(|merged| {
+            self.items.find(merged.line.item.as_str()).is_none()
+                && !self.fact_creates_row(&merged.line.store, &merged.line.item)
+        });
         let rows: Vec<RowKey> = unknown.map(MergedLine::key).collect();
         if rows.is_empty() { Ok(()) } else { Err(Refusal::UnknownItem { rows, omitted: 0 }) }
     }

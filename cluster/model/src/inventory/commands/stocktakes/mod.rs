@@ -176,7 +176,10 @@ impl Inventory {
 
     /// Whether a store may get a row for the item. Goods can turn up in any store, but an id that nobody knows is a mistake.
     fn can_be_stocked(&self, item: &ItemId) -> bool {
-        self.has_rows(item) || self.catalog.get(item).is_some_and(|entry| entry.components.is_empty())
+        self.has_rows(item)
+            || self.catalog.get(item).is_some_and(|entry| {
+                entry.components.is_empty() && !entry.tagged.untracked && entry.tagged.merged_into.is_none()
+            })
     }
 
     fn this_moment(&self) -> Moment {

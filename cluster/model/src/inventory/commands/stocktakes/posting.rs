@@ -43,7 +43,8 @@ impl Inventory {
             if !is_due || stocktake.result(item).is_some() {
                 continue;
             }
-            let (name, planned) = (RowName { store: &header.store, item }, PlannedCount::of(stocktake, item));
+            let (name, planned) =
+                (RowName { store: &header.store, item }, PlannedCount::of(stocktake, item, self.rules()));
             let result = match self.book_planned(step, by, name, planned, lookup) {
                 Ok(result) => result,
                 Err(Refusal::StaleLookup) => continue,

@@ -110,7 +110,8 @@ impl Inventory {
         at: Option<UtcMillis>,
     ) -> Result<(ItemId, u64), TallyFault> {
         let unknown = || TallyFault::Unknown(request.item.clone());
-        let (item, per_scan) = self.resolve(&request.item, at).map_err(|_| unknown())?;
+        let found = self.resolve(&request.item, at).map_err(|_| unknown())?;
+        let item = self.stocked_as(&stocktake.header.store, &found.item);
         if self.catalog.components(&item).is_some() {
             return Err(TallyFault::Kit(item));
         }
@@ -120,7 +121,7 @@ impl Inventory {
         if !stocktake.covers(&item) {
             return Err(TallyFault::OutsideScope(item));
         }
-        let qty = request.qty.checked_mul(per_scan).filter(|&qty| qty <= MAX_TALLY_QTY);
+        let qty = found.units(request.qty).ok().filter(|&qty| qty <= MAX_TALLY_QTY);
         Ok((item, qty.ok_or(TallyFault::Quantity)?))
     }
 }

@@ -58,11 +58,18 @@ impl Inventory {
         {
             self.set_memo(Topic::Departure(shipment.id).id(), Some(Memo::Time(occurred_at)));
         }
-        if self.transfers.get(ix).blocked().is_some() {
-            let topic = Topic::Reference(shipment.to, shipment.item, reference);
+        self.index_blocked_transfer(ix);
+    }
+
+    /// Blocked goods are not incoming, so a receipt cannot find their transfer through its row.
+    pub(crate) fn index_blocked_transfer(&mut self, ix: u32) {
+        let transfer = self.transfers.get(ix);
+        if let (Some(_), Some(reference)) = (transfer.blocked(), &transfer.tagged.reference) {
+            let to = self.row_key(transfer.to);
+            let topic = Topic::Reference(&to.store, &to.item, reference);
             let earlier = self.recent.blocked_transfers(&topic).iter().copied();
             let transfers =
-                [shipment.id].into_iter().chain(earlier).take(MAX_BLOCKED_PER_REFERENCE).collect();
+                [transfer.id].into_iter().chain(earlier).take(MAX_BLOCKED_PER_REFERENCE).collect();
             self.set_memo(topic.id(), Some(Memo::Blocked(transfers)));
         }
     }

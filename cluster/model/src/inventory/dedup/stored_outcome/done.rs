@@ -69,6 +69,10 @@ pub enum Done {
     Stocktake {
         stocktake: Id,
     },
+    /// An action that has no record to show, such as a step of a merge.
+    Acted {
+        seq: Int,
+    },
 }
 
 /// A row's balances immediately after the command.
@@ -118,6 +122,7 @@ impl Done {
     pub fn outcome(&self, command: &Command, state: &impl StateReader) -> Option<(Outcome, Seq)> {
         Some(match self {
             Self::Ticked => (Outcome::Ticked, Seq(0)),
+            Self::Acted { seq } => (Outcome::Ticked, seq.seq()),
             Self::Row(row) => (Outcome::Row(row.view(command, state)?), row.seq()),
             Self::Removed(row) => (Outcome::Removed(row.view(command, state)?), row.seq()),
             Self::Hold { hold, seq } => (Outcome::Hold(state.hold(hold.hold())?), seq.seq()),
@@ -137,7 +142,9 @@ impl Done {
             }
             Self::CatalogItem => {
                 let Command::PutCatalogItem(item) = command else { return None };
-                (Outcome::CatalogItem(item.clone()), Seq(0))
+                let mut entry = item.clone();
+                entry.tagged = state.item_tags(&item.item);
+                (Outcome::CatalogItem(entry), Seq(0))
             }
             Self::CatalogItemDeleted => {
                 let Command::DeleteCatalogItem { item } = command else { return None };

@@ -12,7 +12,7 @@ mod refused;
 use serde::{Deserialize, Serialize};
 
 use self::done::Done;
-use self::named_rows::rows_named;
+use self::named_rows::as_performed;
 use self::parts::{Int, RowSlot};
 use self::refused::Refused;
 use super::state_reader::StateReader;
@@ -44,11 +44,13 @@ impl StoredOutcome {
             {
                 return Some(Self::resolved(reply.seq, reply.seq));
             }
+            (Ok(Outcome::Ticked), Command::Action(_)) => Ok(Done::Acted { seq: Int::unsigned(reply.seq.0) }),
             (Ok(outcome), _) => Ok(Done::of(outcome, reply.seq)),
-            (Err(refusal), plain) => Err(match Refused::by_slot(refusal, command, state) {
-                Some(refused) => refused,
-                None => Refused::of(refusal, plain, &rows_named(plain, state))?,
-            }),
+            (Err(refusal), _) => {
+                let (command, named) = as_performed(command, state);
+                let by_slot = Refused::by_slot(refusal, &command, state);
+                Err(by_slot.or_else(|| Refused::of(refusal, command.plain(), &named))?)
+            }
         };
         Some(Self(outcome))
     }

@@ -2,10 +2,20 @@
 //!
 //! A stored refusal identifies a row by its position in this list, so the order is part of the storage format.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{Command, Line, OrderAction, RowKey, SourcedLine, Target};
+
+/// A command and its rows as the rules see them, without aliases. A merge changes no position in the list, even if it joins two rows.
+pub fn as_performed<'a>(command: &'a Command, state: &impl StateReader) -> (Cow<'a, Command>, Vec<RowKey>) {
+    let rows = rows_named(command.plain(), state);
+    match state.without_aliases(command) {
+        Some(renamed) => (Cow::Owned(renamed), rows.into_iter().map(|row| state.current_row(row)).collect()),
+        None => (Cow::Borrowed(command), rows),
+    }
+}
 
 /// The rows that a command refers to, directly or through its hold or transfer. A retry gets them in the same order.
 pub fn rows_named(command: &Command, state: &impl StateReader) -> Vec<RowKey> {

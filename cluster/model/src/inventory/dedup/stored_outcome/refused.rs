@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::named_rows::{requested, rows_named};
+use super::named_rows::{as_performed, requested};
 use super::parts::{FirstLine, Id, Int, KEPT_LINES, Lines, Rest, RowPosition, Rows};
 use crate::inventory::dedup::state_reader::StateReader;
 use crate::{
@@ -386,8 +386,8 @@ impl Refused {
     }
 
     pub fn refusal(&self, command: &Command, state: &impl StateReader) -> Option<Refusal> {
+        let (command, named) = as_performed(command, state);
         let (command, options) = (command.plain(), command.options());
-        let named = rows_named(command, state);
         let row = || named.first().cloned();
         Some(match self {
             Self::UnknownItem(rows) => {

@@ -99,6 +99,14 @@ impl Inventory {
         (items.len() as u64, resume)
     }
 
+    /// The slots of the open blocks and orders' holds that reserve units of a row, in the order of the list.
+    pub(crate) fn indexed_holds_on(&self, row: u32) -> impl Iterator<Item = u32> {
+        let (open, on_row) = (HoldFilter::default().classes(), vec![self.row_facet(row).only()]);
+        let slots =
+            merge(self.holds.lists.candidates(open, &[on_row]), (ClusterTime(0), 0)).map(|(_, ix)| ix);
+        slots.filter(move |&ix| self.holds.get(ix).reserved_on(row) > 0)
+    }
+
     fn scan_holds_as<T>(
         &self,
         filter: &HoldFilter<'_>,

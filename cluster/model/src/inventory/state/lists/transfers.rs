@@ -60,6 +60,16 @@ impl Inventory {
         })
     }
 
+    /// The slots of the open transfers to or from a row, in creation order.
+    pub(crate) fn open_transfers_on(&self, row: u32) -> impl Iterator<Item = u32> {
+        let lists = self
+            .transfers
+            .lists
+            .candidates(class(TransferStatus::Shipped), &[vec![self.row_facet(row).only()]]);
+        let slots = merge(lists, 0).map(|(_, ix)| ix);
+        slots.filter(move |&ix| [self.transfers.get(ix).from, self.transfers.get(ix).to].contains(&row))
+    }
+
     fn transfer_conditions(&self, filter: &TransferFilter<'_>) -> Vec<Condition> {
         let (from, to) = (filter.from.map(from_ref), filter.to.map(from_ref));
         let at_either_end =

@@ -67,14 +67,16 @@ public class AsyncHoldfastClient extends AsyncMethods implements AutoCloseable {
         RowAt::new);
   }
 
-  /** Looks up a scanned barcode. */
+  /** Looks up a scanned barcode. The label of a weighed item matches only if it has a weight. */
   public CompletableFuture<Optional<CodeMatch>> itemWithCode(String code) {
     // An absent parameter would list the whole catalog, and its first entry would pass for the match.
     if (code == null) {
       return CompletableFuture.failedFuture(new InvalidRequestException("code must not be null"));
     }
     return caller.send(() -> caller.consistent(Call.read("/catalog").with("code", code)), page ->
-        Optional.ofNullable(page.path("items").get(0)).map(it -> new CodeMatch(new CatalogItem(it), page.path("codeQty").asLong(1))));
+        Optional.ofNullable(page.path("items").get(0))
+            .filter(it -> !page.path("weightRequired").asBoolean())
+            .map(it -> new CodeMatch(new CatalogItem(it), page.path("codeQty").asLong(1))));
   }
 
   /** Returns the enrolments that are not redeemed, including expired ones. */

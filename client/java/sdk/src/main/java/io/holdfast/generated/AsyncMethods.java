@@ -209,6 +209,31 @@ public abstract class AsyncMethods {
     return new AsyncPages<>(caller, caller.consistent(Call.read("/catalog").with(query)), "items", "after", 1000, CatalogItem::new);
   }
 
+  /** Get the rules by which scale labels are read: <code>GET /scale-labels</code>. */
+  public CompletableFuture<ScaleLabels> scaleLabels() {
+    return caller.send(() -> caller.consistent(Call.read("/scale-labels")), ScaleLabels::new);
+  }
+
+  /** Replace the rules by which scale labels are read: <code>PUT /scale-labels</code>. */
+  public CompletableFuture<ScaleLabels> setScaleLabels(NewScaleLabels body) {
+    return setScaleLabels(body, null);
+  }
+
+  /** Replace the rules by which scale labels are read: <code>PUT /scale-labels</code>. */
+  public CompletableFuture<ScaleLabels> setScaleLabels(NewScaleLabels body, String idempotencyKey) {
+    return caller.send(() -> Call.write("PUT", "/scale-labels", body, idempotencyKey), ScaleLabels::new);
+  }
+
+  /** Rename an item, or merge it into another: <code>POST /catalog/{itemId}/merge</code>. */
+  public CompletableFuture<CatalogItem> mergeItem(String itemId, ItemMerge body) {
+    return mergeItem(itemId, body, null);
+  }
+
+  /** Rename an item, or merge it into another: <code>POST /catalog/{itemId}/merge</code>. */
+  public CompletableFuture<CatalogItem> mergeItem(String itemId, ItemMerge body, String idempotencyKey) {
+    return caller.send(() -> Call.write("POST", Call.path("/catalog/{itemId}/merge", itemId), body, idempotencyKey), CatalogItem::new);
+  }
+
   /** Delete an item's catalog entry, and keep its rows: <code>DELETE /catalog/{itemId}</code>. */
   public CompletableFuture<CatalogItemRef> deleteCatalogItem(String itemId) {
     return deleteCatalogItem(itemId, null);

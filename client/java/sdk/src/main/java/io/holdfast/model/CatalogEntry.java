@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Creates or replaces an item's catalog entry. What it leaves out is removed. */
+/** Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed. */
 public final class CatalogEntry extends JsonModel {
   public CatalogEntry(JsonNode json) { super(json); }
 
@@ -26,8 +26,18 @@ public final class CatalogEntry extends JsonModel {
   /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
   public boolean correction() { return at("correction").asBoolean(false); }
 
+  /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
+  public boolean keepQuantities() { return at("keepQuantities").asBoolean(false); }
+
   /** The name that people know the item by. May be null. */
   public String name() { return read("name", JsonNode::asText); }
+
+  /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
+   * May be null. */
+  public Boolean tracked() { return read("tracked", JsonNode::asBoolean); }
+
+  /** How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -49,8 +59,20 @@ public final class CatalogEntry extends JsonModel {
     /** Whether this corrects a mistake, and so also applies to late events that occurred before it. */
     public Builder correction(boolean value) { set("correction", value, false); return this; }
 
+    /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
+    public Builder keepQuantities(boolean value) { set("keepQuantities", value, false); return this; }
+
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }
+
+    /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
+    public Builder tracked(boolean value) { set("tracked", value, true); return this; }
+
+    /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
+    public Builder tracked(Boolean value) { set("tracked", value, true); return this; }
+
+    /** How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it. */
+    public Builder unit(Unit value) { set("unit", value, true); return this; }
 
     public CatalogEntry build() { return new CatalogEntry(finish("CatalogEntry")); }
   }

@@ -24,6 +24,15 @@ public final class CatalogItem extends JsonModel {
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 
+  /** If the id is an alias, the item into which it was merged. May be null. */
+  public String mergedInto() { return read("mergedInto", JsonNode::asText); }
+
   /** The name, or null if it has none. May be null. */
   public String name() { return read("name", JsonNode::asText); }
+
+  /** False if the item's events move nothing, and otherwise absent. */
+  public boolean tracked() { return at("tracked").asBoolean(false); }
+
+  /** How files, tills and pages state the item's quantities, if not as whole pieces. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
 }

@@ -14,7 +14,7 @@ public final class CatalogQuery extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static CatalogQuery fromPlain(Map<String, Object> fields) { return new CatalogQuery(Json.tree(fields)); }
 
-  /** Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link. May be null. */
+  /** Only the item that this scan names, in any form of its barcode or as a scale label. May be null. */
   public String code() { return read("code", JsonNode::asText); }
 
   /** Only items with a word in their name that starts with each of these words. May be null. */
@@ -37,7 +37,7 @@ public final class CatalogQuery extends JsonModel {
   public static final class Builder extends JsonBuilder {
     private Builder() { }
 
-    /** Only the item with this code. A GTIN is also found inside a GS1 element string or Digital Link. */
+    /** Only the item that this scan names, in any form of its barcode or as a scale label. */
     public Builder code(String value) { set("code", value, false); return this; }
 
     /** Only items with a word in their name that starts with each of these words. */

@@ -33,6 +33,9 @@ public final class Heartbeat extends JsonModel {
   /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. May be null. */
   public Long silentAfterSeconds() { return read("silentAfterSeconds", JsonNode::asLong); }
 
+  /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. May be null. */
+  public String warning() { return read("warning", JsonNode::asText); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -57,6 +60,9 @@ public final class Heartbeat extends JsonModel {
 
     /** The age of <code>completeThrough</code> at which the store becomes silent. The default is 180. */
     public Builder silentAfterSeconds(Long value) { set("silentAfterSeconds", value, true); return this; }
+
+    /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. */
+    public Builder warning(String value) { set("warning", value, true); return this; }
 
     public Heartbeat build() { return new Heartbeat(finish("Heartbeat", "completeThrough")); }
   }

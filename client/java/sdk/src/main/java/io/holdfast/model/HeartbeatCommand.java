@@ -40,6 +40,9 @@ public final class HeartbeatCommand extends JsonModel implements BatchCommand {
 
   public String storeId() { return read("storeId", JsonNode::asText); }
 
+  /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. May be null. */
+  public String warning() { return read("warning", JsonNode::asText); }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -68,6 +71,9 @@ public final class HeartbeatCommand extends JsonModel implements BatchCommand {
     public Builder silentAfterSeconds(Long value) { set("silentAfterSeconds", value, true); return this; }
 
     public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** What needs an operator in the store, such as an export that has stopped. Needs model version 8. */
+    public Builder warning(String value) { set("warning", value, true); return this; }
 
     public HeartbeatCommand build() { return new HeartbeatCommand(finish("HeartbeatCommand", "completeThrough", "op", "storeId")); }
   }

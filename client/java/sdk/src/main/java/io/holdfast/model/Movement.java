@@ -93,8 +93,8 @@ public final class Movement extends JsonModel implements LedgerRecord {
   public String reason() { return read("reason", JsonNode::asText); }
 
   /** Why Holdfast booked the movement: <code>ALREADY_COUNTED</code>, <code>HAND_OVER</code>, <code>MATCHED</code>,
-   * <code>VOIDED</code>, <code>WASTE</code>, <code>STOCKTAKE</code>, <code>LINES_REPLACED</code>, <code>REROUTED</code> or
-   * <code>REPAIR</code>. Later releases can add codes. May be null. */
+   * <code>VOIDED</code>, <code>WASTE</code>, <code>STOCKTAKE</code>, <code>LINES_REPLACED</code>, <code>REROUTED</code>,
+   * <code>REPAIR</code> or <code>MERGED</code>. Later releases can add codes. May be null. */
   public String reasonCode() { return read("reasonCode", JsonNode::asText); }
 
   /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 
-/** Creates or replaces an item's catalog entry. What it leaves out is removed. */
+/** Creates or replaces an item's catalog entry. A name, codes and components that it leaves out are removed. */
 public final class PutCatalogItemCommand extends JsonModel implements BatchCommand {
   public PutCatalogItemCommand(JsonNode json) { super(json); }
 
@@ -31,10 +31,20 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
   public String itemId() { return read("itemId", JsonNode::asText); }
 
+  /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
+  public boolean keepQuantities() { return at("keepQuantities").asBoolean(false); }
+
   /** The name that people know the item by. May be null. */
   public String name() { return read("name", JsonNode::asText); }
 
   public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked.
+   * May be null. */
+  public Boolean tracked() { return read("tracked", JsonNode::asBoolean); }
+
+  /** How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it. May be null. */
+  public Unit unit() { return read("unit", Unit::new); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -60,8 +70,20 @@ public final class PutCatalogItemCommand extends JsonModel implements BatchComma
 
     public Builder itemId(String value) { set("itemId", value, false); return this; }
 
+    /** Confirms that the item's stored quantities are meant in the new unit, so that 5000 becomes 5.000 kg. */
+    public Builder keepQuantities(boolean value) { set("keepQuantities", value, false); return this; }
+
     /** The name that people know the item by. */
     public Builder name(String value) { set("name", value, true); return this; }
+
+    /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
+    public Builder tracked(boolean value) { set("tracked", value, true); return this; }
+
+    /** False for a bag, a fee or a gift card, whose events move nothing. If absent, it stays as it is. A new item is tracked. */
+    public Builder tracked(Boolean value) { set("tracked", value, true); return this; }
+
+    /** How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it. */
+    public Builder unit(Unit value) { set("unit", value, true); return this; }
 
     public PutCatalogItemCommand build() { return new PutCatalogItemCommand(finish("PutCatalogItemCommand", "op", "itemId")); }
   }

@@ -53,4 +53,7 @@ public final class StoreStatus extends JsonModel {
 
   /** The store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** In reads only: the warning in its last heartbeat. The store may lack events even though it is live. May be null. */
+  public String warning() { return read("warning", JsonNode::asText); }
 }

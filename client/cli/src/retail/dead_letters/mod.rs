@@ -1,9 +1,12 @@
-//! `holdfast dead-letter`: lists, replays and deletes dead letters.
+//! `holdfast dead-letter`: lists, groups, settles, replays and deletes dead letters.
 //!
 //! A replay marks the letter as requeued in the cluster. The sync service polls for such letters and tries each once. It deletes the
 //! letter on success, and otherwise stores it again with the new reason, so the letter's state tells the outcome.
 
-use std::collections::{BTreeMap, BTreeSet};
+mod groups;
+mod settle;
+
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use clap::{Args, Subcommand, ValueEnum};
@@ -14,18 +17,14 @@ use holdfast_sdk::{Client, Error};
 use serde::Serialize;
 use serde_json::Value;
 
+use self::groups::{Filter, GroupsArgs, Summarized, describe_deletion};
+use self::settle::SettleArgs;
 use crate::duration;
-use crate::output::Output;
 use crate::output::confirm::{Confirmation, Loss};
 use crate::output::failure::{CliResult, Failure};
 use crate::output::tables::{or_blank, sparse_table};
+use crate::output::{Output, quantity};
 use crate::retail::paging;
-
-/// Pages are small because each letter comes with its body, which may have 1 MiB.
-const PAGE_SIZE: usize = 50;
-
-/// The most stores whose letters are counted separately before a deletion.
-const MAX_NAMED_STORES: usize = 10;
 
 /// The delay between two reads of a letter that is still requeued.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
@@ -35,10 +34,19 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 pub enum DeadLetterCommand {
     /// List dead letters, oldest first. With -o json, each includes its event or message
     List(ListArgs),
+    /// Count dead letters by cause and item, largest group first
+    Groups(GroupsArgs),
+    /// Settle a group of dead letters: change the catalog and book their events, or discard them
+    ///
+    /// The catalog changes for all stores, even with --store. A letter that fails again stays, and the command exits with 1.
+    ///
+    /// Example: holdfast dead-letter settle --item BAG --untrack
+    Settle(SettleArgs),
     /// Have the sync service apply or deliver dead letters again, and wait for the result
     ///
     /// A letter that succeeds is deleted. One that fails again stays, with the new reason, and the command exits with 1. If the
-    /// sync service does not get to a letter in time, the letter stays queued and the command exits with 4.
+    /// sync service does not get to a letter in time, the letter stays queued and the command exits with 4. Notices have nothing
+    /// to replay, and --all leaves them out.
     ///
     /// Example: holdfast dead-letter replay --all --store S1
     Replay {
@@ -49,6 +57,8 @@ pub enum DeadLetterCommand {
         wait: Duration,
     },
     /// Delete dead letters permanently, without applying or delivering them
+    ///
+    /// From model version 8, a deleted event is not booked even if its store sends it again.
     ///
     /// With --all, says first how many of each store will be lost, and asks if it runs at a terminal.
     Delete {
@@ -62,9 +72,8 @@ pub enum DeadLetterCommand {
 /// Arguments of `holdfast dead-letter list`.
 #[derive(Debug, Args)]
 pub struct ListArgs {
-    /// List only this store's letters
-    #[arg(long)]
-    store: Option<StoreId>,
+    #[command(flatten)]
+    filter: Filter,
     /// List only letters with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
@@ -99,7 +108,7 @@ pub struct Selection {
 #[derive(Serialize)]
 struct Shown {
     #[serde(flatten)]
-    letter: DeadLetter,
+    found: Summarized,
     /// The event or message: JSON if it is valid JSON, and otherwise a string.
     body: Value,
 }
@@ -126,7 +135,8 @@ impl DeadLetterCommand {
     /// Returns whether the command may make more than one write.
     pub fn makes_many_changes(&self) -> bool {
         match self {
-            Self::List(_) => false,
+            Self::List(_) | Self::Groups(_) => false,
+            Self::Settle(_) => true,
             Self::Replay { selection, .. } | Self::Delete { selection, .. } => selection.letters.len() != 1,
         }
     }
@@ -135,12 +145,14 @@ impl DeadLetterCommand {
         let mut outcomes = Vec::new();
         let done = match self {
             Self::List(args) => return args.run(client, out).await,
-            Self::Replay { selection, wait } => replay(client, &selection, wait, &mut outcomes).await,
+            Self::Groups(args) => return args.run(client, out).await,
+            Self::Settle(args) => return args.run(client, out).await,
+            Self::Replay { selection, wait } => replay(client, out, &selection, wait, &mut outcomes).await,
             Self::Delete { selection, confirmation } => {
-                let (ids, stores) = selection.read(client).await?;
+                let (ids, letters) = selection.read(client, |_| true).await?;
                 let mut loss = Loss::default();
                 if selection.all && !ids.is_empty() || confirmation.is_dry_run() {
-                    loss.sentences.push(describe_deletion(ids.len(), &stores));
+                    loss.sentences.push(describe_deletion(ids.len(), &letters));
                 }
                 if !confirmation.ask(out, &loss)? {
                     return Ok(());
@@ -158,43 +170,36 @@ impl DeadLetterCommand {
 }
 
 impl ListArgs {
-    async fn run(self, client: &Client, out: &Output) -> CliResult {
+    async fn run(mut self, client: &Client, out: &Output) -> CliResult {
         let status = self.status.and_then(paging::api_name);
-        let found = paging::collect(paging::one_more(self.limit), async |after, _| {
-            let mut page = client.dead_letter_page(self.store.as_ref(), after, PAGE_SIZE).await?;
-            page.dead_letters.retain(|letter| status.as_ref().is_none_or(|status| *status == letter.status));
-            Ok((page.dead_letters, page.next))
-        });
+        let has_status = |it: &Summarized| status.as_ref().is_none_or(|status| *status == it.letter.status);
+        let found = self.filter.read(client, paging::one_more(self.limit), has_status);
         let shown: Vec<Shown> = found.await?.into_iter().map(with_body).collect::<Result<_, _>>()?;
         paging::print(out, &shown, self.limit, letter_table)
     }
 }
 
-fn with_body(letter: DeadLetter) -> Result<Shown, Error> {
-    let bytes = letter.body().map_err(Error::Protocol)?;
+fn with_body(found: Summarized) -> Result<Shown, Error> {
+    let bytes = found.letter.body().map_err(Error::Protocol)?;
     let body = serde_json::from_slice(&bytes).unwrap_or_else(|_| String::from_utf8_lossy(&bytes).into());
-    Ok(Shown { letter, body })
+    Ok(Shown { found, body })
 }
 
 impl Selection {
-    /// Returns the selected IDs and, with `--all`, the number of letters of each store.
-    async fn read(&self, client: &Client) -> Result<(Vec<DeadLetterId>, BTreeMap<String, usize>), Error> {
-        let (mut ids, mut stores) = (Vec::new(), BTreeMap::new());
+    /// Returns the selected IDs. With `--all`, they are those of the `wanted` letters, and every letter is returned too.
+    async fn read(
+        &self,
+        client: &Client,
+        wanted: fn(&Summarized) -> bool,
+    ) -> Result<(Vec<DeadLetterId>, Vec<Summarized>), Error> {
         if !self.all {
             let mut seen = BTreeSet::new();
-            return Ok((self.letters.iter().copied().filter(|id| seen.insert(*id)).collect(), stores));
+            return Ok((self.letters.iter().copied().filter(|id| seen.insert(*id)).collect(), Vec::new()));
         }
-        let letters = paging::collect(usize::MAX, async |after, _| {
-            let page = client.dead_letter_page(self.store.as_ref(), after, PAGE_SIZE).await?;
-            let letters =
-                page.dead_letters.into_iter().map(|letter| (letter.dead_letter_id, letter.store_id));
-            Ok((letters.collect(), page.next))
-        });
-        for (id, store) in letters.await? {
-            ids.push(id.parse::<DeadLetterId>().map_err(|error| Error::Protocol(error.to_string()))?);
-            *stores.entry(store).or_default() += 1;
-        }
-        Ok((ids, stores))
+        let mut filter = Filter { store: self.store.clone(), ..Filter::default() };
+        let letters = filter.read(client, usize::MAX, |_| true).await?;
+        let ids = letters.iter().filter(|it| wanted(it)).map(Summarized::id).collect::<Result<_, _>>()?;
+        Ok((ids, letters))
     }
 
     /// Sends `write` for each of `ids`, and records it with `result`. Stops at the first error.
@@ -217,37 +222,23 @@ impl Selection {
     }
 }
 
-fn describe_deletion(count: usize, stores: &BTreeMap<String, usize>) -> String {
-    let named =
-        stores.iter().take(MAX_NAMED_STORES).map(|(store, count)| format!("{count} of store {store}"));
-    let mut parts: Vec<String> = named.collect();
-    if stores.len() > MAX_NAMED_STORES {
-        parts.push(format!("and those of {} more stores", stores.len() - MAX_NAMED_STORES));
-    }
-    let stores = if parts.is_empty() { String::new() } else { format!(" ({})", parts.join(", ")) };
-    format!(
-        "This permanently deletes {count} dead letters{stores}. Their events and messages are never applied or delivered."
-    )
-}
-
 fn is_gone(error: &Error) -> bool {
     error.problem().is_some_and(|problem| problem.code == ErrorCode::UnknownDeadLetter)
 }
 
 async fn replay(
     client: &Client,
+    out: &Output,
     selection: &Selection,
     wait: Duration,
     outcomes: &mut Vec<Outcome>,
 ) -> CliResult {
-    selection
-        .change(
-            selection.read(client).await?.0,
-            async |id| client.requeue_dead_letter(id).await,
-            State::Queued,
-            outcomes,
-        )
-        .await?;
+    let (ids, letters) = selection.read(client, |it| !it.is_notice()).await?;
+    if letters.len() > ids.len() {
+        let notices = quantity(letters.len() - ids.len(), "notice stays", "notices stay");
+        out.note(&format!("{notices}, with nothing to replay; see `holdfast dead-letter groups`"));
+    }
+    selection.change(ids, async |id| client.requeue_dead_letter(id).await, State::Queued, outcomes).await?;
     if wait.is_zero() {
         return Ok(());
     }
@@ -290,8 +281,8 @@ impl Outcome {
 }
 
 fn letter_table(letters: &[Shown]) -> Table {
-    let line = |Shown { letter, .. }: &Shown| {
-        let DeadLetter { dead_letter_id, store_id, direction, status, at, reason, .. } = letter;
+    let line = |Shown { found, .. }: &Shown| {
+        let DeadLetter { dead_letter_id, store_id, direction, status, at, reason, .. } = &found.letter;
         [dead_letter_id, store_id, direction, status, at, reason].map(String::clone).to_vec()
     };
     let header = ["letter", "store", "direction", "status", "at", "reason"];

@@ -14,7 +14,7 @@ pub struct Postgres {
     /// Has the CA of the server's certificate.
     pub certificates: Certificates,
     launcher: PostgresLauncher,
-    server: Option<Process>,
+    pub(super) server: Option<Process>,
     dir: TempDir,
 }
 
@@ -49,6 +49,7 @@ impl Postgres {
     pub async fn run(&mut self) {
         let settings = [
             "fsync=off",
+            "timezone=UTC",
             "unix_socket_directories=",
             "ssl=on",
             "ssl_cert_file=../tls.crt",

@@ -1,0 +1,364 @@
+//! The rules of reconciliation: what a new, changed or vanished row books. They update the record and return the events.
+
+use std::collections::BTreeMap;
+
+use rusqlite::Result;
+use serde_json::{Value, json};
+
+use super::notice::{Cause, Notice};
+use super::query::{TillRow, valid_id};
+use super::upgrade::Unproven;
+use crate::storage::{RecordedRow, SourceRecord, Standing};
+use crate::tills::row::Row;
+
+/// The only receipt of a till is taken for another one if it has other goods and is this much later.
+const MAX_EDIT_DELAY_MS: i64 = 6 * 3_600_000;
+
+#[derive(Clone, Copy)]
+pub struct Rules {
+    pub now_ms: i64,
+    /// The start of the window. The booking of an earlier row is never voided.
+    pub window_from_ms: i64,
+    pub follow_changes: bool,
+    pub max_voids: usize,
+    /// An invalid row from this time on is booked if the settings have been corrected. An operator may have booked an older one.
+    pub retry_from_ms: i64,
+    /// The record has dropped the rows up to this time, so their absence proves nothing.
+    pub forgotten_through_ms: Option<i64>,
+    /// A row up to `start_after` is new if it is later than this.
+    pub start_ms: i64,
+    pub unproven: Option<Unproven>,
+}
+
+#[derive(Default)]
+pub struct Outcome {
+    pub voids: Vec<Value>,
+    pub rows: Vec<Row>,
+    pub notices: Vec<Notice>,
+}
+
+/// Drops the rows that are as recorded. Returns the recorded positions that must be read to judge the others.
+pub fn retain_differences(
+    record: &SourceRecord,
+    rules: Rules,
+    rows: &mut Vec<TillRow>,
+) -> Result<Vec<Value>> {
+    let mut positions = Vec::new();
+    for mut row in std::mem::take(rows) {
+        if !differs(record, rules, &row)? {
+            continue;
+        }
+        // The row that a void names may have been replaced since it was last read.
+        let voided = voided_id(&mut row.mapped).cloned();
+        for key in voided.iter().chain([&row.key]) {
+            positions.extend(record.get(key)?.map(|known| known.position));
+        }
+        rows.push(row);
+    }
+    Ok(positions)
+}
+
+fn differs(record: &SourceRecord, rules: Rules, row: &TillRow) -> Result<bool> {
+    if row.is_skipped() || (row.is_before_start && row.occurred_ms <= Some(rules.start_ms)) {
+        return Ok(false);
+    }
+    let Some(known) = record.get(&row.key)? else {
+        return Ok(row.occurred_ms.is_none() || row.occurred_ms > rules.forgotten_through_ms);
+    };
+    if known.hash != row.hash {
+        return Ok(record.get(&duplicate_key(row))?.is_none());
+    }
+    Ok(match known.standing {
+        Standing::Booked => known.ordinal != row.ordinal,
+        Standing::Gone | Standing::Voided => true,
+        Standing::Invalid => {
+            matches!(&row.mapped, Row::Event(event) if event.to_json() != known.content)
+                && row.occurred_ms >= Some(rules.retry_from_ms)
+        }
+        Standing::BeforeStart => !row.is_before_start,
+        Standing::Superseded | Standing::Unproven | Standing::Reported => false,
+    })
+}
+
+pub struct Comparison<'a> {
+    record: &'a SourceRecord,
+    rules: Rules,
+    /// The first rows that the till has now.
+    oldest: &'a [TillRow],
+    outcome: Outcome,
+}
+
+impl<'a> Comparison<'a> {
+    pub fn new(record: &'a SourceRecord, rules: Rules, oldest: &'a [TillRow]) -> Self {
+        Self { record, rules, oldest, outcome: Outcome::default() }
+    }
+
+    /// Judges rows that the till has, which must include those at the positions from [`retain_differences`].
+    pub fn present(mut self, rows: Vec<TillRow>) -> Result<Outcome> {
+        // Of the rows that share a key, the one that is most like the recorded row holds it.
+        let mut holders = BTreeMap::new();
+        for (index, row) in rows.iter().enumerate().filter(|(_, row)| !row.is_skipped()) {
+            let known = self.record.get(&row.key)?;
+            let distance = known.map(|known| (known.hash != row.hash, known.position != row.position));
+            let rank = (distance, row.is_before_start, index);
+            let best = holders.entry(row.key.clone()).or_insert(rank);
+            *best = rank.min(*best);
+        }
+        for (index, row) in rows.into_iter().enumerate() {
+            if !differs(self.record, self.rules, &row)? {
+                continue;
+            }
+            if holders[&row.key].2 != index {
+                // The cluster takes it for a retry, or refuses it for its id.
+                self.record.put(&RecordedRow {
+                    key: duplicate_key(&row),
+                    ..self.recorded(&row, Standing::Reported, 0)?
+                })?;
+                self.outcome.rows.extend((!row.is_before_start).then_some(row.mapped));
+            } else if let Some(known) = self.record.get(&row.key)? {
+                self.known_row(row, known)?;
+            } else if !row.is_before_start
+                && self.rules.unproven.is_some_and(|it| it.covers(&row, self.rules.now_ms))
+            {
+                self.record.put(&self.recorded(&row, Standing::Unproven, 0)?)?;
+            } else {
+                self.book(row, 0)?;
+            }
+        }
+        Ok(self.outcome)
+    }
+
+    fn known_row(&mut self, row: TillRow, mut known: RecordedRow) -> Result<()> {
+        let current = self.recorded(&row, known.standing, known.revision)?;
+        let is_same = known.hash == row.hash || is_same_event(&known.content, &current.content);
+        if !is_same && let Some(before_ms) = self.emptied_before(&known, &current)? {
+            self.record.supersede_before(before_ms)?;
+            self.notify(Cause::KeysReused, &known, &current.content);
+            known.standing = Standing::Superseded;
+        }
+        match known.standing {
+            Standing::Superseded if row.occurred_ms > known.occurred_ms => self.book(row, known.revision + 1),
+            Standing::Voided => self.book(row, known.revision + 1),
+            Standing::Gone if is_another_sale(&known, &current) => self.book(row, known.revision + 1),
+            Standing::Invalid if known.content == current.content => self.record.put(&current),
+            Standing::Invalid | Standing::BeforeStart => self.book(row, known.revision),
+            Standing::Reported | Standing::Superseded => self.record.put(&current),
+            Standing::Unproven => {
+                if !is_same {
+                    self.notify(Cause::Changed, &known, &current.content);
+                }
+                self.record.put(&current)
+            }
+            Standing::Booked | Standing::Gone => {
+                let follows =
+                    self.follows(&known) && !row.is_before_start && matches!(row.mapped, Row::Event(_));
+                // The goods of a receipt that is closed again left the first time. A new booking could pass a count.
+                let is_closed_again =
+                    row.occurred_ms > known.occurred_ms && goods(&known.content) == goods(&current.content);
+                if is_same || (follows && is_closed_again) {
+                    if known.standing == Standing::Gone {
+                        self.notify(Cause::Returned, &known, &current.content);
+                    }
+                } else if follows {
+                    self.void(&known);
+                    let first_ms = known.booked_ms.filter(|ms| {
+                        *ms >= self.rules.window_from_ms && is_same_movement(&known.content, &current.content)
+                    });
+                    return self.book_by(row, known.revision + 1, first_ms);
+                } else {
+                    self.notify(Cause::Changed, &known, &current.content);
+                }
+                self.record.put(&RecordedRow {
+                    standing: Standing::Booked,
+                    booked_ms: known.booked_ms,
+                    ..current
+                })
+            }
+        }
+    }
+
+    /// The time before which the till has no rows, if that shows `current` to be another sale under the key of `known`.
+    ///
+    /// An edit changes one receipt. Here the earlier receipts are gone, and so is a later one.
+    fn emptied_before(&self, known: &RecordedRow, current: &RecordedRow) -> Result<Option<i64>> {
+        let oldest_ms = self.oldest.iter().filter_map(|row| row.occurred_ms).min().min(current.occurred_ms);
+        let (Some(known_ms), Some(oldest_ms)) = (known.occurred_ms, oldest_ms) else { return Ok(None) };
+        // A receipt that escapes a purge by being closed again is newer than the rows that followed it.
+        let has_overtaken = self
+            .oldest
+            .iter()
+            .any(|row| row.ordinal > known.ordinal && row.occurred_ms < current.occurred_ms);
+        let is_emptied = (!has_overtaken && self.record.latest_before(oldest_ms)? > Some(known_ms))
+            || (oldest_ms > known_ms && known.standing == Standing::Gone && is_another_sale(known, current))
+            || (oldest_ms - known_ms > MAX_EDIT_DELAY_MS && goods(&known.content) != goods(&current.content));
+        let was_booked =
+            !matches!(known.standing, Standing::Superseded | Standing::Invalid | Standing::BeforeStart);
+        Ok((is_emptied && was_booked).then_some(oldest_ms))
+    }
+
+    /// Judges the booked rows that one pass has found to be missing from the till.
+    pub fn vanished(mut self, rows: Vec<RecordedRow>) -> Result<Outcome> {
+        let mut remaining = Vec::new();
+        for row in self.oldest.iter().filter(|row| row.occurred_ms.is_some()) {
+            match self.record.get(&row.key)?.filter(|known| known.occurred_ms == row.occurred_ms) {
+                Some(known) => remaining.push((row, known.read_ms)),
+                None if differs(self.record, self.rules, row)? => {}
+                None => remaining.push((row, i64::MIN)),
+            }
+        }
+        // A till may purge by key or by time, so a row must be older in both. One that was read later proves nothing: it may have
+        // been parked during the purge, or back-dated after it.
+        let has_older_row = |gone: &RecordedRow| {
+            remaining.iter().any(|(row, read_ms)| {
+                row.ordinal <= gone.ordinal && row.occurred_ms <= gone.occurred_ms && *read_ms <= gone.read_ms
+            })
+        };
+        let (mut deleted, mut kept): (Vec<_>, Vec<_>) = rows.into_iter().partition(has_older_row);
+        let summary = |cause, rows: &[RecordedRow]| {
+            Notice::of_rows(cause, rows.len(), rows.iter().map(|row| &row.content))
+        };
+        if self.is_doubtful_purge(&kept)? {
+            self.outcome.notices.push(summary(Cause::Purged, &kept));
+        }
+        if deleted.len() > self.rules.max_voids {
+            self.outcome.notices.push(summary(Cause::TooManyVanished, &deleted));
+            kept.append(&mut deleted);
+        }
+        for row in deleted {
+            if self.follows(&row) {
+                self.void(&row);
+                self.record.put(&RecordedRow { standing: Standing::Voided, ..row })?;
+            } else {
+                self.notify(Cause::Vanished, &row, &Value::Null);
+                kept.push(row);
+            }
+        }
+        kept.into_iter()
+            .try_for_each(|row| self.record.put(&RecordedRow { standing: Standing::Gone, ..row }))?;
+        Ok(self.outcome)
+    }
+
+    /// Whether the loss of a till's oldest rows needs a notice. It does not if the till is known to purge.
+    fn is_doubtful_purge(&self, rows: &[RecordedRow]) -> Result<bool> {
+        let Some(first_ms) = rows.iter().filter_map(|row| row.occurred_ms).min() else { return Ok(false) };
+        let is_one_receipt = rows.iter().all(|row| row.occurred_ms == Some(first_ms));
+        Ok((is_one_receipt || !self.rules.follow_changes) && !self.record.has_gone_through(first_ms)?)
+    }
+
+    fn follows(&self, known: &RecordedRow) -> bool {
+        self.rules.follow_changes && known.occurred_ms >= Some(self.rules.window_from_ms)
+    }
+
+    fn book(&mut self, row: TillRow, revision: u32) -> Result<()> {
+        self.book_by(row, revision, None)
+    }
+
+    /// Books a row with a time no later than `latest_ms`.
+    fn book_by(&mut self, mut row: TillRow, revision: u32, latest_ms: Option<i64>) -> Result<()> {
+        let mut entry = self.recorded(&row, Standing::Invalid, revision)?;
+        if row.is_before_start {
+            self.outcome.notices.push(Notice::of_row(
+                Cause::BeforeStart,
+                &row.key,
+                &Value::Null,
+                &entry.content,
+            ));
+            return self.record.put(&RecordedRow { standing: Standing::BeforeStart, ..entry });
+        }
+        if let Some(voided) = voided_id(&mut row.mapped)
+            && let Some(target) = self.record.get(voided)?
+        {
+            *voided =
+                event_id(&target.key, target.revision + u32::from(target.standing == Standing::Superseded));
+        }
+        if let Row::Event(event) = &mut row.mapped {
+            (event.id, entry.standing) = (event_id(&row.key, revision), Standing::Booked);
+            event.occurred_ms = event.occurred_ms.min(latest_ms.unwrap_or(i64::MAX));
+            entry.booked_ms = Some(event.occurred_ms);
+        }
+        self.outcome.rows.push(row.mapped);
+        self.record.put(&entry)
+    }
+
+    /// The void has the time of its row, so an agent that has lost its record derives the same event again.
+    fn void(&mut self, known: &RecordedRow) {
+        let voided = event_id(&known.key, known.revision);
+        let at = holdfast_sdk::model::UtcMillis(known.occurred_ms.unwrap_or(self.rules.now_ms));
+        self.outcome.voids.push(json!({
+            "eventId": valid_id(format!("{voided}~void")),
+            "occurredAt": holdfast_api::time::rfc3339(at),
+            "type": "VOID",
+            "voidsEventId": voided,
+        }));
+    }
+
+    fn recorded(&self, row: &TillRow, standing: Standing, revision: u32) -> Result<RecordedRow> {
+        let content = match &row.mapped {
+            Row::Event(event) => event.to_json(),
+            Row::Invalid { reason, .. } => json!({"eventId": row.key, "invalid": reason}),
+            Row::Skipped(_) => Value::Null,
+        };
+        let TillRow { occurred_ms, ordinal, hash, .. } = *row;
+        let known = self.record.get(&row.key)?.filter(|known| known.occurred_ms == occurred_ms);
+        Ok(RecordedRow {
+            key: row.key.clone(),
+            standing,
+            revision,
+            occurred_ms,
+            booked_ms: None,
+            read_ms: known.map_or(self.rules.now_ms, |known| known.read_ms),
+            position: row.position.clone(),
+            ordinal,
+            hash,
+            content,
+        })
+    }
+
+    fn notify(&mut self, cause: Cause, known: &RecordedRow, after: &Value) {
+        self.outcome.notices.push(Notice::of_row(
+            cause,
+            &event_id(&known.key, known.revision),
+            &known.content,
+            after,
+        ));
+    }
+}
+
+/// The id under which a revision of a row is booked. It is storage format.
+fn event_id(key: &str, revision: u32) -> String {
+    if revision == 0 { key.to_owned() } else { valid_id(format!("{key}~{revision}")) }
+}
+
+/// The key in the record of a row whose event id belongs to another row.
+fn duplicate_key(row: &TillRow) -> String {
+    format!("{}\n{:016x}", row.key, row.hash)
+}
+
+fn voided_id(row: &mut Row) -> Option<&mut String> {
+    let Row::Event(event) = row else { return None };
+    event.voided_id_mut()
+}
+
+/// An event that was adopted from the outbox may lack its time.
+fn is_same_event(known: &Value, current: &Value) -> bool {
+    known == current || *known == goods(current)
+}
+
+/// Whether the key of a vanished row has gone to a later sale, as SQLite's highest rowid does.
+fn is_another_sale(known: &RecordedRow, current: &RecordedRow) -> bool {
+    let differs =
+        |name| known.content.get(name).zip(current.content.get(name)).is_some_and(|(old, new)| old != new);
+    current.occurred_ms > known.occurred_ms && ["itemId", "code", "reference"].into_iter().any(differs)
+}
+
+/// Whether an edit still moves the same item in the same way. A count moves nothing, and holds for its own time.
+fn is_same_movement(known: &Value, current: &Value) -> bool {
+    known["type"] != "COUNT"
+        && ["type", "itemId", "code"].into_iter().all(|name| known[name] == current[name])
+}
+
+/// An event without its time.
+fn goods(event: &Value) -> Value {
+    let members = event.as_object().into_iter().flatten().filter(|(name, _)| *name != "occurredAt");
+    members.map(|(name, value)| (name.clone(), value.clone())).collect()
+}

@@ -1,0 +1,48 @@
+//! Follows a query on a till's database.
+//!
+//! Each poll reads the rows after a *cursor*, which gives low latency. But tills park, back-date, edit and delete receipts, so
+//! *sweeps* read the older rows again. Both compare what they read with a durable record of what was booked.
+
+mod compare;
+mod error;
+mod journal;
+mod notice;
+mod query;
+mod reader;
+mod start;
+mod sweep;
+#[cfg(test)]
+mod tests;
+mod upgrade;
+
+use serde_json::Value;
+
+use self::query::{Direction, PAGE_ROWS, Query};
+pub use self::reader::Reader;
+use crate::tills::config::{Database, Source};
+use crate::tills::row::Row;
+
+/// Visits every row after `start_after`. Returns warnings about the query plan and the permissions.
+pub async fn preview(
+    source: &Source,
+    database: &Database,
+    visit: &mut dyn FnMut(Row),
+) -> Result<Vec<String>, String> {
+    let dir = tempfile::tempdir().map_err(|error| format!("cannot create a temporary directory: {error}"))?;
+    let (mut query, mut warnings) = (Query::new(source, database, dir.path()), Vec::new());
+    if query.choose_cursor().await? {
+        let mut after = query.start().map(Value::from);
+        loop {
+            let page = query.page(Direction::Forward, after.as_ref(), PAGE_ROWS).await?;
+            after = page.rows.last().map(|row| row.position.clone()).or(after);
+            page.rows.into_iter().filter(|row| !row.is_before_start).for_each(|row| visit(row.mapped));
+            if page.next.is_none() {
+                break;
+            }
+        }
+        query.without_position().await?.into_iter().for_each(|row| visit(row.mapped));
+        warnings.extend(query.plan_warning(after.as_ref()).await?);
+    }
+    warnings.extend(query.connection.permission_warnings().await?);
+    Ok(warnings)
+}

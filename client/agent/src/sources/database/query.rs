@@ -1,0 +1,240 @@
+//! Reads the result of a source's query in pages, in the order of its *cursor column*.
+//!
+//! The values of that column, called *positions*, are only passed back to the database, so they can have any type.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use holdfast_sdk::model::EventId;
+use serde_json::{Value, json};
+use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+
+use crate::tills::config::{Database, Source};
+use crate::tills::database::Connection;
+use crate::tills::mapping::{Fields, field, is_same_name};
+use crate::tills::row::{Row, Skip};
+
+pub const PAGE_ROWS: usize = 1000;
+/// The number of rows from which the type of `id` is taken.
+const SAMPLE_ROWS: usize = 100;
+/// A time before 2015 comes from a clock that was reset, and says nothing about the age of its row.
+const MIN_PLAUSIBLE_MS: i64 = 1_420_070_400_000;
+
+/// A row of the query. [`crate::storage::RecordedRow`] describes the fields that both have.
+pub struct TillRow {
+    pub key: String,
+    /// The column `id`, if it is a whole number.
+    pub id: Option<i64>,
+    pub is_before_start: bool,
+    pub occurred_ms: Option<i64>,
+    pub position: Value,
+    pub ordinal: Option<i64>,
+    pub hash: u64,
+    pub mapped: Row,
+}
+
+impl TillRow {
+    pub const fn is_skipped(&self) -> bool {
+        matches!(self.mapped, Row::Skipped(_))
+    }
+
+    pub const fn is_before_since(&self) -> bool {
+        matches!(self.mapped, Row::Skipped(Skip::BeforeSince))
+    }
+}
+
+pub struct Page {
+    pub rows: Vec<TillRow>,
+    /// The position after which the next page starts, if there is one.
+    pub next: Option<Value>,
+}
+
+#[derive(Clone, Copy)]
+pub enum Direction {
+    Forward,
+    Backward,
+}
+
+pub struct Query<'a> {
+    source: &'a Source,
+    database: &'a Database,
+    pub connection: Connection,
+    /// The cursor column as the database spells it, once [`Self::choose_cursor`] has found it.
+    cursor: String,
+    has_whole_ids: bool,
+}
+
+impl<'a> Query<'a> {
+    pub fn new(source: &'a Source, database: &'a Database, dir: &Path) -> Self {
+        let connection = Connection::new(&database.server, dir);
+        Self { source, database, connection, cursor: String::new(), has_whole_ids: false }
+    }
+
+    /// Checks the columns and chooses the cursor column. Returns false while there is no row to tell them by.
+    pub async fn choose_cursor(&mut self) -> Result<bool, String> {
+        if !self.cursor.is_empty() {
+            return Ok(true);
+        }
+        let sample = self.connection.select(&self.sql(&format!("LIMIT {SAMPLE_ROWS}"))).await?;
+        let Some(first) = sample.first() else { return Ok(false) };
+        let columns: Vec<String> = first.keys().cloned().collect();
+        self.source.mapping.check_columns(&columns)?;
+        let ids: Vec<&Value> = sample.iter().filter_map(|row| field(row, "id")).collect();
+        self.has_whole_ids = !ids.is_empty() && ids.iter().all(|id| id.is_i64());
+        if !self.has_whole_ids && self.database.start_after.is_some_and(|id| id > 0) {
+            return Err(
+                "start_after needs a column id with whole numbers; for other keys, set since instead".into(),
+            );
+        }
+        let time = self.source.mapping.time_column().filter(|_| !self.has_whole_ids);
+        let wanted = self.database.cursor.as_deref().or(time).unwrap_or("id");
+        let found = columns.iter().find(|name| *name == wanted);
+        let found = found.or_else(|| columns.iter().find(|name| is_same_name(name, wanted)));
+        self.cursor =
+            found.ok_or_else(|| format!("cursor: there is no column {wanted:?} among {columns:?}"))?.clone();
+        Ok(true)
+    }
+
+    /// Stored positions keep their meaning while this is the same.
+    pub fn fingerprint(&self) -> u64 {
+        xxh3_64(json!([self.database.query, self.cursor, self.database.start_after]).to_string().as_bytes())
+    }
+
+    /// `start_after`, if it is a position.
+    pub fn start(&self) -> Option<i64> {
+        self.database.start_after.filter(|_| self.has_whole_ids && is_same_name(&self.cursor, "id"))
+    }
+
+    /// About `limit` rows beyond a position. Rows with equal positions are never split between pages.
+    pub async fn page(
+        &mut self,
+        direction: Direction,
+        after: Option<&Value>,
+        limit: usize,
+    ) -> Result<Page, String> {
+        let mut rows = self.select(&self.page_sql(direction, after, limit)).await?;
+        let Some(last) = rows.get(limit - 1).map(|row| row.position.clone()) else {
+            return Ok(Page { rows, next: None });
+        };
+        rows.retain(|row| row.position != last);
+        if rows.is_empty() {
+            rows = self.at(&[last]).await?;
+        }
+        Ok(Page { next: rows.last().map(|row| row.position.clone()), rows })
+    }
+
+    pub async fn first_rows(&mut self) -> Result<Vec<TillRow>, String> {
+        self.select(&self.page_sql(Direction::Forward, None, PAGE_ROWS)).await
+    }
+
+    /// The last rows up to an id, the last one first.
+    pub async fn last_rows_through(&mut self, id: i64, limit: usize) -> Result<Vec<TillRow>, String> {
+        self.select(&self.page_sql(Direction::Backward, Some(&id.saturating_add(1).into()), limit)).await
+    }
+
+    /// The rows at some positions, from one snapshot of the database.
+    pub async fn at(&mut self, positions: &[Value]) -> Result<Vec<TillRow>, String> {
+        let (dialect, column) = (self.database.server.dialect(), self.column());
+        let literals: BTreeSet<String> = positions.iter().map(|position| dialect.literal(position)).collect();
+        let literals = Vec::from_iter(literals).join(", ");
+        self.select(&self.sql(&format!("WHERE {column} IN ({literals}) ORDER BY {column}"))).await
+    }
+
+    /// The rows that no page has. One that has no time either is an open receipt, and is left out.
+    pub async fn without_position(&mut self) -> Result<Vec<TillRow>, String> {
+        let rows =
+            self.select(&self.sql(&format!("WHERE {} IS NULL LIMIT {PAGE_ROWS}", self.column()))).await?;
+        Ok(rows.into_iter().filter(|row| row.occurred_ms.is_some()).collect())
+    }
+
+    /// Tells whether the database scans whole tables for the pages on either side of a position.
+    pub async fn plan_warning(&mut self, after: Option<&Value>) -> Result<Option<String>, String> {
+        let mut scans = BTreeSet::new();
+        // For a whole page, a planner may scan a small table although it has the index.
+        for direction in [Direction::Forward, Direction::Backward] {
+            scans.extend(self.connection.full_scans(&self.page_sql(direction, after, 1)).await?);
+        }
+        Ok((!scans.is_empty()).then(|| {
+            format!(
+                "the query plan has a full scan ({}) on every poll; unless the table is small, add an index for {} and for the joins",
+                Vec::from_iter(scans).join(", "),
+                self.cursor
+            )
+        }))
+    }
+
+    fn page_sql(&self, direction: Direction, after: Option<&Value>, limit: usize) -> String {
+        let (dialect, column) = (self.database.server.dialect(), self.column());
+        let (beyond, order) = match direction {
+            Direction::Forward => (">", "ASC"),
+            Direction::Backward => ("<", "DESC"),
+        };
+        let bound =
+            after.map_or("IS NOT NULL".to_owned(), |after| format!("{beyond} {}", dialect.literal(after)));
+        self.sql(&format!("WHERE {column} {bound} ORDER BY {column} {order} LIMIT {limit}"))
+    }
+
+    fn sql(&self, clauses: &str) -> String {
+        format!("SELECT * FROM (\n{}\n) AS source {clauses}", self.database.query)
+    }
+
+    fn column(&self) -> String {
+        format!("source.{}", self.database.server.dialect().identifier(&self.cursor))
+    }
+
+    async fn select(&mut self, sql: &str) -> Result<Vec<TillRow>, String> {
+        let (mut rows, mut keys) = (Vec::new(), BTreeSet::new());
+        for fields in self.connection.select(sql).await? {
+            let row = self.row(&fields);
+            if !row.is_before_start
+                && !row.is_skipped()
+                && !keys.insert(row.key.clone())
+                && self.source.mapping.event_id(&fields).is_none()
+                && let Some(id) = field(&fields, "id")
+            {
+                return Err(format!(
+                    "two rows have the id {id}; make it unique, or add a column eventId that is"
+                ));
+            }
+            rows.push(row);
+        }
+        Ok(rows)
+    }
+
+    fn row(&self, fields: &Fields) -> TillRow {
+        let Source { name, mapping, .. } = self.source;
+        let hash = xxh3_64(&serde_json::to_vec(fields).expect("a map is JSON"));
+        let id = field(fields, "id");
+        let key = mapping.event_id(fields).or_else(|| Some(event_id(name, id?)));
+        let mapped = match (mapping.row(fields, || key.clone().unwrap_or_default()), &key) {
+            (Row::Event(_), None) => Row::Invalid {
+                text: json!({"row": fields}).to_string(),
+                reason: "the row has neither an id nor an eventId".to_owned(),
+            },
+            (mapped, _) => mapped,
+        };
+        let (id, occurred_ms) = (id.and_then(Value::as_i64), mapping.occurred_ms(fields));
+        let position = fields.get(&self.cursor).cloned().unwrap_or_default();
+        TillRow {
+            key: key.unwrap_or_else(|| format!("{hash:016x}")),
+            id,
+            is_before_start: id.is_some() && id <= self.database.start_after,
+            occurred_ms: occurred_ms.filter(|ms| *ms >= MIN_PLAUSIBLE_MS),
+            ordinal: position.as_i64().or(occurred_ms).filter(|_| !position.is_null()),
+            position,
+            hash,
+            mapped,
+        }
+    }
+}
+
+/// The event id of a row without one of its own. It is storage format.
+fn event_id(source: &str, id: &Value) -> String {
+    let id = id.as_str().map_or_else(|| id.to_string(), str::to_owned);
+    valid_id(format!("{source}-{id}"))
+}
+
+/// `text`, or its hash if it is too long for an event id or has characters that one cannot have.
+pub fn valid_id(text: String) -> String {
+    if text.parse::<EventId>().is_ok() { text } else { format!("{:032x}", xxh3_128(text.as_bytes())) }
+}

@@ -1,0 +1,71 @@
+//! Reads back the events of the outbox.
+
+use holdfast_api::time::Timestamp;
+use holdfast_sdk::model::{EventId, ItemId};
+use serde::Deserialize;
+
+/// The members of a valid event that decide its effect on the shelf.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    #[serde(rename = "type")]
+    pub(super) kind: String,
+    pub occurred_at: Timestamp,
+    pub(super) item_id: Option<ItemId>,
+    pub(super) code: Option<String>,
+    pub(super) qty: Option<i64>,
+    pub(super) counted: Option<i64>,
+    as_of_seq: Option<u64>,
+    last_seen_seq: Option<u64>,
+    pub(super) lines: Option<Vec<Units>>,
+    pub(super) block_id: Option<String>,
+    order_id: Option<String>,
+    transfer_id: Option<String>,
+    reference: Option<String>,
+    pub(super) voids_event_id: Option<EventId>,
+}
+
+#[derive(Clone, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Units {
+    pub(super) item_id: Option<ItemId>,
+    pub(super) code: Option<String>,
+    pub(super) qty: i64,
+}
+
+impl Report {
+    pub fn of(event: &str) -> Option<Self> {
+        serde_json::from_str(event).ok()
+    }
+
+    /// The id or code by which the event names its item. It is empty for an event without one.
+    pub(super) fn item(&self) -> String {
+        self.item_id.as_ref().map(ItemId::to_string).or_else(|| self.code.clone()).unwrap_or_default()
+    }
+
+    pub fn voids(&self, event_id: &str) -> bool {
+        self.voids_event_id.as_ref().is_some_and(|voided| voided.as_str() == event_id)
+    }
+
+    pub const fn is_void(&self) -> bool {
+        self.voids_event_id.is_some()
+    }
+
+    pub fn is_sale(&self) -> bool {
+        self.kind == "SALE"
+    }
+
+    /// Whether the event only adds or takes units, so that its result does not depend on the order of arrival.
+    pub const fn is_plain(&self) -> bool {
+        self.qty.is_some() && self.order_id.is_none() && self.transfer_id.is_none() && self.block_id.is_none()
+    }
+
+    /// Whether only the cluster can tell the event's effect. A sale with the reference of an order is its hand-over.
+    pub fn is_estimated(&self) -> bool {
+        !self.is_plain() || (self.is_sale() && self.reference.is_some())
+    }
+
+    pub fn is_count_without_basis(&self) -> bool {
+        self.counted.is_some() && self.as_of_seq.is_none() && self.last_seen_seq.is_none()
+    }
+}

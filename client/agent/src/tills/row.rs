@@ -1,0 +1,136 @@
+//! What a row of a till means. It does not depend on the catalog, so a row reads the same whenever it is read.
+
+use holdfast_api::time;
+use holdfast_sdk::model::UtcMillis;
+use serde::Deserialize;
+use serde_json::value::to_raw_value;
+use serde_json::{Map, Value, json};
+use xxhash_rust::xxh3::{xxh3_64, xxh3_128};
+
+use super::values::Decimal;
+use crate::input::Input;
+
+/// The values of a row by column name.
+pub type Fields = Map<String, Value>;
+
+#[derive(Debug, Clone)]
+pub enum Row {
+    Event(TillEvent),
+    Invalid { text: String, reason: String },
+    Skipped(Skip),
+}
+
+/// Why a row is left out.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Skip {
+    Only,
+    Type,
+    BeforeSince,
+    Zero,
+    Total,
+}
+
+/// How a source writes the quantity of an item whose unit has decimals.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Quantities {
+    /// In the item's unit: 0.350.
+    Decimal,
+    /// As the API does: 350.
+    Whole,
+}
+
+/// An event with its quantity as the till wrote it.
+#[derive(Debug, Clone)]
+pub struct TillEvent {
+    pub id: String,
+    pub occurred_ms: i64,
+    /// When the till's clock showed this time again, if the clocks went back.
+    pub(super) repeated_ms: Option<i64>,
+    /// The quantity, and the JSON pointer to it in `members`.
+    pub(super) quantity: Option<(Decimal, &'static str)>,
+    /// The event without its id.
+    pub(super) members: Value,
+    pub(super) fields: Fields,
+}
+
+impl Row {
+    pub fn invalid(id: &str, row: impl Into<Value>, reason: String) -> Self {
+        Self::Invalid { text: letter_text(id, row.into()), reason }
+    }
+}
+
+impl TillEvent {
+    pub fn reference(&self) -> Option<&str> {
+        self.members["reference"].as_str()
+    }
+
+    /// The `voidsEventId` of a void.
+    pub fn voided_id_mut(&mut self) -> Option<&mut String> {
+        let Value::String(id) = self.members.get_mut("voidsEventId")? else { return None };
+        Some(id)
+    }
+
+    /// The quantity, and the object whose `itemId` or `code` it counts.
+    pub fn goods(&self) -> Option<(Decimal, &Value)> {
+        let (quantity, pointer) = self.quantity?;
+        Some((quantity, self.members.pointer(pointer.rsplit_once('/')?.0)?))
+    }
+
+    /// The hash of everything but the id.
+    pub fn content_hash(&self) -> u64 {
+        content_hash(&self.members)
+    }
+
+    pub fn to_json(&self) -> Value {
+        let mut event = self.members.clone();
+        event["eventId"] = self.id.as_str().into();
+        event["occurredAt"] = time::unclamped(UtcMillis(self.occurred_ms)).into();
+        event
+    }
+
+    /// The event to store, with `qty` in place of the till's quantity.
+    pub fn to_input(&self, qty: Option<i64>) -> Input {
+        let mut event = self.to_json();
+        if let Some(member) = self.quantity.and_then(|(_, pointer)| event.pointer_mut(pointer)) {
+            *member = qty.into();
+        }
+        input(&event)
+    }
+
+    /// The payload of a dead letter about this event.
+    pub fn letter_text(&self) -> String {
+        letter_text(&self.id, self.fields.clone().into())
+    }
+
+    /// The same with the event's members, so that the letter can be replayed once its item has a unit.
+    pub fn replayable_letter_text(&self) -> String {
+        let mut event = self.to_json();
+        event["row"] = self.fields.clone().into();
+        event.to_string()
+    }
+}
+
+/// The hash of an event that has no `eventId`. It is stored, so it must not change.
+pub fn content_hash(members: &Value) -> u64 {
+    xxh3_64(members.to_string().as_bytes())
+}
+
+/// The event that takes back an event of a source.
+pub fn void(source: &str, event_id: &str, now_ms: i64) -> Input {
+    input(&json!({
+        "eventId": format!("{source}-{:032x}-void", xxh3_128(event_id.as_bytes())),
+        "occurredAt": time::rfc3339(UtcMillis(now_ms)),
+        "type": "VOID",
+        "voidsEventId": event_id,
+    }))
+}
+
+fn input(event: &Value) -> Input {
+    Input::Event(to_raw_value(event).expect("a value is JSON"))
+}
+
+/// The id tells equal rows apart, so that each gets a dead letter.
+fn letter_text(id: &str, row: Value) -> String {
+    json!({"eventId": id, "row": row}).to_string()
+}

@@ -1,0 +1,62 @@
+//! The CSV files of write-back: the balances for the store's system, and the differences for a person.
+
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::Path;
+
+use holdfast_files::cell_text::escape;
+use holdfast_sdk::model::to_decimal;
+
+use super::comparison::{ComparedRow, Finding, cell, quantity};
+use crate::link::Balance;
+use crate::tills::write_back::BalanceKind;
+
+pub fn balances(balances: &[Balance], kind: BalanceKind) -> Vec<u8> {
+    let record = |balance: &Balance| {
+        let unit = balance.entry.as_ref().and_then(|entry| entry.unit.as_ref());
+        let (name, decimals) = unit.map_or(("", 0), |unit| (unit.name(), unit.decimals()));
+        Some([
+            escape(&balance.item).into(),
+            to_decimal(quantity(balance, kind).ok()?, decimals),
+            escape(name).into(),
+        ])
+    };
+    to_csv(["itemId", "qty", "unit"], balances.iter().filter_map(record))
+}
+
+pub fn differences(rows: &[ComparedRow]) -> Vec<u8> {
+    let record = |row: &ComparedRow| {
+        let (balance, reason) = match &row.finding {
+            Finding::Agrees => return None,
+            Finding::Differs { balance } => (balance.clone(), ""),
+            Finding::Skipped(reason) => (String::new(), reason.as_str()),
+        };
+        let stock = cell(&row.fields, "qty").unwrap_or_default();
+        let stock = stock.parse::<f64>().map_or_else(|_| escape(&stock).into(), |number| number.to_string());
+        Some([escape(&row.item).into(), stock, balance, escape(reason).into()])
+    };
+    to_csv(["itemId", "till", "holdfast", "skipped"], rows.iter().filter_map(record))
+}
+
+fn to_csv<const N: usize>(header: [&str; N], records: impl Iterator<Item = [String; N]>) -> Vec<u8> {
+    let mut writer = csv::Writer::from_writer(Vec::new());
+    for record in std::iter::once(header.map(str::to_owned)).chain(records) {
+        writer.write_record(record).expect("writing to memory cannot fail");
+    }
+    writer.into_inner().expect("writing to memory cannot fail")
+}
+
+/// Replaces a file atomically, unless it has these contents already. This call blocks.
+pub fn replace(path: &Path, contents: &[u8]) -> Result<(), String> {
+    if fs::read(path).is_ok_and(|old| old == contents) {
+        return Ok(());
+    }
+    let partial = path.with_file_name(format!(".{}.part", path.file_name().unwrap_or_default().display()));
+    let write = || {
+        let mut file = File::create(&partial)?;
+        file.write_all(contents)?;
+        file.sync_all()?;
+        fs::rename(&partial, path)
+    };
+    write().map_err(|error| format!("cannot write {}: {error}", path.display()))
+}

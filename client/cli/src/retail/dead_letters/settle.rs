@@ -1,0 +1,236 @@
+//! `holdfast dead-letter settle`: removes the cause of a group of letters and books their events, or discards them.
+//!
+//! A letter is deleted only after its event is booked, and every step is idempotent, so an interrupted command can be run again.
+
+use std::collections::BTreeSet;
+
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{ArgGroup, Args};
+use futures_util::TryStreamExt;
+use holdfast_sdk::api::{BatchCommand, CatalogEntry, ErrorCode, ItemCode, ItemMerge, Problem};
+use holdfast_sdk::model::{Command, DeadLetterId, ItemId, LetterAction, Quantity, Refusal, StoreId};
+use holdfast_sdk::{Client, Error};
+use holdfast_service::events::{self, Destination, EventStatus, Openings, Quantities, reused};
+use serde::Serialize;
+use serde_json::json;
+
+use super::groups::{Filter, Summarized, describe_deletion};
+use crate::output::confirm::{Confirmation, Loss};
+use crate::output::failure::{CliResult, Failure};
+use crate::output::{Output, quantity};
+
+/// The letters in one request: few enough that live sales do not wait behind it.
+const BATCH_LETTERS: usize = 200;
+/// The most reasons that the error lists. The JSON output has all.
+const MAX_NAMED_REASONS: usize = 10;
+
+/// Arguments of `holdfast dead-letter settle`.
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("letters").args(["cause", "item", "code"]).required(true).multiple(true))]
+#[command(group = ArgGroup::new("goods").args(["item", "code"]))]
+#[command(group = ArgGroup::new("action").required(true))]
+pub struct SettleArgs {
+    #[command(flatten)]
+    filter: Filter,
+    /// Add the code to this item, or make the unknown item an alias of it
+    #[arg(long, value_name = "ITEM", group = "action", requires = "goods")]
+    map_to: Option<ItemId>,
+    /// With --code and --map-to, the units that one scan stands for
+    #[arg(long, value_parser = crate::retail::sku::quantity, conflicts_with_all = ["item", "untrack", "create", "replay", "as_new", "discard"])]
+    qty: Option<Quantity>,
+    /// Mark the item as untracked, like a bag or a fee, so that its events move nothing
+    #[arg(long, group = "action", requires = "goods")]
+    untrack: bool,
+    /// Add the item to the catalog, so that its events create its rows. A code becomes the item's ID
+    #[arg(long, group = "action", requires = "goods")]
+    create: bool,
+    /// Only book the events, because their cause has been fixed
+    #[arg(long, group = "action")]
+    replay: bool,
+    /// Book events whose IDs a reinstalled till has reused, under new IDs
+    #[arg(long, group = "action")]
+    as_new: bool,
+    /// Delete the letters and use up their event IDs. Notices are included only with --cause
+    #[arg(long, group = "action")]
+    discard: bool,
+    /// For an item that got its unit after the letters: whether the store writes 5 kg as 5 (decimal) or as 5000 (whole)
+    #[arg(long, value_parser = quantities(), conflicts_with = "discard")]
+    quantities: Option<Quantities>,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+fn quantities() -> impl TypedValueParser<Value = Quantities> {
+    PossibleValuesParser::new(["decimal", "whole"])
+        .map(|name| if name == "decimal" { Quantities::Decimal } else { Quantities::Whole })
+}
+
+/// A letter that stays.
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Failed {
+    dead_letter_id: DeadLetterId,
+    reason: String,
+}
+
+impl SettleArgs {
+    pub async fn run(mut self, client: &Client, out: &Output) -> CliResult {
+        let mut letters = self.filter.read(client, usize::MAX, |_| true).await?;
+        letters.retain(|it| self.applies_to(it));
+        if letters.is_empty() {
+            let hint =
+                "no dead letter matches that this action can settle; see `holdfast dead-letter groups`";
+            return Err(Failure::Check(hint.to_owned()));
+        }
+        let (mut loss, total) = (Loss::default(), quantity(letters.len(), "dead letter", "dead letters"));
+        if self.discard {
+            loss = Loss { sentences: vec![describe_deletion(letters.len(), &letters)], needs_consent: true };
+        } else if self.confirmation.is_dry_run() {
+            loss.sentences.push(format!("This books the events of {total}."));
+        }
+        if !self.confirmation.ask(out, &loss)? {
+            return Ok(());
+        }
+        if self.map_to.is_some() || self.untrack || self.create {
+            self.change_catalog(client).await?;
+        }
+        let (mut failed, progress) = (Vec::new(), out.progress(letters.len() as u64, "settle"));
+        letters.sort_by(|one, other| one.letter.store_id.cmp(&other.letter.store_id));
+        let stores = letters.chunk_by(|one, next| one.letter.store_id == next.letter.store_id);
+        for batch in stores.flat_map(|letters| letters.chunks(BATCH_LETTERS)) {
+            failed.extend(self.settle(client, batch).await?);
+            progress.inc(batch.len() as u64);
+        }
+        progress.finish_and_clear();
+        let settled = letters.len() - failed.len();
+        if out.is_json() {
+            out.json(&json!({"settled": settled, "failed": failed}))?;
+        }
+        out.line(&format!("Settled {settled} of {total}."))?;
+        if failed.is_empty() {
+            return Ok(());
+        }
+        let reasons = BTreeSet::from_iter(failed.iter().map(|it| it.reason.as_str()));
+        let reasons = Vec::from_iter(reasons.into_iter().take(MAX_NAMED_REASONS)).join("\n");
+        Err(Failure::Check(format!("{} of {total} failed again:\n{reasons}", failed.len())))
+    }
+
+    fn applies_to(&self, it: &Summarized) -> bool {
+        if self.discard {
+            return !it.is_notice() || self.filter.cause.is_some();
+        }
+        let is_reused = it.summary.cause == ErrorCode::EventExists.as_str();
+        it.letter.is_from_store() && !it.is_notice() && (is_reused || !self.as_new)
+    }
+
+    async fn change_catalog(&self, client: &Client) -> CliResult {
+        let (item, code) = match (&self.filter.item, &self.filter.code) {
+            (Some(item), _) => (item.clone(), None),
+            (None, Some(code)) => match (client.scan(code).await?.items.pop(), &self.map_to) {
+                (Some(known), None) => (known.item_id, None),
+                (Some(known), Some(target)) if known.item_id == *target => return Ok(()),
+                (_, Some(target)) => (target.clone(), Some(code)),
+                (None, None) => {
+                    let no_id = |error| format!("the code cannot be an item's ID ({error}); use --map-to");
+                    (ItemId::new(code.as_str()).map_err(no_id).map_err(Failure::Usage)?, Some(code))
+                }
+            },
+            (None, None) => unreachable!("clap requires --item or --code"),
+        };
+        if let Some(target) = &self.map_to {
+            check_mapping(client, &item, target).await?;
+        }
+        let known = if_known(client.catalog_item(&item).await)?;
+        if known.is_none() || code.is_some() || self.untrack {
+            let mut entry = known.map_or_else(CatalogEntry::new, CatalogEntry::from);
+            if let Some(code) = code {
+                let mut code = ItemCode::new(code.clone());
+                code.qty = self.qty;
+                entry.codes.push(code);
+            }
+            entry.tracked = self.untrack.then_some(false);
+            client.put_catalog_item(item.clone(), entry).await?;
+        }
+        if let Some(target) = self.map_to.clone().filter(|target| *target != item) {
+            client.merge_item(item, ItemMerge::new(target)).await?;
+        }
+        Ok(())
+    }
+
+    /// Settles letters of one store, and returns those that fail again.
+    async fn settle(&self, client: &Client, letters: &[Summarized]) -> Result<Vec<Failed>, Error> {
+        let (mut failed, mut removals) = (Vec::new(), Vec::new());
+        let problems =
+            if self.discard { vec![None; letters.len()] } else { self.book(client, letters).await? };
+        for (it, problem) in letters.iter().zip(problems) {
+            let letter = it.id()?;
+            if let Some(Problem { code, detail, .. }) = problem {
+                failed
+                    .push(Failed { dead_letter_id: letter, reason: format!("{}: {detail}", code.as_str()) });
+            } else {
+                let command = Command::DeadLetter { letter, action: LetterAction::Remove };
+                removals.push(BatchCommand { command, idempotency_key: None });
+            }
+        }
+        let replies = if removals.is_empty() { Vec::new() } else { client.batch(removals).await? };
+        let mut refusals = replies.into_iter().filter_map(|reply| reply.result.err());
+        match refusals.find(|refusal| !matches!(refusal, Refusal::UnknownDeadLetter { .. })) {
+            Some(refusal) => Err(of_problem(Problem::from(&refusal))),
+            None => Ok(failed),
+        }
+    }
+
+    /// Books the events of one store's letters. Returns for each letter why it must stay, if it must.
+    async fn book(&self, client: &Client, letters: &[Summarized]) -> Result<Vec<Option<Problem>>, Error> {
+        let store =
+            StoreId::new(&letters[0].letter.store_id).map_err(|error| Error::Protocol(error.to_string()))?;
+        let to = Destination { store: &store, client, letters: client, is_backlog: true };
+        let (mut parsed, mut openings) = (Vec::new(), Openings::default());
+        for Summarized { letter, .. } in letters {
+            parsed.push(match events::prepare_replay(to, letter, &mut openings, self.quantities).await {
+                Err(problem) if problem.retryable => return Err(of_problem(problem)),
+                Ok(event) if self.as_new => Ok(reused::as_new(&event).unwrap_or(event)),
+                event => event,
+            });
+        }
+        let valid = Vec::from_iter(parsed.iter().flatten().map(Box::as_ref));
+        let mut results = events::apply(to, &valid).await.map_err(of_problem)?.into_iter();
+        let mut next_problem = || {
+            let result = results.next().expect("each event has a result");
+            result.problem.filter(|_| !matches!(result.status, EventStatus::Applied | EventStatus::Repeated))
+        };
+        Ok(parsed.into_iter().map(|event| event.err().or_else(&mut next_problem)).collect())
+    }
+}
+
+fn of_problem(problem: Problem) -> Error {
+    if problem.retryable {
+        Error::OutcomeUnknown(format!("{}; run the command again", problem.detail))
+    } else {
+        Error::Refused(Box::new(problem))
+    }
+}
+
+fn if_known<T>(result: Result<T, Error>) -> Result<Option<T>, Error> {
+    match result {
+        Err(error) if error.code() == Some(ErrorCode::UnknownItem) => Ok(None),
+        found => found.map(Some),
+    }
+}
+
+async fn has_rows(client: &Client, item: &ItemId) -> Result<bool, Error> {
+    Ok(if_known(client.rows_of_item(item).try_next().await)?.flatten().is_some())
+}
+
+/// Refuses a mistyped target, and an alias that would move stock.
+async fn check_mapping(client: &Client, item: &ItemId, target: &ItemId) -> CliResult {
+    let problem =
+        if if_known(client.catalog_item(target).await)?.is_none() && !has_rows(client, target).await? {
+            format!("neither the catalog nor a store has {target}; add it with `holdfast catalog put` first")
+        } else if item != target && has_rows(client, item).await? {
+            format!("some stores stock {item}; use --create, or `holdfast catalog merge` and then --replay")
+        } else {
+            return Ok(());
+        };
+    Err(Failure::Usage(problem))
+}

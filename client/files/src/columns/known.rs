@@ -1,0 +1,89 @@
+//! What the cluster's catalog says about items, as far as it decides how a file is read.
+
+use std::collections::HashMap;
+use std::convert::Infallible;
+
+use holdfast_api::CatalogItem;
+use holdfast_model::{Code, CodeIndex, Identified, ItemId, ItemRef, Quantity, ScaleLabel, Unit, identify};
+
+#[derive(Default)]
+struct KnownItem {
+    unit: Option<Unit>,
+    is_untracked: bool,
+    merged_into: Option<ItemId>,
+}
+
+/// The units, aliases and barcodes of the catalog's items.
+#[derive(Default)]
+pub struct KnownItems {
+    items: HashMap<ItemId, KnownItem>,
+    codes: HashMap<String, (ItemId, Quantity)>,
+    /// The cluster's rules for the labels of scales.
+    pub scale_labels: Vec<ScaleLabel>,
+}
+
+impl KnownItems {
+    /// Adds a catalog entry.
+    pub fn add(&mut self, entry: CatalogItem) {
+        for code in entry.codes {
+            self.codes.insert(code.code.key().into_owned(), (entry.item_id.clone(), code.qty));
+        }
+        let known =
+            KnownItem { unit: entry.unit, is_untracked: !entry.tracked, merged_into: entry.merged_into };
+        self.items.insert(entry.item_id, known);
+    }
+
+    /// Records the unit that an import is about to give an item.
+    pub fn set_unit(&mut self, item: ItemId, unit: Unit) {
+        self.items.entry(item).or_default().unit = Some(unit);
+    }
+
+    /// Returns whether any item has a unit.
+    pub fn has_units(&self) -> bool {
+        self.items.values().any(|known| known.unit.is_some())
+    }
+
+    /// Returns the unit of an item, or that of its target if it is an alias.
+    pub fn unit_of(&self, item: &ItemId) -> Option<&Unit> {
+        self.items.get(self.target(item))?.unit.as_ref()
+    }
+
+    /// Returns the item into which `item` was merged, or else `item`.
+    pub fn target<'a>(&'a self, item: &'a ItemId) -> &'a ItemId {
+        let merges = std::iter::successors(Some(item), |item| self.items.get(*item)?.merged_into.as_ref());
+        // The pages of a catalog are not a snapshot, so they could show a cycle.
+        merges.take(self.items.len() + 1).last().unwrap_or(item)
+    }
+
+    /// Returns whether the catalog says that an item has no stock.
+    pub fn is_untracked(&self, item: &ItemId) -> bool {
+        self.items.get(self.target(item)).is_some_and(|known| known.is_untracked)
+    }
+
+    /// Returns the item that has exactly this barcode, and the units that it stands for.
+    pub fn owner(&self, code: &Code) -> Option<&(ItemId, Quantity)> {
+        self.codes.get(&*code.key())
+    }
+
+    /// Reads an ID or a scan as the cluster does, except that items without an entry are unknown.
+    pub(super) fn identify(&self, named: &ItemRef) -> Option<Identified> {
+        let Ok(found) = identify(self, &self.scale_labels, named);
+        found
+    }
+}
+
+impl CodeIndex for KnownItems {
+    type Error = Infallible;
+
+    fn is_item(&self, item: &ItemId) -> Result<bool, Infallible> {
+        Ok(self.items.contains_key(item))
+    }
+
+    fn item_with_key(&self, key: &str) -> Result<Option<(ItemId, Quantity)>, Infallible> {
+        Ok(self.codes.get(key).cloned())
+    }
+
+    fn unit(&self, item: &ItemId) -> Result<Option<Unit>, Infallible> {
+        Ok(self.unit_of(item).cloned())
+    }
+}

@@ -1,0 +1,76 @@
+//! Items with a unit, untracked items and aliases.
+
+use super::catalog::entries;
+use super::counts::read;
+use super::{StockOutcome, check, check_refused, check_rows, try_read};
+
+const STORE: &[&str] = &["--store", "X"];
+
+#[test]
+fn stock_is_read_in_the_items_unit() {
+    for (cells, expected) in [
+        ("kg;12,5", "X|CHEESE|12500"),
+        (";4", "X|CHEESE|4000"),
+        ("Kilos;-0.350", "X|CHEESE|-350"),
+        ("g;350", "X|CHEESE|350"),
+        ("kg;1.250", "!ambiguous"),
+        ("kg;0.3505", "!at most 3 decimals"),
+        ("Box;2", "!does not convert to kg"),
+        ("l;2", "!does not convert to kg"),
+    ] {
+        check(&format!("SKU;Unit;Qty\nCHEESE;{cells}\n"), STORE, &[expected]);
+    }
+    check("Store,SKU,Qty (g)\nX,CHEESE,350\n", &["--column", "quantity=Qty (g)"], &["X|CHEESE|350"]);
+    let (outcomes, _) = try_read("SKU,Qty,Safety stock\nCHEESE,2,0.5\n", STORE).unwrap();
+    assert!(matches!(&outcomes[..], [StockOutcome::Row(row)] if row.safety_stock == Some(500)));
+    for kit in ["Kit,Component,Qty\nK,CHEESE,0.25\n", "SKU,Components\nK,CHEESE:0.25\n"] {
+        assert_eq!(entries(kit, &[]), ["K|||CHEESE*250"]);
+    }
+}
+
+#[test]
+fn whole_numbers_are_read_from_an_export_or_on_request() {
+    assert!(check_rows("X,CHEESE,350\n", &[], &["X|CHEESE|350000"]).contains("--whole-numbers"));
+    check_rows("X,CHEESE,350\n", &["--whole-numbers"], &["X|CHEESE|350"]);
+    check("storeId,itemId,available,reserved,onHand\nX,CHEESE,350,0,350\n", &[], &["X|CHEESE|350"]);
+}
+
+#[test]
+fn an_item_without_a_unit_must_be_stated_in_one() {
+    let file = |first: &str, second: &str| format!("SKU,Unidad,Qty\nA,{first},2\nA,{second},5\n");
+    for (first, second) in [("Caja", "Pieza"), ("Box", ""), ("kg", "g"), ("Box 6", "Box 12")] {
+        check_refused(&file(first, second), STORE, "state each item in one unit");
+        check(&file(first, second), &["--store", "X", "--column", "unit="], &["X|A|2", "X|A|5"]);
+    }
+    for (first, second) in [("Each", "pcs."), ("Box", "BOXES"), ("kg", "Kilo"), ("UN", "")] {
+        check(&file(first, second), STORE, &["X|A|2", "X|A|5"]);
+    }
+    check_refused("Clave,Cajas,Piezas\nA,2,5\n", STORE, "cases would be lost");
+}
+
+#[test]
+fn untracked_items_are_skipped_and_an_alias_is_its_target() {
+    let untracked = "skipped: stock not tracked";
+    check_rows(
+        "X,BAG,9\nX,A,-\nX,B,∞\nX,QUESO,1.5\n",
+        &[],
+        &[untracked, untracked, untracked, "X|CHEESE|1500"],
+    );
+    assert_eq!(read("SKU,Count\nBAG,9\n", &[]).unwrap(), [untracked]);
+}
+
+#[test]
+fn a_sheet_counts_weights_and_packs() {
+    for (line, expected) in [
+        ("CHEESE,,,1.5", "item CHEESE|1500|"),
+        ("CHEESE,,g,350", "item CHEESE|350|"),
+        (",09506000134352,,2", "code 09506000134352|2000|"),
+        (",WEDGE,,2", "code WEDGE|2|"),
+        (",WEDGE,,0.5", "item CHEESE|500|"),
+        (",(01)09506000134352(3103)000500,,2", "code (01)09506000134352(3103)000500|2|"),
+        ("A,,each,2", "item A|2|"),
+    ] {
+        assert_eq!(read(&format!("SKU,Barcode,UOM,Count\n{line}\n"), &[]).unwrap(), [expected]);
+    }
+    assert!(read("SKU,Unit,Count\nA,box,2\n", &[]).unwrap_err().contains("--column quantity="));
+}

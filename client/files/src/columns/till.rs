@@ -1,0 +1,32 @@
+//! Finds the columns of a till's export for the store agent, where a source's settings do not name them.
+
+use super::header::Header;
+use super::words::{
+    BARCODE, BARCODE_ES_PT, DATE_OR_TIME, PIECES_ES_PT, QUANTITY, QUANTITY_ES_PT, SKU, SKU_ES_PT, SOLD,
+    SOLD_ES_PT, TIMESTAMP,
+};
+
+/// A value on a line of a receipt.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum TillField {
+    /// The item's ID.
+    Item,
+    /// The barcode.
+    Code,
+    /// The quantity sold.
+    Quantity,
+    /// The time of the sale.
+    Time,
+}
+
+impl TillField {
+    /// Returns the positions of the columns that fit best. More than one means that the header is ambiguous.
+    pub fn columns(self, header: &[String]) -> Vec<usize> {
+        Header::new(header, &[]).best(match self {
+            Self::Item => &[&[SKU], &[SKU_ES_PT]],
+            Self::Code => &[&[BARCODE], &[BARCODE_ES_PT]],
+            Self::Quantity => &[&[QUANTITY, SOLD], &[QUANTITY_ES_PT, SOLD_ES_PT], &["units", PIECES_ES_PT]],
+            Self::Time => &[&[TIMESTAMP], &[DATE_OR_TIME]],
+        })
+    }
+}

@@ -1,0 +1,39 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** Renames an item, or merges it into another. The old id stays an alias. */
+public final class ItemMerge extends JsonModel {
+  public ItemMerge(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static ItemMerge fromPlain(Map<String, Object> fields) { return new ItemMerge(Json.tree(fields)); }
+
+  /** Whether to add the balances, or keep the target's. Required if any store has rows of both items. May be null. */
+  public String balances() { return read("balances", JsonNode::asText); }
+
+  /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
+  public String into() { return read("into", JsonNode::asText); }
+
+  public enum Balances { ADD, KEEP }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** Whether to add the balances, or keep the target's. Required if any store has rows of both items. */
+    public Builder balances(Balances value) { set("balances", value, true); return this; }
+
+    /** The item that takes over its stock, open claims, incoming goods and codes. It need not exist. */
+    public Builder into(String value) { set("into", value, false); return this; }
+
+    public ItemMerge build() { return new ItemMerge(finish("ItemMerge", "into")); }
+  }
+}

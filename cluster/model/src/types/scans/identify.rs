@@ -1,0 +1,137 @@
+//! Tries the readings of a scan against a catalog. What the catalog has literally wins over every other reading.
+
+use super::{Contents, Reading, gs1, retail};
+use crate::types::values::barcode::{key_of, without_symbology};
+use crate::{CatalogRefusal, Code, ItemId, ItemRef, Quantity, ScaleLabel, Unit};
+
+/// The look-ups that [`identify`] needs of a catalog.
+#[allow(clippy::missing_errors_doc, reason = "the errors are the implementer's")]
+pub trait CodeIndex {
+    /// The failure of a look-up.
+    type Error;
+
+    /// Whether an item has a row or a catalog entry.
+    fn is_item(&self, item: &ItemId) -> Result<bool, Self::Error>;
+
+    /// The item that has a code with this [`crate::Code::key`], and the units that the code stands for.
+    fn item_with_key(&self, key: &str) -> Result<Option<(ItemId, Quantity)>, Self::Error>;
+
+    /// An item's unit.
+    fn unit(&self, item: &ItemId) -> Result<Option<Unit>, Self::Error>;
+}
+
+/// What one scan stands for, in whole units of its item.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum PerScan {
+    /// A number of units.
+    Units(u64),
+    /// The weight, volume or length on the label of a measured item.
+    Weight(u64),
+    /// The label of a measured item has a price, a count, or a measure that does not convert to the item's unit.
+    Unweighed,
+}
+
+/// The meaning of an id or a scan.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Identified {
+    /// The item, which may be a kit or an alias.
+    pub item: ItemId,
+    /// What one scan stands for.
+    pub per_scan: PerScan,
+}
+
+impl From<ItemId> for Identified {
+    fn from(item: ItemId) -> Self {
+        Self { item, per_scan: PerScan::Units(1) }
+    }
+}
+
+impl Identified {
+    /// The units that a till means by `stated`. Beside the label of a weighed item, some tills state the number of labels and others
+    /// the weight. Nobody sells 350 packs with the same label for 350 g, so a number that reaches the label's is a weight.
+    ///
+    /// # Errors
+    /// If neither the label nor the till states the weight of a weighed item.
+    pub fn units(&self, stated: u64) -> Result<u64, CatalogRefusal> {
+        match self.per_scan {
+            PerScan::Weight(weight) if stated >= weight => Ok(stated),
+            PerScan::Units(each) | PerScan::Weight(each) => Ok(stated.saturating_mul(each)),
+            PerScan::Unweighed if stated == 1 => Err(CatalogRefusal::WeightRequired(self.item.clone())),
+            PerScan::Unweighed => Ok(stated),
+        }
+    }
+
+    /// The units that one scan stands for, if the label tells.
+    #[must_use]
+    pub fn code_qty(&self) -> Option<Quantity> {
+        Quantity::new(self.units(1).ok()?).ok()
+    }
+}
+
+/// Finds what a store has named. An unknown id is tried as a code and the reverse, because many tills have one field for both.
+///
+/// # Errors
+/// The first error of `index`.
+pub fn identify<I: CodeIndex>(
+    index: &I,
+    labels: &[ScaleLabel],
+    named: &ItemRef,
+) -> Result<Option<Identified>, I::Error> {
+    let text = match named {
+        ItemRef::Id(item) if index.is_item(item)? => return Ok(Some(item.clone().into())),
+        ItemRef::Id(item) => item.as_str(),
+        ItemRef::Code(code) => code.as_str(),
+    };
+    for Reading { names, contents } in readings(text, labels) {
+        for name in names {
+            let (item, qty) = match (index.item_with_key(&key_of(&name))?, ItemId::verbatim(&name)) {
+                (Some(found), _) => found,
+                (None, Ok(item)) if index.is_item(&item)? => (item, Quantity::ONE),
+                (None, _) => continue,
+            };
+            let per_scan = per_scan(&contents, qty.get(), index.unit(&item)?);
+            return Ok(Some(Identified { item, per_scan }));
+        }
+    }
+    Ok(None)
+}
+
+impl Code {
+    /// If this is a GS1 or scale label, the code that all labels of its item share: the GTIN, or the label with a value of zero.
+    #[must_use]
+    pub fn without_contents(&self, labels: &[ScaleLabel]) -> Option<Self> {
+        let data = without_symbology(self.as_str());
+        let names = gs1::read(data).or_else(|| labels.iter().find_map(|rule| rule.read(data)))?.names;
+        let gtin_14 = names.first()?;
+        Self::new(gtin_14.strip_prefix('0').unwrap_or(gtin_14)).ok()
+    }
+}
+
+fn readings<'a>(text: &'a str, labels: &'a [ScaleLabel]) -> impl Iterator<Item = Reading> + 'a {
+    let (data, plain) = (without_symbology(text), |names| Reading { names, contents: Contents::default() });
+    let literal = plain(vec![text.to_owned(), data.to_owned()]);
+    // The key of a GS1 label is its GTIN, so the literal reading would find the item and lose the weight.
+    let first = match gs1::read(data) {
+        Some(gs1) if gs1.contents.packs.is_none() => [Some(gs1), Some(literal)],
+        gs1 => [Some(literal), gs1],
+    };
+    let respelled = [data].into_iter().chain(retail::before_add_on(data)).map(retail::spellings).map(plain);
+    first.into_iter().flatten().chain(respelled).chain(labels.iter().filter_map(move |rule| rule.read(data)))
+}
+
+/// `per_code` is the quantity that the catalog has for the code.
+fn per_scan(contents: &Contents, per_code: u64, unit: Option<Unit>) -> PerScan {
+    let Contents { measure, pieces, packs, has_price } = contents;
+    let packed = per_code.saturating_mul(packs.unwrap_or(1));
+    match (unit.filter(Unit::is_measure), measure) {
+        (None, _) => PerScan::Units(pieces.unwrap_or(packed)),
+        (Some(unit), Some((qty, stated))) => {
+            unit.convert(*qty, stated).filter(|&qty| qty > 0).map_or(PerScan::Unweighed, PerScan::Weight)
+        }
+        // Only the code of a pack with a fixed weight has a quantity.
+        (Some(_), None) if per_code == 1 && (*has_price || pieces.or(*packs).is_some()) => PerScan::Unweighed,
+        (Some(_), None) => PerScan::Units(packed),
+    }
+}

@@ -1,0 +1,47 @@
+//! Tests that the store view reads labels as the cluster does, and shows and takes weights in the item's unit.
+
+use std::time::Duration;
+
+use holdfast_kit::Cluster;
+use serde_json::{Value, json};
+
+use crate::dashboard::store_phone::{Phone, STORE, apply, stock};
+
+const CHEESE_350_G: &str = "2100123003501";
+
+#[tokio::test]
+async fn labels_match_the_shared_vectors_and_weights_are_in_the_items_unit() {
+    let mut cluster = Cluster::start_with_auth(1, &[]).await;
+    let Some(phone) = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await else { return };
+    let admin = cluster.leader_http().await;
+    let vectors: Value = serde_json::from_str(include_str!("../../../../data/barcodes.json")).unwrap();
+    let commands = vectors["items"].as_array().unwrap().iter().flat_map(|item| {
+        [
+            json!({"op": "putCatalogItem", "itemId": item["itemId"], "codes": item["codes"], "unit": item["unit"]}),
+            json!({"op": "createSku", "storeId": STORE, "itemId": item["itemId"], "available": 5000}),
+        ]
+    });
+    apply(&admin, commands).await;
+    stock(&admin, &[1]).await;
+    phone.enrol(&admin, "phone").await;
+    let rules = json!({"rules": vectors["scaleLabels"]});
+    admin.send("PUT".parse().unwrap(), "/scale-labels", &[], Some(rules)).await.expect(200);
+    phone.has_stored("21IIIIIWWWWW").await;
+
+    let script = format!(
+        "import('/dashboard/store-catalog.js').then(({{matchInCopy}}) => arguments[0]({}.filter(({{code, itemId, qty}}) =>
+            (matchInCopy(code)?.itemId ?? null) !== itemId || (matchInCopy(code)?.qty || null) !== qty)));",
+        vectors["scans"]
+    );
+    assert_eq!(phone.browser.run_async(&script).await, json!([]));
+
+    phone.scan(CHEESE_350_G).await;
+    phone.shows(".s-headline", "5.000 kg").await;
+    phone.act("waste").await;
+    phone.save("0.350 kg CHEESE").await;
+    phone.act("return").await;
+    phone.enter("[name=qty]", "1,2").await;
+    phone.save("1.200 kg CHEESE").await;
+    phone.in_sync().await;
+    assert_eq!(admin.get(&format!("/inventory/{STORE}/items/CHEESE")).await.body["onHand"], 5850);
+}
