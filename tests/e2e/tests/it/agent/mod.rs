@@ -5,5 +5,7 @@ mod databases;
 mod disk;
 mod exports;
 mod folders;
+mod migration;
 mod reconciliation;
+mod seeded_till;
 mod write_back;
