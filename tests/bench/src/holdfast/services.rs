@@ -133,12 +133,23 @@ impl Holdfast {
 
     /// Starts the agent of `store` with these `endpoints`, and waits until it takes events. It always has the same directory.
     pub async fn start_agent(&self, store: &StoreId, endpoints: &[String]) -> Result<Service> {
+        self.start_service(self.agent_command(store, endpoints), &self.dir.join("agent"), AGENT_PORT).await
+    }
+
+    /// Like [`Self::start_agent`], for an agent that reads the tills in the file `sources`.
+    pub async fn start_agent_with_sources(&self, store: &StoreId, sources: &Path) -> Result<Service> {
+        let mut command = self.agent_command(store, &self.endpoints());
+        command.arg("--sources").arg(sources);
+        self.start_service(command, &self.dir.join("agent"), AGENT_PORT).await
+    }
+
+    fn agent_command(&self, store: &StoreId, endpoints: &[String]) -> Command {
         let mut command = Command::new(self.config.bin.join("holdfast-agent"));
         command.args(["--store", store.as_str(), "--endpoints", &endpoints.join(",")]);
         if let Some(credentials) = &self.credentials {
             credentials.configure_agent(&mut command);
         }
-        self.start_service(command, &self.dir.join("agent"), AGENT_PORT).await
+        command
     }
 
     async fn start_service(&self, mut command: Command, dir: &Path, port: u16) -> Result<Service> {

@@ -87,6 +87,8 @@ pub enum Part {
     Planning,
     /// The store agent: latency, backlogs and memory, and checkouts while many stores reconnect
     Agent,
+    /// What an idle store agent costs a till's database
+    Tills,
     /// A day of a whole chain, with both services, the web shop and the stores' devices
     Chain,
     /// Orders, till events and reads at default settings, for --commands commands
@@ -145,6 +147,7 @@ impl Part {
             Self::Hot | Self::Security | Self::Fulfillment | Self::Baseline | Self::Chain => 2 * ROUNDS,
             // Each round takes a minute.
             Self::Expiry => 2,
+            Self::Tills => 3,
             _ => ROUNDS,
         }
     }
@@ -210,6 +213,7 @@ impl Part {
             Self::Failover => failover::measure(config).await,
             Self::Handover => handover::measure(config).await,
             Self::Chain => chain::measure(config).await,
+            Self::Tills => agent::tills::measure(config).await,
             Self::Agent => agent::measure(config).await,
         }
     }

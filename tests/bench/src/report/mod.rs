@@ -244,6 +244,7 @@ impl Part {
             Self::Catalog => "catalog",
             Self::Chain => "chain",
             Self::Agent => "agent",
+            Self::Tills => "tills",
             Self::Ledger => "ledger",
             Self::Trading => "trading",
             Self::Archive => "archive",

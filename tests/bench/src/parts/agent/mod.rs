@@ -7,6 +7,7 @@ mod heartbeats;
 mod reconnect;
 mod sales;
 mod site;
+pub mod tills;
 mod visibility;
 
 use std::time::{Duration, Instant};
