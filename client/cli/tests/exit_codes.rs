@@ -46,10 +46,10 @@ fn respond_once(mut stream: TcpStream, response: Option<&(u16, Value)>) -> std::
 
 /// An address at which nothing listens.
 fn unused_address() -> String {
-    TcpListener::bind("127.0.0.1:0")
-        .and_then(|listener| listener.local_addr())
-        .expect("a free port")
-        .to_string()
+    // The socket stays bound without listening, so that no other test or outgoing connection gets its port.
+    let socket = Box::leak(Box::new(tokio::net::TcpSocket::new_v4().expect("a socket")));
+    socket.bind(([127, 0, 0, 1], 0).into()).expect("a free port");
+    socket.local_addr().expect("the socket is bound").to_string()
 }
 
 fn refusal() -> Value {
