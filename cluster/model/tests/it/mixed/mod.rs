@@ -136,9 +136,9 @@ impl Run {
         let commands = requests.len() as u32;
         requests.insert(0, keyless(Command::Atomic { commands }));
         let mut entry = self.entry(requests);
-        if !keeps_keys {
-            // An aborted batch stores each error under its request's idempotency key. Remove those keys, so that it must change
-            // nothing.
+        // An aborted batch stores each error under its request's idempotency key. Remove those keys, so that it must change nothing.
+        // A request can succeed without its key, and another one fail instead, so each can need a round.
+        for _ in 0..if keeps_keys { 0 } else { commands } {
             let replies = copy(&self.live).apply(&entry).replies;
             for (request, reply) in entry.requests.iter_mut().zip(replies) {
                 request.key.take_if(|_| reply.result.is_err_and(|refusal| refusal != Refusal::BatchAborted));
