@@ -128,6 +128,11 @@ impl Inventory {
         end: TransferStatus,
         change: impl FnOnce(&mut Transfer),
     ) -> Success {
+        // Consumers take the incoming item from the movement, and a merge may have reached only one end of the transfer.
+        let Transfer { id, from, to, .. } = *self.transfers.get(ix);
+        if end == TransferStatus::Cancelled && self.rows.get(from).item != self.rows.get(to).item {
+            self.book_transfer(step, Attribution::default(), id, to, MovementKind::Expected, 0);
+        }
         let (now, last_seq) = (self.clock.now, self.clock.last_seq.0);
         self.change_transfer(ix, |transfer| {
             change(transfer);

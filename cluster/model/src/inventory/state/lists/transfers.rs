@@ -42,11 +42,12 @@ impl Inventory {
     ) -> Scan<TransferView> {
         let classes = filter.status.map_or(Classes::MAX, class);
         let lists = self.transfers.lists.candidates(classes, &self.transfer_conditions(filter));
-        let is_wanted = self.row_test(filter.stores, filter.item);
+        let (is_wanted, has_item) = (self.row_test(filter.stores, None), self.row_test(None, filter.item));
         let store_of = |row: u32| self.stores.text(self.rows.get(row).store);
         scan(merge(lists, after.unwrap_or(0)), limit, |ix| {
             let transfer = self.transfers.get(ix);
             let is_match = (is_wanted(transfer.from) || is_wanted(transfer.to))
+                && has_item(transfer.to)
                 && filter.from.is_none_or(|from| !transfer.is_delivery() && store_of(transfer.from) == from)
                 && filter
                     .possible_reference
@@ -89,7 +90,9 @@ impl Inventory {
 
     pub(crate) fn transfer_listing(&self, transfer: &Transfer) -> Listing<u64> {
         let Transfer { from, to, .. } = *transfer;
-        let ends = [Facet::Store(self.rows.get(to).store), self.row_facet(to), self.row_facet(from)];
+        // While a merge has reached only one end, the transfer shows the item of its destination.
+        let shown = Facet::Row { item: self.rows.get(to).item, store: self.rows.get(from).store };
+        let ends = [Facet::Store(self.rows.get(to).store), self.row_facet(to), self.row_facet(from), shown];
         let source = (!transfer.is_delivery()).then(|| Facet::Source(self.rows.get(from).store));
         let facets = ends.into_iter().chain(source).chain(transfer.expected_at().map(Facet::period));
         let reference = Facet::reference(transfer.tagged.reference.as_ref());
