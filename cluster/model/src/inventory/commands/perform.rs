@@ -1,5 +1,7 @@
 //! The one path from a request to its rule.
 
+use std::iter::zip;
+
 use super::booking::step::{Attribution, Step};
 use super::booking::success::{Decision, OutcomeRef, Success};
 use super::op::requests::{BlockRequest, HoldRequest, OrderRequest, Shipment};
@@ -12,18 +14,36 @@ use crate::{Action, Refusal, Request, Target};
 impl Inventory {
     /// Applies a request whose idempotency key and event id are new.
     pub(crate) fn perform(&mut self, step: &mut Step, request: &Request) -> Decision {
-        let renamed = if self.catalog.has_aliases() { self.follow_merges(request) } else { None };
-        let current = renamed.as_deref().unwrap_or(request);
+        if !self.catalog.has_aliases() {
+            return self.perform_renamed(step, request, None);
+        }
+        let renamed = self.without_aliases(&request.command).map(|command| Request {
+            command,
+            key: request.key,
+            actor: request.actor.clone(),
+        });
+        let decision = self.with_merged_records(&request.command, |state| {
+            state.perform_renamed(step, request, renamed.as_ref())
+        });
+        self.sent_hashes.clear();
+        decision
+    }
+
+    /// `renamed` is the request without its aliases, if it has any.
+    fn perform_renamed(&mut self, step: &mut Step, request: &Request, renamed: Option<&Request>) -> Decision {
+        let current = renamed.unwrap_or(request);
         self.check_guards(step, current)?;
-        // The first attempt may have preceded the merge, and stored the hash of the old ids.
+        let operation = Operation::of(current, self.clock.model_version);
+        // A retry is recognised by the ids that were sent, because what they stand for changes with each step of a merge.
         if renamed.is_some() {
             let sent = Operation::of(request, self.clock.model_version).op;
             let subject = self.find_subject(step, &sent);
             if let Ok(Some(replayed)) = self.replay_earlier(step, &sent, subject) {
                 return Ok(replayed);
             }
+            self.sent_hashes =
+                zip(self.hashes_with_items(&operation.op), self.hashes_with_items(&sent)).collect();
         }
-        let operation = Operation::of(current, self.clock.model_version);
         let subject = self.find_subject(step, &operation.op);
         self.check_limits(&operation.op, subject)?;
         if let Some(replayed) = self.replay_earlier(step, &operation.op, subject)? {

@@ -1,43 +1,79 @@
 //! Points holds, orders and transfers at the row that has taken over from a merged one. A merge does that for open units. Any other
-//! record may be archived by then, and follows when a command next needs it.
+//! record may be archived by then, and follows when a command next changes it.
 
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::holds::HoldLine;
+use crate::inventory::tables::holds::{Hold, HoldLine};
 use crate::inventory::tables::orders::Order;
-use crate::{ArchiveId, ItemId, Line, MAX_TOTAL, Quantity, Request, RowKey};
+use crate::inventory::tables::transfers::Transfer;
+use crate::{ArchiveId, Command, ItemId, Line, MAX_TOTAL, Quantity, RowKey};
+
+/// A copy of a record, with its slot. An order goes with its current hold.
+#[derive(PartialEq)]
+enum RecordCopy {
+    Hold(u32, Hold, Option<(u32, Box<Order>)>),
+    Transfer(u32, Transfer),
+}
 
 impl Inventory {
-    /// Brings the records that a request needs up to date with the merges, and returns the request without aliases if it has any.
-    /// A refusal leaves the records so, because only the name of their goods has changed.
-    pub(crate) fn follow_merges(&mut self, request: &Request) -> Option<Box<Request>> {
-        self.needed_records(&request.command).for_each(|id| self.repoint_record(id));
-        let command = self.without_aliases(&request.command)?;
-        Some(Box::new(Request { command, key: request.key, actor: request.actor.clone() }))
-    }
-
-    fn repoint_record(&mut self, id: ArchiveId) {
-        let moved = |old: u32| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
-        let hold = match id {
-            ArchiveId::Hold(hold) => self.holds.find(hold),
-            ArchiveId::Order(order) => self.orders.find(order).map(|ix| self.hold_of(ix)),
-            _ => None,
-        };
-        if let Some(ix) = hold {
-            for (old, new) in
-                Vec::from_iter(self.holds.get(ix).lines.iter().filter_map(|line| moved(line.row)))
-            {
-                if self.can_repoint(ix, old, new) {
-                    self.repoint_hold(ix, old, new);
-                }
-            }
-        } else if let ArchiveId::Transfer(transfer) = id
-            && let Some(ix) = self.transfers.find(transfer)
-        {
-            let transfer = self.transfers.get(ix);
-            for (old, new) in [transfer.from, transfer.to].map(moved).into_iter().flatten() {
-                self.repoint_transfer(ix, old, new);
+    /// Runs `rule` while the records that `command` needs are up to date with the merges. Those that it does not change get their
+    /// old rows back, so that a refusal or a retry leaves the state as it was.
+    pub(crate) fn with_merged_records<T>(
+        &mut self,
+        command: &Command,
+        rule: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let mut repointed = Vec::new();
+        for id in self.needed_records(command) {
+            if let Some(before) = self.repoint_record(id) {
+                repointed.push((id, before, self.copy_record(id)));
             }
         }
+        let result = rule(self);
+        for (id, before, after) in repointed {
+            match before {
+                _ if self.copy_record(id) != after => {}
+                RecordCopy::Transfer(ix, before) => self.change_transfer(ix, |transfer| *transfer = before),
+                RecordCopy::Hold(ix, before, order) => {
+                    self.change_hold(ix, |hold| *hold = before);
+                    if let Some((ix, before)) = order {
+                        self.change_order(ix, |order| *order = *before);
+                    }
+                }
+            }
+        }
+        result
+    }
+
+    fn copy_record(&self, id: ArchiveId) -> Option<RecordCopy> {
+        let ix = match id {
+            ArchiveId::Hold(hold) => self.holds.find(hold)?,
+            ArchiveId::Order(order) => self.hold_of(self.orders.find(order)?),
+            ArchiveId::Transfer(transfer) => {
+                let ix = self.transfers.find(transfer)?;
+                return Some(RecordCopy::Transfer(ix, self.transfers.get(ix).clone()));
+            }
+            _ => return None,
+        };
+        let order = self.order_with_hold(ix).map(|order| (order, Box::new(self.orders.get(order).clone())));
+        Some(RecordCopy::Hold(ix, self.holds.get(ix).clone(), order))
+    }
+
+    /// Returns the record as it was, if it has a merged row.
+    fn repoint_record(&mut self, id: ArchiveId) -> Option<RecordCopy> {
+        let before = self.copy_record(id)?;
+        let moved = |old: u32| Some((old, self.current_slot(old))).filter(|(old, new)| old != new);
+        let moves: Vec<_> = match &before {
+            RecordCopy::Hold(_, hold, _) => hold.lines.iter().filter_map(|line| moved(line.row)).collect(),
+            RecordCopy::Transfer(_, it) => [it.from, it.to].into_iter().filter_map(moved).collect(),
+        };
+        for &(old, new) in &moves {
+            match before {
+                RecordCopy::Hold(ix, ..) if self.can_repoint(ix, old, new) => self.repoint_hold(ix, old, new),
+                RecordCopy::Hold(..) => {}
+                RecordCopy::Transfer(ix, _) => self.repoint_transfer(ix, old, new),
+            }
+        }
+        (!moves.is_empty()).then_some(before)
     }
 
     pub(super) fn repoint_transfer(&mut self, ix: u32, old: u32, new: u32) {

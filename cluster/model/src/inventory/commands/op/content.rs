@@ -14,6 +14,7 @@ use super::lines::MergedLine;
 use super::requests::{
     Basket, BlockRequest, CancelRequest, FulfilRequest, HoldRequest, OrderRequest, Shipment, Terms,
 };
+use super::{Op, OrderOp};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
@@ -48,7 +49,27 @@ impl Inventory {
     /// The hash to store for a request.
     #[inline]
     pub(crate) fn content(&self, request: &impl Content) -> u64 {
-        request.hash(if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent })
+        let hash =
+            request.hash(if self.rules().line_order_ignored { LineOrder::Sorted } else { LineOrder::AsSent });
+        self.sent_hashes.iter().find(|(renamed, _)| *renamed == hash).map_or(hash, |(_, sent)| *sent)
+    }
+
+    /// The hashes of `op` that cover item ids.
+    pub(crate) fn hashes_with_items(&self, op: &Op<'_>) -> Vec<u64> {
+        vec![match op {
+            Op::Reserve(request, basket) => self.content(&(request, basket)),
+            Op::Block(request) => self.content(request),
+            Op::Place(request) => self.content(request),
+            Op::Ship(shipment) => self.content(shipment),
+            Op::Order(id, OrderOp::ReplaceLines(_, basket), _) => self.content(&NewLines(*id, basket)),
+            Op::Order(id, OrderOp::Edit(request, terms), _) => self.content(&(*id, *request, terms)),
+            Op::Order(_, OrderOp::Fulfil(request), _) => self.content(request),
+            Op::Order(_, OrderOp::Return(request), _) => self.content(*request),
+            Op::Order(_, OrderOp::Cancel(request), _) => {
+                return vec![self.content(request), request.unrefunded_hash()];
+            }
+            _ => return Vec::new(),
+        }]
     }
 
     /// Whether a request repeats the one that stored the hash `known`, perhaps under older rules.

@@ -155,7 +155,7 @@ impl Inventory {
     ) -> Decision {
         let order = self.orders.get(ix);
         let id = request.refund.cloned().unwrap_or_else(|| self.generated_refund_id(order, request, &lines));
-        let (content, was_paid) = (request.unrefunded_hash(), order.is_paid());
+        let (content, was_paid) = (self.content(&request.unrefunded_hash()), order.is_paid());
         self.release_parts(step, by, self.hold_of(ix), merged, EndedBy::Release)?;
         self.end_cancelled(step, by, ix);
         let seq = self.clock.last_seq.next();
