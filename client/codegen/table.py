@@ -83,10 +83,11 @@ class Operation:
 
     @property
     def page(self) -> Page | None:
-        members = self._schemas[schema_name(self.responses[0])]["properties"]
+        schema = self._schemas[schema_name(self.responses[0])]
+        members = schema["properties"]
         if "next" not in members:
             return None
-        (member,) = (name for name, it in members.items() if "items" in it)
+        (member,) = (name for name in schema["required"] if "items" in members[name])
         return Page(member, members[member]["items"], "after" if "after" in self.query else "before")
 
 

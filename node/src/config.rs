@@ -92,6 +92,8 @@ settings! {
     /// Refuse a JWT without the stores claim, which otherwise has access to all stores. The value * in the claim grants all
     /// stores [default: false]
     [value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"] jwt_require_stores: bool = "HOLDFAST_JWT_REQUIRE_STORES";
+    /// Accept the roles browse, till and floor in tokens. Without this, they are ignored like any unknown name [default: false]
+    [value_name = "BOOL", num_args = 0..=1, default_missing_value = "true"] jwt_limited_roles: bool = "HOLDFAST_JWT_LIMITED_ROLES";
     /// Origins whose web pages may call this node (CORS), separated by commas, such as https://shop.example; * allows any.
     /// CORS is off if not set
     [value_name = "ORIGINS"] cors_origins: String = "HOLDFAST_CORS_ORIGINS";
@@ -364,6 +366,7 @@ fn claims(settings: &Settings) -> Result<Option<ClaimSettings>, ConfigError> {
         role_prefix: settings.jwt_role_prefix.clone().unwrap_or_default(),
         stores: settings.jwt_stores_claim.as_deref().unwrap_or(&defaults.stores).trim().to_owned(),
         store_prefix: settings.jwt_store_prefix.clone().unwrap_or_default(),
+        limited_roles: settings.jwt_limited_roles.unwrap_or(false),
         require_stores: settings.jwt_require_stores.unwrap_or(false),
     };
     if claims.roles.is_empty() {

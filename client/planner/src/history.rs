@@ -363,7 +363,7 @@ impl History {
             _ => {}
         }
         if matches!(movement.kind.as_str(), "COUNTED" | "RELEASED")
-            && starts_with(movement.reason.as_deref(), "short pick")
+            && movement.reason.as_deref().and_then(ReasonCode::of_reason) == Some(ReasonCode::ShortPick)
         {
             row.pick_short(day);
         }
@@ -385,7 +385,8 @@ impl History {
     }
 
     fn add_order_event(&mut self, event: &OrderEvent) {
-        let is_substitution = starts_with(event.reason.as_deref(), "substitute");
+        let is_substitution =
+            event.reason.as_deref().and_then(ReasonCode::of_reason) == Some(ReasonCode::Substitute);
         if is_substitution && event.kind == "ORDER_LINES_REPLACED" {
             return;
         }
@@ -406,8 +407,4 @@ impl History {
 
 fn days_between(start: UtcMillis, end: UtcMillis) -> f64 {
     (end.0 - start.0) as f64 / DAY_MS
-}
-
-fn starts_with(reason: Option<&str>, start: &str) -> bool {
-    reason.and_then(|reason| reason.get(..start.len())).is_some_and(|found| found.eq_ignore_ascii_case(start))
 }

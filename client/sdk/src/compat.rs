@@ -1,9 +1,12 @@
 //! Released methods that a newer one has superseded. They stay so that existing programs compile, and are hidden from the docs.
 
-use holdfast_api::routes::{HoldRoute, OrderRoute, RegistryRoute, RowHoldRoute, StockRoute, TransferRoute};
+use holdfast_api::routes::{
+    HoldRoute, KeyRoute, OrderRoute, RegistryRoute, RowHoldRoute, StockRoute, TransferRoute,
+};
 use holdfast_api::{
-    Adjust, Cancel, Close, Confirm, ConfirmHold, Hold, NewHold, NewSubscription, NewTransfer, Order,
-    PayOrder, PlaceOrder, Policy, ReceiveTransfer, RefundOrder, ReplaceOrderLines, Row, Transfer,
+    Adjust, ApiKeyList, Cancel, Close, Confirm, ConfirmHold, Hold, MadeApiKey, NewApiKey, NewHold,
+    NewSubscription, NewTransfer, Order, PayOrder, PlaceOrder, Policy, ReceiveTransfer, RefundOrder,
+    ReplaceOrderLines, Row, Transfer, WhoAmI,
 };
 use holdfast_model::{
     Command, HoldId, ItemId, Line, OrderAction, OrderId, StoreId, SubscriptionId, TransferId,
@@ -11,10 +14,29 @@ use holdfast_model::{
 use serde_json::Value;
 
 use crate::routes::ids::{new_hold_id, new_order_id, new_subscription_id, new_transfer_id};
-use crate::routes::write::at;
+use crate::routes::write::{Idempotency, at};
 use crate::{Client, Error};
 
 impl Client {
+    /// Use [`Client::create_key`].
+    #[doc(hidden)]
+    pub async fn create_api_key(&self, key: &NewApiKey) -> Result<MadeApiKey, Error> {
+        let idempotency = if key.secret_hash.is_some() { Idempotency::Inherent } else { Idempotency::Never };
+        self.change(at(KeyRoute::Create, &[]), idempotency, key).await
+    }
+
+    /// Use [`Client::keys`].
+    #[doc(hidden)]
+    pub async fn api_keys(&self) -> Result<ApiKeyList, Error> {
+        self.get(KeyRoute::List.access().path).await
+    }
+
+    /// Use [`Client::identity`].
+    #[doc(hidden)]
+    pub async fn who_am_i(&self) -> Result<WhoAmI, Error> {
+        self.get(KeyRoute::WhoAmI.access().path).await
+    }
+
     /// Use [`Client::hold_sourced`].
     #[doc(hidden)]
     pub async fn hold(&self, mut body: NewHold) -> Result<Hold, Error> {

@@ -13,10 +13,9 @@ use axum::middleware::Next;
 use axum::response::Response;
 use holdfast_api::access::{self, Access, Judged, Need};
 use holdfast_api::routes::TicketCheckRoute;
-use holdfast_api::{ErrorCode, Problem, WhoAmI, ticket};
+use holdfast_api::{ErrorCode, Identity, Problem, ticket};
 use holdfast_http::response::problem;
 use holdfast_http::{RateLimitStatus, RateLimiter};
-use holdfast_sdk::model::Roles;
 use holdfast_sdk::{Client, Error, Relay};
 use sha2::{Digest, Sha256};
 use tokio::time::Instant;
@@ -73,7 +72,7 @@ struct Inner {
 #[derive(Clone)]
 struct CachedCaller {
     at: Instant,
-    caller: WhoAmI,
+    caller: Identity,
 }
 
 impl CachedCaller {
@@ -93,7 +92,7 @@ impl Callers {
         Self(Arc::new(Inner { client, table, rate_limiter, known: Mutex::default() }))
     }
 
-    /// Decides whether to allow a request, and returns the caller's rate limit status. It adds the caller's [`WhoAmI`] to the
+    /// Decides whether to allow a request, and returns the caller's rate limit status. It adds the caller's [`Identity`] to the
     /// request's extensions, for handlers that find stores in the body.
     async fn authorize(&self, parts: &mut Parts) -> (Result<(), Problem>, Option<RateLimitStatus>) {
         let (access, store) = access::find(self.0.table, parts.method.as_str(), parts.uri.path());
@@ -114,7 +113,7 @@ impl Callers {
         if let Some(over) = left.filter(|left| left.is_over) {
             return (Err(over.problem(name.as_str())), left);
         }
-        let Some(roles) = Roles::of(&caller.roles) else {
+        let Some(roles) = caller.all_roles() else {
             return (Err(Problem::new(ErrorCode::Unauthenticated, "the caller has no role")), left);
         };
         let pairs = Query::<Vec<(String, String)>>::try_from_uri(&parts.uri);
@@ -125,7 +124,7 @@ impl Callers {
     }
 
     /// Identifies the caller from the `Authorization` header.
-    async fn caller(&self, headers: &HeaderMap) -> Result<WhoAmI, Problem> {
+    async fn caller(&self, headers: &HeaderMap) -> Result<Identity, Problem> {
         let mut values = headers.get_all(AUTHORIZATION).iter();
         match (values.next(), values.next()) {
             (Some(shown), None) => self.authenticate(Credential::Header(shown)).await,
@@ -136,7 +135,7 @@ impl Callers {
         }
     }
 
-    async fn authenticate(&self, credential: Credential<'_>) -> Result<WhoAmI, Problem> {
+    async fn authenticate(&self, credential: Credential<'_>) -> Result<Identity, Problem> {
         let mark = credential.hash();
         let known = self.known().get(&mark).cloned();
         if let Some(known) = known.as_ref().filter(|known| known.is_valid(CACHE_TTL)) {
@@ -162,9 +161,9 @@ impl Callers {
     }
 
     /// Requests the identity behind a credential from the cluster.
-    async fn identify(&self, credential: Credential<'_>) -> Result<WhoAmI, Error> {
+    async fn identify(&self, credential: Credential<'_>) -> Result<Identity, Error> {
         let text = match credential {
-            Credential::Header(value) => return self.0.client.on_behalf(Some(value)).who_am_i().await,
+            Credential::Header(value) => return self.0.client.on_behalf(Some(value)).identity().await,
             Credential::Ticket(text) => text,
         };
         let path = format!("{}?{}={text}", TicketCheckRoute::Get.access().path, ticket::PARAMETER);
@@ -214,7 +213,7 @@ mod tests {
     async fn a_cached_caller_expires_no_later_than_its_token() {
         let cached = |expires_in_ms| CachedCaller {
             at: Instant::now(),
-            caller: WhoAmI { name: None, roles: Vec::new(), stores: None, expires_in_ms },
+            caller: Identity::new(None, holdfast_sdk::model::RoleName::Read.into(), None, expires_in_ms),
         };
         let (key, token, expired) = (cached(None), cached(Some(60_000)), cached(Some(0)));
         let validity = || [&key, &token, &expired].map(|cached| cached.is_valid(STALE_CACHE_TTL));

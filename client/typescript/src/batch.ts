@@ -12,7 +12,8 @@ type Bodies = Record<RowOp | "reverse", api.Row> &
   Record<"replaceOrderLines" | "requestRefund" | "recordChargeback" | `${OrderVerb}Order`, api.Order> &
   Record<"heartbeat" | "stopMonitoring", api.StoreStatus> &
   Record<"subscribe" | "unsubscribe", api.SubscriptionRef> &
-  Record<"deadLetter" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {
+  Record<"deadLetter" | "notice" | `${"requeue" | "remove"}DeadLetter`, api.DeadLetterRef> & {
+    storeEvent: api.Row | { conflict?: api.Problem | null };
     setGroup: api.Group;
     deleteGroup: api.GroupRef;
     putCatalogItem: api.CatalogItem;

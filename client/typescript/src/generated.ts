@@ -50,16 +50,22 @@ export interface components {
       /** The units that left in a `FULFILLMENT`. */
       lines?: EventLine[] | null;
       occurredAt: string;
-      /** The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with. */
+      /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
+      /** In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a till and the shop report them too. */
+      orderReference?: Reference | null;
       qty?: Quantity | null;
       reason?: Reason | null;
       reference?: Reference | null;
+      /** The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line. */
+      replacesItemId?: ItemId | null;
+      /** The open units that a `SUBSTITUTION` replaces. */
+      replacesQty?: Quantity | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
       transferId?: TransferId | null;
-      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID";
+      type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION";
       /** The event that a `VOID` takes back. It need not have arrived yet. */
       voidsEventId?: EventId | null;
       /** For a store's agent only: the till's clock when it sends the event, in RFC 3339. The agent corrects `occurredAt` by it. */
@@ -69,9 +75,11 @@ export interface components {
     ApiKey: {
       /** The creation time in RFC 3339. */
       at: string;
+      /** The roles among `browse`, `till` and `floor`. Absent if there are none. */
+      limitedRoles?: RoleName[];
       /** The key's name, which is recorded as the actor of every command sent with it. */
       name: Actor;
-      /** The roles that the key grants. */
+      /** The roles among `read`, `sell`, `stock` and `admin`. */
       roles: Role[];
       /** The stores that the key is restricted to, or null for all stores. */
       stores: StoreId[] | null;
@@ -153,7 +161,14 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; };
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION"; voidsEventId?: EventId | null; } | {
+      details?: { [key: string]: string; };
+      eventId: EventId;
+      idempotencyKey?: string | null;
+      op: "notice";
+      reason: Reason;
+      storeId: StoreId;
+    };
     /** The outcome of one command in a batch. */
     BatchOutcome: {
       /** The body that the command would have returned on its own: a row, hold, transfer, order or problem. */
@@ -346,6 +361,32 @@ export interface components {
       /** The import that this request belongs to. A retry may name another. */
       runId?: RunId | null;
     };
+    /** A device or a person that counts in a stocktake. */
+    Counter: {
+      /** When that report arrived, in RFC 3339. */
+      at: string;
+      /** Who sent its latest report. */
+      by?: Actor | null;
+      /** The caller's id. */
+      counterId: CounterId;
+      /** The name by which colleagues know it. */
+      name?: Reference | null;
+      /** How far it is. */
+      status: CounterStatus;
+    };
+    /** The caller's id for a device or a person that counts. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
+    CounterId: string;
+    /** Says how far a device or a person is with counting. Needs model version 8. */
+    CounterReport: {
+      /** The caller's id. A known id replaces that counter's report. */
+      counterId: CounterId;
+      /** The name by which colleagues know it. */
+      name?: Reference | null;
+      /** How far it is. */
+      status: CounterStatus;
+    };
+    /** How far a counter is. - `COUNTING`: It may have tallies that it has not sent. - `FINISHED`: It has sent all of its tallies. - `SUBMITTED`: It has finished, and asks a supervisor to post the stocktake. */
+    CounterStatus: "COUNTING" | "FINISHED" | "SUBMITTED";
     /** A currency's code (ISO 4217), in either case. Responses have capitals. */
     Currency: string;
     /** A position in the change feed, directly after the record with the given sequence number (0 is before the first record). It is written as `epoch.seq`, or as `seq` alone if the client does not need the epoch checked. */
@@ -426,6 +467,8 @@ export interface components {
     };
     /** A device that has redeemed its enrolment. */
     EnrolledDevice: {
+      /** Its role if that is `browse`, `till` or `floor`. Absent for `stock`. */
+      limitedRoles?: RoleName[];
       /** The name of its key. */
       name: Actor;
       /** Its store. */
@@ -827,7 +870,7 @@ export interface components {
       qty: number;
       /** A free-text reason. */
       reason?: string | null;
-      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes. */
+      /** Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`, `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes. */
       reasonCode?: string | null;
       /** For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3. */
       receiptKind?: string | null;
@@ -849,6 +892,8 @@ export interface components {
       signalBasis?: string | null;
       /** The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or `LOW_STOCK_CLEARED`. Absent if there are none. */
       signals?: string[];
+      /** The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated. */
+      staff?: string | null;
       /** The store of the row that changed. */
       storeId: string;
       /** For a count: true if the row had a later count already, so that this one changed nothing. */
@@ -883,11 +928,13 @@ export interface components {
       timestamp: string;
       type: "stock.movements";
     };
-    /** Creates an API key. */
+    /** Creates an API key with at least one role. */
     NewApiKey: {
+      /** Further roles, such as `browse`, `till` or `floor`. These three need model version 8. */
+      limitedRoles?: RoleName[];
       /** The key's name, which is recorded as the actor of every command sent with it. */
       name: Actor;
-      /** At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access. */
+      /** The key's roles. Limited roles are accepted here too. */
       roles: Role[];
       /** The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent, the node generates a secret and returns it once. */
       secretHash?: string | null;
@@ -930,10 +977,12 @@ export interface components {
       /** The store that the message was addressed to or came from. */
       storeId: StoreId;
     };
-    /** Creates a code with which one device gets an API key that has the `stock` role in one store. */
+    /** Creates a code with which one device gets an API key for one store. */
     NewEnrolment: {
       /** The name of the device's key, which is recorded as the actor of its commands. */
       name: Actor;
+      /** The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`. */
+      role?: RoleName | null;
       /** The device's store. */
       storeId: StoreId;
     };
@@ -1076,6 +1125,8 @@ export interface components {
     };
     /** The units of one item that were found in one place. It names the item by `itemId` or by `code`. */
     NewTally: {
+      /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8. */
+      acceptLate?: boolean;
       /** A barcode of the item. */
       code?: Code | null;
       /** The item. */
@@ -1824,6 +1875,8 @@ export interface components {
     ReturnId: string;
     /** A set of permissions. Every role includes read access. - `read`: Read stock, holds, orders and movements. - `sell`: Create and change holds and orders. - `stock`: Manage rows and transfers, and record deliveries, completed sales and stocktakes. - `admin`: Full access, including API keys and cluster membership. */
     Role: "read" | "sell" | "stock" | "admin";
+    /** Any role, including the limited roles `browse`, `till` and `floor`. - `read`: Read stock, holds, orders and movements. - `sell`: Create and change holds and orders. - `stock`: Manage rows and transfers, and record deliveries, completed sales and stocktakes. - `admin`: Full access, including API keys and cluster membership. - `browse`: Read availability and the catalog. - `till`: Look up stock, send heartbeats, report sales and returns, and void its own events. - `floor`: Do a store's daily tasks, but not post a stocktake or undo another caller's movement. */
+    RoleName: "read" | "sell" | "stock" | "admin" | "browse" | "till" | "floor";
     Routes: {
       "POST /admin/newSKU": { body: NewSku; response: Row; };
       "GET /archive": { response: ArchiveStatus; };
@@ -2180,7 +2233,7 @@ export interface components {
       };
       "PUT /scale-labels": { body: NewScaleLabels; response: ScaleLabels; };
       "GET /stocktakes": {
-        query?: { storeId?: StoreId; status?: "OPEN" | "POSTING" | "POSTED" | "CANCELLED"; after?: StocktakeId; limit?: number; consistency?: Consistency; };
+        query?: { storeId?: StoreId; status?: "OPEN" | "POSTING" | "POSTED" | "CANCELLED"; submitted?: boolean; after?: StocktakeId; limit?: number; consistency?: Consistency; };
         response: StocktakePage;
       };
       "POST /stocktakes": { body: NewStocktake; response: Stocktake; };
@@ -2193,9 +2246,18 @@ export interface components {
         path: { stocktakeId: StocktakeId; };
         response: Stocktake;
       };
+      "POST /stocktakes/{stocktakeId}/counters": {
+        path: { stocktakeId: StocktakeId; };
+        body: CounterReport;
+        response: Stocktake;
+      };
       "POST /stocktakes/{stocktakeId}/post": {
         path: { stocktakeId: StocktakeId; };
         body: StocktakePosting;
+        response: Stocktake;
+      };
+      "POST /stocktakes/{stocktakeId}/post-late": {
+        path: { stocktakeId: StocktakeId; };
         response: Stocktake;
       };
       "POST /stocktakes/{stocktakeId}/tallies": {
@@ -2688,10 +2750,14 @@ export interface components {
       bookedItems: number;
       /** The number of items that have such a tally. */
       countedItems: number;
+      /** Who counts in it. Only reads of an open stocktake have it. */
+      counters?: Counter[];
       /** When it was cancelled or its posting was complete, in RFC 3339. */
       endedAt?: string | null;
       /** The number of counts that could not be booked. */
       failedItems: number;
+      /** The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any. */
+      heldItems?: number | null;
       /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
       linesRemoved?: boolean;
       /** When it was opened, in RFC 3339. */
@@ -2712,6 +2778,8 @@ export interface components {
       stocktakeId: StocktakeId;
       /** The store that is counted. */
       storeId: StoreId;
+      /** Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so. */
+      submitted?: boolean;
       /** The number of tallies that are not withdrawn. */
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
@@ -2727,6 +2795,8 @@ export interface components {
       countedAt?: string | null;
       /** What the books had at the time of the count. Absent if the count is superseded or has failed. */
       expected?: number | null;
+      /** Whether it has late tallies that wait to be posted. Absent if not. */
+      held?: boolean;
       /** The item. */
       itemId: ItemId;
       /** The row's net change between its first tally and its last. Unless it is 0, units may have been missed or counted twice. */
@@ -2762,10 +2832,14 @@ export interface components {
       bookedItems: number;
       /** The number of items that have such a tally. */
       countedItems: number;
+      /** Who counts in it. Only reads of an open stocktake have it. */
+      counters?: Counter[];
       /** When it was cancelled or its posting was complete, in RFC 3339. */
       endedAt?: string | null;
       /** The number of counts that could not be booked. */
       failedItems: number;
+      /** The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any. */
+      heldItems?: number | null;
       /** The counted items by id, and then the uncounted rows. */
       lines: StocktakeLine[];
       /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
@@ -2790,6 +2864,8 @@ export interface components {
       stocktakeId: StocktakeId;
       /** The store that is counted. */
       storeId: StoreId;
+      /** Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so. */
+      submitted?: boolean;
       /** The number of tallies that are not withdrawn. */
       tallies: number;
       /** What posting does with uncounted rows. Absent before it is posted. */
@@ -2828,11 +2904,17 @@ export interface components {
       /** In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that record and before `occurredAt`, but not confirms and `IMMEDIATE` payments. */
       lastSeenSeq?: number | null;
       occurredAt: string;
-      /** The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with. */
+      /** The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with. */
       orderId?: OrderId | null;
+      /** In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a till and the shop report them too. */
+      orderReference?: Reference | null;
       qty?: Quantity | null;
       reason?: Reason | null;
       reference?: Reference | null;
+      /** The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line. */
+      replacesItemId?: ItemId | null;
+      /** The open units that a `SUBSTITUTION` replaces. */
+      replacesQty?: Quantity | null;
       /** The import that a `COUNT` or a `RECEIPT` belongs to. */
       runId?: RunId | null;
       /** The transfer or expected delivery that a `RECEIPT` settles. */
@@ -3064,9 +3146,11 @@ export interface components {
     WhoAmI: {
       /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. */
       expiresInMs?: number | null;
+      /** The roles among `browse`, `till` and `floor`. Absent if there are none. */
+      limitedRoles?: RoleName[];
       /** The caller's name, or null if authentication is disabled. */
       name: Actor | null;
-      /** The caller's roles. */
+      /** The roles among `read`, `sell`, `stock` and `admin`. */
       roles: Role[];
       /** The stores that the caller is restricted to, or null for all stores. */
       stores: StoreId[] | null;
@@ -3111,6 +3195,10 @@ export type Confirm = components['schemas']['Confirm'];
 export type ConfirmHold = components['schemas']['ConfirmHold'];
 export type Consistency = components['schemas']['Consistency'];
 export type Count = components['schemas']['Count'];
+export type Counter = components['schemas']['Counter'];
+export type CounterId = components['schemas']['CounterId'];
+export type CounterReport = components['schemas']['CounterReport'];
+export type CounterStatus = components['schemas']['CounterStatus'];
 export type Currency = components['schemas']['Currency'];
 export type Cursor = components['schemas']['Cursor'];
 export type DatedQuantity = components['schemas']['DatedQuantity'];
@@ -3245,6 +3333,7 @@ export type Retire = components['schemas']['Retire'];
 export type Return = components['schemas']['Return'];
 export type ReturnId = components['schemas']['ReturnId'];
 export type Role = components['schemas']['Role'];
+export type RoleName = components['schemas']['RoleName'];
 export type Routes = components['schemas']['Routes'];
 export type Row = components['schemas']['Row'];
 export type RowAt = components['schemas']['RowAt'];

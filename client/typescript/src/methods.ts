@@ -342,6 +342,16 @@ export class Methods extends BaseClient {
     return this.write("POST /stocktakes/{stocktakeId}/post", { path: { stocktakeId }, body }, "inherent", options);
   }
 
+  /** Says that a device or a person is counting, has finished, or submits the stocktake. */
+  reportCounter(stocktakeId: string, body: api.CounterReport, options?: WriteOptions): Promise<api.Stocktake> {
+    return this.write("POST /stocktakes/{stocktakeId}/counters", { path: { stocktakeId }, body }, "key", options);
+  }
+
+  /** Starts to book the held items of a posted stocktake: follow with `awaitStocktake()`. */
+  postLateTallies(stocktakeId: string, options?: WriteOptions): Promise<api.Stocktake> {
+    return this.write("POST /stocktakes/{stocktakeId}/post-late", { path: { stocktakeId } }, "key", options);
+  }
+
   /** Discards an open stocktake. No balance changes. */
   cancelStocktake(stocktakeId: string, options?: WriteOptions): Promise<api.Stocktake> {
     return this.write("POST /stocktakes/{stocktakeId}/cancel", { path: { stocktakeId } }, "inherent", options);
@@ -373,8 +383,8 @@ export class Methods extends BaseClient {
   }
 
   /**
-   * Makes `secret` an API key with the `stock` role in the code's store. It needs no credentials. Get the secret
-   * from `newDeviceSecret()`, and store it first. The same pair can be sent again.
+   * Makes `secret` an API key with the enrolment's role and store. It needs no credentials. Get the secret from
+   * `newDeviceSecret()`, and store it first. The same pair can be sent again.
    */
   redeemEnrolment(code: string, secret: string, options?: CallOptions): Promise<api.EnrolledDevice> {
     return this.write("POST /enrolments/redeem", { body: { code, secret } }, "inherent", options);

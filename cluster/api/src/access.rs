@@ -5,7 +5,7 @@ use holdfast_model::{Actor, Role, Roles, StoreId};
 use percent_encoding::percent_decode_str;
 
 pub use crate::routes::{Access, NODE, Need, SYNC, Scope};
-use crate::{ErrorCode, Problem};
+use crate::{ErrorCode, Problem, limited_roles};
 
 /// The rule for a route that is missing from the table. It fails closed by requiring the admin role and access to all stores.
 pub const UNLISTED: Access =
@@ -70,8 +70,12 @@ impl Judged<'_> {
         store: Option<&str>,
         parameters: &[(String, String)],
     ) -> Result<(), Problem> {
-        if let Need::Role(role) = access.need {
-            self.needs_role(role)?;
+        if !limited_roles::allow(self.roles, access) {
+            match access.need {
+                Need::Nothing => {}
+                Need::AnyRole => self.needs_role(Role::Read)?,
+                Need::Role(role) => self.needs_role(role)?,
+            }
         }
         if self.stores.is_none() {
             return Ok(());

@@ -13,6 +13,7 @@ mod compat;
 mod documents;
 mod holds;
 mod ledger;
+mod limited_roles;
 #[cfg(feature = "openapi")]
 pub mod openapi;
 mod orders;
@@ -75,6 +76,8 @@ pub mod header {
     pub const CONFIRM_BACKUP: &str = "holdfast-confirm-backup";
     /// The epoch that a request is meant for. A node of another epoch refuses it with `cursor_other_epoch`.
     pub const EPOCH: &str = "holdfast-epoch";
+    /// The percent-encoded name of the person who makes a write, which its movements record.
+    pub const STAFF: &str = "holdfast-staff";
     /// Marks a forwarded request, so that it is not forwarded again.
     pub const FORWARDED: &str = "holdfast-forwarded";
     /// The caller's rate limit policy (draft-ietf-httpapi-ratelimit-headers).
@@ -83,6 +86,12 @@ pub mod header {
     pub const RATE_LIMIT: &str = "ratelimit";
     /// The cursor of the last event that a feed client received.
     pub const LAST_EVENT_ID: &str = "last-event-id";
+
+    /// Decodes a [`STAFF`] value, or returns `None` if it is invalid.
+    #[must_use]
+    pub fn staff_name(value: &[u8]) -> Option<holdfast_model::Description> {
+        percent_encoding::percent_decode(value).decode_utf8().ok()?.parse().ok()
+    }
 
     /// The [`TIMEOUT_MS`] value for the remaining time `left`. It is rounded up and at least 1, because nodes reject 0.
     #[must_use]

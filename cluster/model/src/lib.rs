@@ -70,23 +70,24 @@ pub use types::stores::heartbeat::{Heartbeat, Liveness, MAX_MONITORED_STORES, St
 pub use types::stores::letter::{LetterKind, LetterSummary, letter_id};
 pub use types::stores::merge::{MAX_MERGED_RECORDS, Merge, MergeBalances, MergeRefusal};
 pub use types::stores::stocktake::{
-    CountResult, LineCursor, MAX_ITEM_TALLIES, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
-    MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES, MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY,
-    Moment, STOCKTAKE_RETENTION_MS, StocktakeAction, StocktakeLimit, StocktakeLine, StocktakeRefusal,
-    StocktakeScope, StocktakeStatus, StocktakeView, Tally, TallyFault, TallyRequest, Uncounted,
+    CountResult, Counter, CounterReport, CounterStatus, LineCursor, MAX_COUNTERS, MAX_ITEM_TALLIES,
+    MAX_LATE_ITEMS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKE_TALLIES,
+    MAX_STOCKTAKES, MAX_TALLIES_PER_COMMAND, MAX_TALLY_QTY, Moment, STOCKTAKE_RETENTION_MS, StocktakeAction,
+    StocktakeLimit, StocktakeLine, StocktakeRefusal, StocktakeScope, StocktakeStatus, StocktakeView, Tally,
+    TallyFault, TallyRequest, Uncounted,
 };
 pub use types::stores::store_event::{Booked, Conflict, StoreEvent, StoreEventKind};
 pub use types::values::api_key::{
-    ApiKeyAction, ApiKeyView, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, Role,
-    RoleError, Roles, SecretHash, SecretHashError,
+    ApiKeyAction, ApiKeyView, ENROLMENT_TTL_MS, EnrolmentAction, MAX_API_KEYS, MAX_KEY_STORES, SecretHash,
+    SecretHashError,
 };
 pub use types::values::caps::Caps;
 pub use types::values::config::{Config, ConfigChange, Retention, Setting};
 pub use types::values::id_rules::MAX_ID_BYTES;
 pub use types::values::ids::{
-    Actor, Code, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId, IdError, ItemId,
-    ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId, RunId, StocktakeId,
-    StoreId, SubscriptionId, TallyId, TransferId,
+    Actor, Code, CounterId, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
+    IdError, ItemId, ItemName, OrderId, Owner, PaymentId, Place, Reason, Reference, RefundId, ReturnId,
+    RunId, StocktakeId, StoreId, SubscriptionId, TallyId, TransferId,
 };
 pub use types::values::metadata::{
     MAX_METADATA_ENTRIES, MAX_METADATA_KEY_BYTES, MAX_METADATA_VALUE_BYTES, Metadata, MetadataError,
@@ -99,6 +100,7 @@ pub use types::values::registry::{
     DeadLetterView, Direction, LetterAction, LetterBody, LetterStatus, Secret, SecretError,
     SubscriptionAction, SubscriptionView, UrlError, WebhookUrl,
 };
+pub use types::values::role::{Role, RoleError, RoleName, Roles};
 pub use types::values::signal::{Signal, SignalBasis, SignalError, Signals};
 pub use types::values::time::{ClusterTime, UtcMillis};
 pub use types::values::unit::{

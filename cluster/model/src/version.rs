@@ -102,6 +102,8 @@ rules! {
     payment_accounts: 8,
     /// A store's sale with the reference of an order is that order's hand-over.
     sales_match_orders: 8,
+    /// A return that staff, a till and the shop each report is booked once.
+    returns_are_paired: 8,
     /// An immediate order cannot take incoming units.
     preorders_are_deferred: 8,
     /// A fact that arrives before its document settles it later, and any event can be voided.
@@ -120,4 +122,6 @@ rules! {
     discards_use_event_ids: 8,
     /// Spanish and Portuguese places, such as `Piso de venta`, name the sales floor too.
     sales_floor_is_translated: 8,
+    /// A device gets the roles of its enrolment.
+    enrolments_have_roles: 8,
 }

@@ -4,15 +4,14 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use holdfast_model::{Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, StoreId};
+use holdfast_model::{
+    Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, ReasonCode, StoreId,
+};
 
 use crate::day::occurred;
 use crate::shortages::Shortages;
 use crate::totals::Totals;
 use crate::{Day, Lookup};
-
-/// The reasons by which a picker says that goods were missing, whatever the records show. The store view uses them.
-const SHORTAGE_REASONS: [&str; 2] = ["short pick", "substitute"];
 
 type Row = (StoreId, ItemId);
 
@@ -140,7 +139,8 @@ impl Promises {
     }
 }
 
+/// Whether a picker says that goods were missing, whatever the records show.
 fn names_shortage(event: &OrderEvent) -> bool {
-    let reason = event.reason.as_ref().map(|reason| reason.as_str().to_ascii_lowercase());
-    reason.is_some_and(|reason| SHORTAGE_REASONS.iter().any(|start| reason.starts_with(start)))
+    let code = event.reason.as_ref().and_then(|reason| ReasonCode::of_reason(reason.as_str()));
+    matches!(code, Some(ReasonCode::ShortPick | ReasonCode::Substitute))
 }

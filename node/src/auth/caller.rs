@@ -6,9 +6,9 @@ use std::time::SystemTime;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
-use holdfast_api::WhoAmI;
+use holdfast_api::Identity;
 use holdfast_api::access::Judged;
-use holdfast_model::{Actor, ApiKeyView, Role, Roles, SecretHash, StoreId};
+use holdfast_model::{Actor, ApiKeyView, Role, RoleName, Roles, SecretHash, StoreId};
 use serde::{Deserialize, Serialize};
 
 /// The actor name of requests that use the key in `--admin-key-file`.
@@ -62,6 +62,12 @@ impl Caller {
         Self { name: key.name, roles: key.roles, stores, until_ms: None, credential }
     }
 
+    /// Whether the caller changes stock only by a limited role.
+    #[must_use]
+    pub const fn is_limited(&self) -> bool {
+        self.roles.has_limited() && !self.roles.allow(Role::Stock)
+    }
+
     /// Borrows the caller's permissions for an authorization check.
     #[must_use]
     pub fn judged(&self) -> Judged<'_> {
@@ -88,16 +94,15 @@ impl Principal {
 
     /// The caller's identity as the API returns it. Without authentication, everyone is an anonymous administrator.
     #[must_use]
-    pub fn describe(self) -> WhoAmI {
-        match self.0 {
-            Some(caller) => WhoAmI {
-                name: Some(caller.name),
-                roles: caller.roles.list(),
-                stores: caller.stores.map(|stores| stores.to_vec()),
-                expires_in_ms: caller.until_ms.map(|until_ms| until_ms.saturating_sub(now_ms())),
-            },
-            None => WhoAmI { name: None, roles: vec![Role::Admin], stores: None, expires_in_ms: None },
-        }
+    pub fn describe(self) -> Identity {
+        let Some(caller) = self.0 else { return Identity::new(None, RoleName::Admin.into(), None, None) };
+        let expires_in_ms = caller.until_ms.map(|until_ms| until_ms.saturating_sub(now_ms()));
+        Identity::new(
+            Some(caller.name),
+            caller.roles,
+            caller.stores.map(|stores| stores.to_vec()),
+            expires_in_ms,
+        )
     }
 }
 

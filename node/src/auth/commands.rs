@@ -3,15 +3,19 @@
 
 use std::time::Duration;
 
-use holdfast_api::Problem;
+use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::malformed;
-use holdfast_model::{ApiKeyAction, Command, Refusal, Request as ModelRequest, Role};
+use holdfast_model::{ApiKeyAction, Command, Inventory, Refusal, Request as ModelRequest, Role, VERSION_8};
 use holdfast_replica::Replica;
 
 use super::Caller;
 use super::jwt::ESCAPED_PREFIX;
 use super::stores::check_stores;
 use crate::errors::{of_archive_error, of_read_error};
+
+/// The most rows that one request may correct without the stock role. Staff correct a shelf or an order's lines
+/// at a time, and more is a stocktake, which a supervisor posts.
+const MAX_FLOOR_CORRECTIONS: usize = 100;
 
 /// Checks that the caller is authorized to execute every command in `requests`. Returns the position and the refusal of each
 /// command that must not be proposed although the others may.
@@ -31,6 +35,9 @@ pub async fn check_commands(
         }
         check_key_name(&request.command)?;
     }
+    if caller.is_limited() {
+        check_limited(replica, caller, requests)?;
+    }
     if caller.stores.is_none() {
         return Ok(Vec::new());
     }
@@ -42,6 +49,23 @@ pub async fn check_commands(
     let checked = replica.read_history(timeout, |history| check_stores(caller.judged(), requests, history));
     // Inline, this future would enlarge that of every write, also from unrestricted callers.
     Box::pin(checked).await.map_err(|error| of_archive_error(&error))?
+}
+
+/// Checks what a limited role does not allow, although it allows each of the commands.
+fn check_limited(replica: &Replica, caller: &Caller, requests: &[ModelRequest]) -> Result<(), Problem> {
+    let commands = || requests.iter().map(|request| &request.command);
+    if commands().map(Command::corrected_rows).sum::<usize>() > MAX_FLOOR_CORRECTIONS {
+        let detail = format!(
+            "{} needs the role stock to count, adjust, block or ship more than {MAX_FLOOR_CORRECTIONS} rows at once",
+            caller.name
+        );
+        return Err(Problem::new(ErrorCode::Forbidden, detail).with("role", Role::Stock.as_str()));
+    }
+    // A token can have a limited role before `apply` can check whose movement it undoes.
+    if commands().any(Command::undoes) && replica.read(Inventory::model_version) < VERSION_8 {
+        return caller.judged().needs_role(Role::Stock);
+    }
+    Ok(())
 }
 
 /// Refuses to create an API key that could share its actor, and so its idempotency keys, with a token's escaped subject.

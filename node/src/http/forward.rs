@@ -251,6 +251,7 @@ fn request_to(target: String, parts: &Parts, body: Bytes, left: Duration) -> Opt
         header::IDEMPOTENCY_KEY,
         header::TRACEPARENT,
         header::EPOCH,
+        header::STAFF,
     ];
     for (name, value) in kept.iter().filter_map(|name| parts.headers.get(*name).map(|value| (*name, value))) {
         request = request.header(name, value);

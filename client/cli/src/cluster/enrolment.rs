@@ -8,7 +8,7 @@ use std::net::IpAddr;
 use clap::Args;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{Enrolment, EnrolmentCode, NewEnrolment};
-use holdfast_sdk::model::{Actor, StoreId};
+use holdfast_sdk::model::{Actor, RoleName, StoreId};
 use qrcode::QrCode;
 use qrcode::render::unicode::Dense1x2;
 use reqwest::Url;
@@ -29,6 +29,9 @@ pub struct EnrolArgs {
     /// The device's store
     #[arg(long)]
     store: StoreId,
+    /// The device's role: floor for staff, or stock for a supervisor, who also posts stocktakes [default: stock]
+    #[arg(long)]
+    role: Option<RoleName>,
     /// Address at which the device reaches the nodes, such as https://stock.shop.example [default: the first endpoint]
     #[arg(long, value_parser = origin)]
     url: Option<Url>,
@@ -68,7 +71,9 @@ impl EnrolArgs {
                 })?
             }
         };
-        let enrolment = client.create_enrolment(NewEnrolment::new(self.name, self.store)).await?;
+        let mut request = NewEnrolment::new(self.name, self.store);
+        request.role = self.role;
+        let enrolment = client.create_enrolment(request).await?;
         let link = format!("{url}#enrol={}", enrolment.code);
         if out.is_json() {
             return out.json(&Invitation { enrolment: &enrolment, link: &link });

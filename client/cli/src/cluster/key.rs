@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use holdfast_sdk::Client;
-use holdfast_sdk::api::{ApiKey, NewApiKey};
-use holdfast_sdk::model::{Actor, Role, SecretHash, StoreId};
+use holdfast_sdk::api::{ListedKey, NewKey};
+use holdfast_sdk::model::{Actor, Role, RoleName, SecretHash, StoreId};
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use uuid::Uuid;
@@ -32,9 +32,10 @@ pub enum KeyCommand {
     Create {
         /// Name of the key, recorded as the actor of every movement made with it
         name: Actor,
-        /// Role to grant: read, sell (holds, orders), stock (rows, deliveries, transfers) or admin. May be repeated
+        /// Role to grant: read, sell (holds, orders), stock (rows, deliveries, transfers), admin, browse (a storefront),
+        /// till (sales, returns) or floor (store staff). May be repeated
         #[arg(long, required = true, value_delimiter = ',')]
-        role: Vec<Role>,
+        role: Vec<RoleName>,
         /// Restrict the key to this store. May be repeated. Defaults to all stores
         #[arg(long, value_name = "STORE")]
         store: Vec<StoreId>,
@@ -44,10 +45,10 @@ pub enum KeyCommand {
     },
     /// Enrol a store's phone or scanner: print a link and its QR code
     ///
-    /// The device that opens the link gets an API key with the stock role in that store. The link works once, for 15 minutes.
+    /// The device that opens the link gets an API key for that store. The link works once, for 15 minutes.
     /// Enrolling the same name again replaces an unused link, and key revoke revokes the link or the device.
     ///
-    /// Example: holdfast key enrol phone-3 --store S1 --url https://stock.shop.example
+    /// Example: holdfast key enrol phone-3 --store S1 --role floor --url https://stock.shop.example
     Enrol(EnrolArgs),
     /// List the enrolments that no device has used yet
     Enrolments,
@@ -80,7 +81,7 @@ impl KeyCommand {
                     (false, false) => out.line(&secret),
                 }
             }
-            Self::List => out.print(&client.api_keys().await?, |list| listing(&list.keys)),
+            Self::List => out.print(&client.keys().await?, |list| listing(&list.keys)),
             Self::Revoke { name } => {
                 client.revoke_api_key(&name).await?;
                 if out.is_json() {
@@ -90,11 +91,15 @@ impl KeyCommand {
                 }
             }
             Self::Whoami => {
-                let me = client.who_am_i().await?;
+                let me = client.identity().await?;
                 out.print(&me, |me| {
                     let name = me.name.as_ref().map_or("-", Actor::as_str).to_owned();
                     let mut shown = table(&["name", "roles", "stores"]);
-                    shown.add_row(vec![name, roles(&me.roles), stores(me.stores.as_deref())]);
+                    shown.add_row(vec![
+                        name,
+                        roles(&me.roles, &me.limited_roles),
+                        stores(me.stores.as_deref()),
+                    ]);
                     shown
                 })
             }
@@ -105,14 +110,15 @@ impl KeyCommand {
 async fn create(
     client: &Client,
     name: &Actor,
-    roles: Vec<Role>,
+    roles: Vec<RoleName>,
     stores: Vec<StoreId>,
     secret: &str,
 ) -> CliResult {
     let hash = SecretHash::new(Sha256::digest(secret.as_bytes()).into()).to_hex();
     let stores = (!stores.is_empty()).then_some(stores);
-    let key = NewApiKey { name: name.clone(), roles, stores, secret_hash: Some(hash) };
-    client.create_api_key(&key).await?;
+    let mut key = NewKey::new(name.clone(), roles);
+    (key.stores, key.secret_hash) = (stores, Some(hash));
+    client.create_key(&key).await?;
     Ok(())
 }
 
@@ -135,17 +141,27 @@ fn read_secret(path: &Path) -> Result<String, Failure> {
     Ok(secret.to_owned())
 }
 
-fn listing(keys: &[ApiKey]) -> comfy_table::Table {
+fn listing(keys: &[ListedKey]) -> comfy_table::Table {
     let mut shown = table(&["name", "roles", "stores", "made"]);
     for key in keys {
         let stores = stores(key.stores.as_deref());
-        shown.add_row(vec![key.name.to_string(), roles(&key.roles), stores, key.at.clone()]);
+        shown.add_row(vec![
+            key.name.to_string(),
+            roles(&key.roles, &key.limited_roles),
+            stores,
+            key.at.clone(),
+        ]);
     }
     shown
 }
 
-fn roles(roles: &[Role]) -> String {
-    roles.iter().map(|role| role.as_str()).collect::<Vec<_>>().join(", ")
+fn roles(roles: &[Role], limited: &[RoleName]) -> String {
+    roles
+        .iter()
+        .map(|role| role.as_str())
+        .chain(limited.iter().map(|role| role.as_str()))
+        .collect::<Vec<_>>()
+        .join(", ")
 }
 
 fn stores(stores: Option<&[StoreId]>) -> String {

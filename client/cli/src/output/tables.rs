@@ -225,6 +225,7 @@ pub fn records(records: &[Record]) -> Table {
                 or_blank(movement.counted),
                 or_blank(movement.book_entry.then_some("yes")),
                 or_blank(movement.run_id.as_ref()),
+                or_blank(movement.staff.as_ref()),
             ]
         }
         Record::Order(event) => {
@@ -253,6 +254,7 @@ pub fn records(records: &[Record]) -> Table {
         "counted",
         "book entry",
         "run",
+        "staff",
     ];
     sparse_table(&always, &optional, records.iter().map(line).collect())
 }

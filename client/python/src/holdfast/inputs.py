@@ -17,6 +17,8 @@ from holdfast.types import (
     Actor,
     BatchCommandReverse,
     Code,
+    CounterId,
+    CounterStatus,
     Currency,
     DeadLetterId,
     Description,
@@ -40,6 +42,7 @@ from holdfast.types import (
     RefundId,
     ReturnId,
     Role,
+    RoleName,
     RunId,
     Secret,
     SignalBasis,
@@ -577,6 +580,20 @@ class BatchCommandStopMonitoring(TypedDict):
     storeId: ReadOnly[StoreId | UUID]
 
 
+class BatchCommandNotice(TypedDict):
+    """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
+
+    details: ReadOnly[NotRequired[dict[str, str]]]
+    """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
+    eventId: ReadOnly[EventId | UUID]
+    """The event, which need not have been booked. It has at most one notice."""
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    op: ReadOnly[Literal["notice"]]
+    reason: ReadOnly[Reason]
+    """An error code, a colon and a space, and then what to check."""
+    storeId: ReadOnly[StoreId | UUID]
+
+
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
@@ -648,6 +665,29 @@ class Count(TypedDict):
     """The import that this request belongs to. A retry may name another."""
 
 
+class CounterReport(TypedDict):
+    """Says how far a device or a person is with counting. Needs model version 8."""
+
+    counterId: ReadOnly[CounterId | UUID]
+    """The caller's id. A known id replaces that counter's report."""
+    name: ReadOnly[NotRequired[Reference | UUID | None]]
+    """The name by which colleagues know it."""
+    status: ReadOnly[CounterStatus]
+    """How far it is."""
+
+
+class EventLine(TypedDict):
+    """Units of one item that the store handed over."""
+
+    code: ReadOnly[NotRequired[Code | None]]
+    """A barcode from the catalog, in place of `itemId`. `qty` is then multiplied by the code's quantity."""
+    itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
+    """The item. A line needs it or `code`."""
+    qty: ReadOnly[Quantity]
+    storeId: ReadOnly[NotRequired[StoreId | UUID | None]]
+    """If given, it must be the reporting store."""
+
+
 class GroupStores(TypedDict):
     """Creates or replaces a group."""
 
@@ -696,12 +736,14 @@ class LineBody(TypedDict):
 
 
 class NewApiKey(TypedDict):
-    """Creates an API key."""
+    """Creates an API key with at least one role."""
 
+    limitedRoles: ReadOnly[NotRequired[list[RoleName]]]
+    """Further roles, such as `browse`, `till` or `floor`. These three need model version 8."""
     name: ReadOnly[Actor]
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: ReadOnly[list[Role]]
-    """At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access."""
+    """The key's roles. Limited roles are accepted here too."""
     secretHash: ReadOnly[NotRequired[str | None]]
     """
     The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
@@ -749,10 +791,12 @@ class NewDeadLetter(TypedDict):
 
 
 class NewEnrolment(TypedDict):
-    """Creates a code with which one device gets an API key that has the `stock` role in one store."""
+    """Creates a code with which one device gets an API key for one store."""
 
     name: ReadOnly[Actor]
     """The name of the device's key, which is recorded as the actor of its commands."""
+    role: ReadOnly[NotRequired[RoleName | None]]
+    """The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`."""
     storeId: ReadOnly[StoreId | UUID]
     """The device's store."""
 
@@ -871,6 +915,8 @@ class NewSubscription(TypedDict):
 class NewTally(TypedDict):
     """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
 
+    acceptLate: ReadOnly[NotRequired[bool]]
+    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8."""
     code: ReadOnly[NotRequired[Code | None]]
     """A barcode of the item."""
     itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
@@ -1406,6 +1452,56 @@ class BatchCommandPutCatalogItem(TypedDict):
     """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
+class BatchCommandStoreEvent(TypedDict):
+    """An event reported by a store."""
+
+    asOfSeq: ReadOnly[NotRequired[int | None]]
+    blockId: ReadOnly[NotRequired[HoldId | UUID | None]]
+    """The block that has the units of a `WASTE`."""
+    bookEntry: ReadOnly[NotRequired[bool | None]]
+    """Whether a `COUNT` only restates the books."""
+    code: ReadOnly[NotRequired[Code | None]]
+    """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
+    counted: ReadOnly[NotRequired[int | None]]
+    eventId: ReadOnly[EventId | UUID]
+    idempotencyKey: ReadOnly[NotRequired[str | None]]
+    itemId: ReadOnly[NotRequired[ItemId | UUID | None]]
+    """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
+    lastSeenSeq: ReadOnly[NotRequired[int | None]]
+    """
+    In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
+    record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
+    """
+    lines: ReadOnly[NotRequired[Sequence[EventLine] | None]]
+    """The units that left in a `FULFILLMENT`."""
+    occurredAt: ReadOnly[str | datetime]
+    op: ReadOnly[Literal["storeEvent"]]
+    orderId: ReadOnly[NotRequired[OrderId | UUID | None]]
+    """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
+    orderReference: ReadOnly[NotRequired[Reference | UUID | None]]
+    """
+    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
+    till and the shop report them too.
+    """
+    qty: ReadOnly[NotRequired[Quantity | None]]
+    reason: ReadOnly[NotRequired[Reason | None]]
+    reference: ReadOnly[NotRequired[Reference | UUID | None]]
+    replacesItemId: ReadOnly[NotRequired[ItemId | UUID | None]]
+    """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
+    replacesQty: ReadOnly[NotRequired[Quantity | None]]
+    """The open units that a `SUBSTITUTION` replaces."""
+    runId: ReadOnly[NotRequired[RunId | UUID | None]]
+    """The import that a `COUNT` or a `RECEIPT` belongs to."""
+    storeId: ReadOnly[StoreId | UUID]
+    transferId: ReadOnly[NotRequired[TransferId | UUID | None]]
+    """The transfer or expected delivery that a `RECEIPT` settles."""
+    type: ReadOnly[
+        Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION"]
+    ]
+    voidsEventId: ReadOnly[NotRequired[EventId | UUID | None]]
+    """The event that a `VOID` takes back. It need not have arrived yet."""
+
+
 BatchCommand: TypeAlias = (
     BatchCommandReserve
     | BatchCommandReplaceHoldLines
@@ -1454,6 +1550,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandDeleteCatalogItem
     | BatchCommandHeartbeat
     | BatchCommandStopMonitoring
+    | BatchCommandStoreEvent
+    | BatchCommandNotice
 )
 
 

@@ -468,7 +468,8 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
+    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
@@ -493,6 +494,8 @@ class Movement(TypedDict):
     The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
     `LOW_STOCK_CLEARED`. Absent if there are none.
     """
+    staff: NotRequired[str | None]
+    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
     storeId: str
     """The store of the row that changed."""
     superseded: NotRequired[bool]
@@ -1198,10 +1201,19 @@ class StoreEvent(TypedDict):
     """
     occurredAt: str
     orderId: NotRequired[OrderId | None]
-    """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
+    """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
+    orderReference: NotRequired[Reference | None]
+    """
+    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
+    till and the shop report them too.
+    """
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
+    replacesItemId: NotRequired[ItemId | None]
+    """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
+    replacesQty: NotRequired[Quantity | None]
+    """The open units that a `SUBSTITUTION` replaces."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]
@@ -1288,15 +1300,24 @@ class AnyStoreEvent(TypedDict):
     """The units that left in a `FULFILLMENT`."""
     occurredAt: str
     orderId: NotRequired[OrderId | None]
-    """The order of a `FULFILLMENT`, or the order that the units of a `RETURN` left with."""
+    """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
+    orderReference: NotRequired[Reference | None]
+    """
+    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
+    till and the shop report them too.
+    """
     qty: NotRequired[Quantity | None]
     reason: NotRequired[Reason | None]
     reference: NotRequired[Reference | None]
+    replacesItemId: NotRequired[ItemId | None]
+    """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
+    replacesQty: NotRequired[Quantity | None]
+    """The open units that a `SUBSTITUTION` replaces."""
     runId: NotRequired[RunId | None]
     """The import that a `COUNT` or a `RECEIPT` belongs to."""
     transferId: NotRequired[TransferId | None]
     """The transfer or expected delivery that a `RECEIPT` settles."""
-    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID"]
+    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION"]
     voidsEventId: NotRequired[EventId | None]
     """The event that a `VOID` takes back. It need not have arrived yet."""
     sentAt: NotRequired[str]

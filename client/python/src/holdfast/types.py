@@ -97,6 +97,20 @@ Code: TypeAlias = str
 Consistency: TypeAlias = Literal["linearizable", "local"]
 
 
+CounterId: TypeAlias = str
+"""The caller's id for a device or a person that counts. Unique within the stocktake. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8."""
+
+
+CounterStatus: TypeAlias = Literal["COUNTING", "FINISHED", "SUBMITTED"]
+"""
+How far a counter is.
+
+- `COUNTING`: It may have tallies that it has not sent.
+- `FINISHED`: It has sent all of its tallies.
+- `SUBMITTED`: It has finished, and asks a supervisor to post the stocktake.
+"""
+
+
 Currency: TypeAlias = str
 """A currency's code (ISO 4217), in either case. Responses have capitals."""
 
@@ -689,7 +703,8 @@ class Movement(TypedDict):
     reasonCode: NotRequired[str | None]
     """
     Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
+    `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+    `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
     """
     receiptKind: NotRequired[str | None]
     """For `RECEIVED`: `DELIVERY` or `RETURN`. Absent on movements booked before model version 3."""
@@ -714,6 +729,8 @@ class Movement(TypedDict):
     The thresholds that the command took the row's sellable quantity across: `LOW_STOCK`, `OUT_OF_STOCK`, `BACK_IN_STOCK` or
     `LOW_STOCK_CLEARED`. Absent if there are none.
     """
+    staff: NotRequired[str | None]
+    """The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated."""
     storeId: str
     """The store of the row that changed."""
     superseded: NotRequired[bool]
@@ -1065,6 +1082,20 @@ A set of permissions. Every role includes read access.
 - `sell`: Create and change holds and orders.
 - `stock`: Manage rows and transfers, and record deliveries, completed sales and stocktakes.
 - `admin`: Full access, including API keys and cluster membership.
+"""
+
+
+RoleName: TypeAlias = Literal["read", "sell", "stock", "admin", "browse", "till", "floor"]
+"""
+Any role, including the limited roles `browse`, `till` and `floor`.
+
+- `read`: Read stock, holds, orders and movements.
+- `sell`: Create and change holds and orders.
+- `stock`: Manage rows and transfers, and record deliveries, completed sales and stocktakes.
+- `admin`: Full access, including API keys and cluster membership.
+- `browse`: Read availability and the catalog.
+- `till`: Look up stock, send heartbeats, report sales and returns, and void its own events.
+- `floor`: Do a store's daily tasks, but not post a stocktake or undo another caller's movement.
 """
 
 
@@ -1566,10 +1597,12 @@ class WhoAmI(TypedDict):
 
     expiresInMs: NotRequired[int | None]
     """Milliseconds until the caller's token expires. Absent for an API key, which does not expire."""
+    limitedRoles: NotRequired[list[RoleName]]
+    """The roles among `browse`, `till` and `floor`. Empty if there are none."""
     name: Actor | None
     """The caller's name, or null if authentication is disabled."""
     roles: list[Role]
-    """The caller's roles."""
+    """The roles among `read`, `sell`, `stock` and `admin`."""
     stores: list[StoreId] | None
     """The stores that the caller is restricted to, or null for all stores."""
 
@@ -1598,10 +1631,12 @@ class ApiKey(TypedDict):
 
     at: str
     """The creation time in RFC 3339."""
+    limitedRoles: NotRequired[list[RoleName]]
+    """The roles among `browse`, `till` and `floor`. Empty if there are none."""
     name: Actor
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: list[Role]
-    """The roles that the key grants."""
+    """The roles among `read`, `sell`, `stock` and `admin`."""
     stores: list[StoreId] | None
     """The stores that the key is restricted to, or null for all stores."""
 
@@ -2200,6 +2235,21 @@ class BatchCommandStopMonitoring(TypedDict):
 
 
 @final
+class BatchCommandNotice(TypedDict):
+    """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
+
+    details: NotRequired[dict[str, str]]
+    """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
+    eventId: EventId
+    """The event, which need not have been booked. It has at most one notice."""
+    idempotencyKey: NotRequired[str | None]
+    op: Literal["notice"]
+    reason: Reason
+    """An error code, a colon and a space, and then what to check."""
+    storeId: StoreId
+
+
+@final
 class Cancel(TypedDict):
     """Cancels a transfer."""
 
@@ -2364,9 +2414,39 @@ class Count(TypedDict):
 
 
 @final
+class Counter(TypedDict):
+    """A device or a person that counts in a stocktake."""
+
+    at: str
+    """When that report arrived, in RFC 3339."""
+    by: NotRequired[Actor | None]
+    """Who sent its latest report."""
+    counterId: CounterId
+    """The caller's id."""
+    name: NotRequired[Reference | None]
+    """The name by which colleagues know it."""
+    status: CounterStatus
+    """How far it is."""
+
+
+@final
+class CounterReport(TypedDict):
+    """Says how far a device or a person is with counting. Needs model version 8."""
+
+    counterId: CounterId
+    """The caller's id. A known id replaces that counter's report."""
+    name: NotRequired[Reference | None]
+    """The name by which colleagues know it."""
+    status: CounterStatus
+    """How far it is."""
+
+
+@final
 class EnrolledDevice(TypedDict):
     """A device that has redeemed its enrolment."""
 
+    limitedRoles: NotRequired[list[RoleName]]
+    """Its role if that is `browse`, `till` or `floor`. Absent for `stock`."""
     name: Actor
     """The name of its key."""
     storeId: StoreId
@@ -2407,6 +2487,19 @@ class EnrolmentList(TypedDict):
 
     enrolments: list[Enrolment]
     """The enrolments, sorted by name."""
+
+
+@final
+class EventLine(TypedDict):
+    """Units of one item that the store handed over."""
+
+    code: NotRequired[Code | None]
+    """A barcode from the catalog, in place of `itemId`. `qty` is then multiplied by the code's quantity."""
+    itemId: NotRequired[ItemId | None]
+    """The item. A line needs it or `code`."""
+    qty: Quantity
+    storeId: NotRequired[StoreId | None]
+    """If given, it must be the reporting store."""
 
 
 @final
@@ -2540,12 +2633,14 @@ class LineBody(TypedDict):
 
 @final
 class NewApiKey(TypedDict):
-    """Creates an API key."""
+    """Creates an API key with at least one role."""
 
+    limitedRoles: NotRequired[list[RoleName]]
+    """Further roles, such as `browse`, `till` or `floor`. These three need model version 8."""
     name: Actor
     """The key's name, which is recorded as the actor of every command sent with it."""
     roles: list[Role]
-    """At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access."""
+    """The key's roles. Limited roles are accepted here too."""
     secretHash: NotRequired[str | None]
     """
     The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
@@ -2597,10 +2692,12 @@ class NewDeadLetter(TypedDict):
 
 @final
 class NewEnrolment(TypedDict):
-    """Creates a code with which one device gets an API key that has the `stock` role in one store."""
+    """Creates a code with which one device gets an API key for one store."""
 
     name: Actor
     """The name of the device's key, which is recorded as the actor of its commands."""
+    role: NotRequired[RoleName | None]
+    """The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`."""
     storeId: StoreId
     """The device's store."""
 
@@ -2735,6 +2832,8 @@ class NewSubscription(TypedDict):
 class NewTally(TypedDict):
     """The units of one item that were found in one place. It names the item by `itemId` or by `code`."""
 
+    acceptLate: NotRequired[bool]
+    """Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8."""
     code: NotRequired[Code | None]
     """A barcode of the item."""
     itemId: NotRequired[ItemId | None]
@@ -3224,10 +3323,14 @@ class Stocktake(TypedDict):
     """The number of counts in the ledger, those of zeroed rows included."""
     countedItems: int
     """The number of items that have such a tally."""
+    counters: NotRequired[list[Counter]]
+    """Who counts in it. Only reads of an open stocktake have it."""
     endedAt: NotRequired[str | None]
     """When it was cancelled or its posting was complete, in RFC 3339."""
     failedItems: int
     """The number of counts that could not be booked."""
+    heldItems: NotRequired[int | None]
+    """The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any."""
     linesRemoved: NotRequired[bool]
     """Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not."""
     openedAt: str
@@ -3248,6 +3351,8 @@ class Stocktake(TypedDict):
     """Its id."""
     storeId: StoreId
     """The store that is counted."""
+    submitted: NotRequired[bool]
+    """Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so."""
     tallies: int
     """The number of tallies that are not withdrawn."""
     uncounted: NotRequired[Uncounted | None]
@@ -3682,6 +3787,55 @@ class BatchCommandPutCatalogItem(TypedDict):
     """How files, tills and pages state the item's quantities. If absent, it stays as it is. Null removes it."""
 
 
+@final
+class BatchCommandStoreEvent(TypedDict):
+    """An event reported by a store."""
+
+    asOfSeq: NotRequired[int | None]
+    blockId: NotRequired[HoldId | None]
+    """The block that has the units of a `WASTE`."""
+    bookEntry: NotRequired[bool | None]
+    """Whether a `COUNT` only restates the books."""
+    code: NotRequired[Code | None]
+    """A barcode from the catalog, in place of `itemId`. `qty` and `counted` are then multiplied by the code's quantity."""
+    counted: NotRequired[int | None]
+    eventId: EventId
+    idempotencyKey: NotRequired[str | None]
+    itemId: NotRequired[ItemId | None]
+    """The item. Every type but `FULFILLMENT` and `VOID` needs it or `code`."""
+    lastSeenSeq: NotRequired[int | None]
+    """
+    In place of `asOfSeq`: how far the sender of a `COUNT` had read the ledger. The count also includes goods that moved after that
+    record and before `occurredAt`, but not confirms and `IMMEDIATE` payments.
+    """
+    lines: NotRequired[list[EventLine] | None]
+    """The units that left in a `FULFILLMENT`."""
+    occurredAt: str
+    op: Literal["storeEvent"]
+    orderId: NotRequired[OrderId | None]
+    """The order of a `FULFILLMENT` or a `SUBSTITUTION`, or the order that the units of a `RETURN` left with."""
+    orderReference: NotRequired[Reference | None]
+    """
+    In place of `orderId`: the reference or id of the order whose `RETURN` staff have taken. The units are booked once, even if a
+    till and the shop report them too.
+    """
+    qty: NotRequired[Quantity | None]
+    reason: NotRequired[Reason | None]
+    reference: NotRequired[Reference | None]
+    replacesItemId: NotRequired[ItemId | None]
+    """The ordered item that a `SUBSTITUTION` replaces. If it is the packed item, `qty` is the real weight of its line."""
+    replacesQty: NotRequired[Quantity | None]
+    """The open units that a `SUBSTITUTION` replaces."""
+    runId: NotRequired[RunId | None]
+    """The import that a `COUNT` or a `RECEIPT` belongs to."""
+    storeId: StoreId
+    transferId: NotRequired[TransferId | None]
+    """The transfer or expected delivery that a `RECEIPT` settles."""
+    type: Literal["SALE", "RECEIPT", "RETURN", "COUNT", "FULFILLMENT", "WASTE", "VOID", "SUBSTITUTION"]
+    voidsEventId: NotRequired[EventId | None]
+    """The event that a `VOID` takes back. It need not have arrived yet."""
+
+
 BatchCommand: TypeAlias = (
     BatchCommandReserve
     | BatchCommandReplaceHoldLines
@@ -3730,6 +3884,8 @@ BatchCommand: TypeAlias = (
     | BatchCommandDeleteCatalogItem
     | BatchCommandHeartbeat
     | BatchCommandStopMonitoring
+    | BatchCommandStoreEvent
+    | BatchCommandNotice
 )
 
 
@@ -4071,6 +4227,8 @@ class StocktakeLine(TypedDict):
     """When its count occurs, in RFC 3339. Absent if it has no tally."""
     expected: NotRequired[int | None]
     """What the books had at the time of the count. Absent if the count is superseded or has failed."""
+    held: NotRequired[bool]
+    """Whether it has late tallies that wait to be posted. Absent if not."""
     itemId: ItemId
     """The item."""
     moved: int
@@ -4097,10 +4255,14 @@ class StocktakeReport(TypedDict):
     """The number of counts in the ledger, those of zeroed rows included."""
     countedItems: int
     """The number of items that have such a tally."""
+    counters: NotRequired[list[Counter]]
+    """Who counts in it. Only reads of an open stocktake have it."""
     endedAt: NotRequired[str | None]
     """When it was cancelled or its posting was complete, in RFC 3339."""
     failedItems: int
     """The number of counts that could not be booked."""
+    heldItems: NotRequired[int | None]
+    """The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any."""
     lines: list[StocktakeLine]
     """The counted items by id, and then the uncounted rows."""
     linesRemoved: NotRequired[bool]
@@ -4125,6 +4287,8 @@ class StocktakeReport(TypedDict):
     """Its id."""
     storeId: StoreId
     """The store that is counted."""
+    submitted: NotRequired[bool]
+    """Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so."""
     tallies: int
     """The number of tallies that are not withdrawn."""
     uncounted: NotRequired[Uncounted | None]

@@ -2,8 +2,8 @@
 
 use holdfast_api::routes::{ClusterRoute, KeyRoute, SettingsRoute};
 use holdfast_api::{
-    ACCEPT_DATA_LOSS, AddMember, ApiKeyList, Audit, MadeApiKey, NewApiKey, RaiseModelVersion, Settings,
-    Status, TransferLeadership, TrimLedger, WhoAmI,
+    ACCEPT_DATA_LOSS, AddMember, Audit, Identity, KeyList, MadeApiKey, NewKey, RaiseModelVersion, Settings,
+    Status, TransferLeadership, TrimLedger,
 };
 use holdfast_model::Actor;
 use reqwest::Method;
@@ -43,13 +43,13 @@ impl Client {
 
     /// Creates an API key. The caller should generate and keep the secret and send only its hash, which makes the request
     /// idempotent. Without a hash, the request is not retried once it may have been applied.
-    pub async fn create_api_key(&self, key: &NewApiKey) -> Result<MadeApiKey, Error> {
+    pub async fn create_key(&self, key: &NewKey) -> Result<MadeApiKey, Error> {
         let idempotency = if key.secret_hash.is_some() { Idempotency::Inherent } else { Idempotency::Never };
         self.change(at(KeyRoute::Create, &[]), idempotency, key).await
     }
 
     /// Lists all API keys.
-    pub async fn api_keys(&self) -> Result<ApiKeyList, Error> {
+    pub async fn keys(&self) -> Result<KeyList, Error> {
         self.get(&path(KeyRoute::List, &[])).await
     }
 
@@ -59,7 +59,7 @@ impl Client {
     }
 
     /// Returns the principal that the cluster authenticates this client as.
-    pub async fn who_am_i(&self) -> Result<WhoAmI, Error> {
+    pub async fn identity(&self) -> Result<Identity, Error> {
         self.get(&path(KeyRoute::WhoAmI, &[])).await
     }
 

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
-    LineFilter, NewStocktake, NewTally, Retire, Stocktake, StocktakeLine, StocktakePage, StocktakePosting,
-    StocktakeReport, StocktakeStatus, Uncounted,
+    CounterReport, LineFilter, NewStocktake, NewTally, Retire, Stocktake, StocktakeLine, StocktakePage,
+    StocktakePosting, StocktakeReport, StocktakeStatus, Uncounted,
 };
 use holdfast_model::{Command, ItemId, StocktakeAction, StocktakeId, StoreId};
 use uuid::Uuid;
@@ -110,6 +110,22 @@ impl Client {
         let body = StocktakePosting::new(uncounted);
         self.execute(at(StocktakeRoute::Post, &[&stocktake]), &body, body.clone().into_command(stocktake))
             .await
+    }
+
+    /// Says that a device or a person is counting, has finished, or submits the stocktake.
+    pub async fn report_counter(
+        &self,
+        stocktake: StocktakeId,
+        body: CounterReport,
+    ) -> Result<Stocktake, Error> {
+        self.execute(at(StocktakeRoute::Counter, &[&stocktake]), &body, body.clone().into_command(stocktake))
+            .await
+    }
+
+    /// Starts to book the held items of a posted stocktake: see [`Client::await_stocktake`].
+    pub async fn post_late_tallies(&self, stocktake: StocktakeId) -> Result<Stocktake, Error> {
+        let command = Command::Stocktake { stocktake, action: StocktakeAction::PostLate };
+        self.execute(at(StocktakeRoute::PostLate, &[&stocktake]), &Retire {}, command).await
     }
 
     /// Waits until a stocktake is no longer `POSTING`, and returns it.

@@ -8,12 +8,12 @@ use axum::extract::{Request, State};
 use axum::http::request::Parts;
 use holdfast_api::access::Judged;
 use holdfast_api::routes::AvailabilityRoute;
-use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Problem, WhoAmI};
+use holdfast_api::{Availability, AvailabilityQuery, ErrorCode, Identity, Problem};
 use holdfast_http::body::{json_object, read_body};
 use holdfast_http::query::Params;
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_sdk::model::{ItemId, Roles, StoreId, UtcMillis};
+use holdfast_sdk::model::{ItemId, StoreId, UtcMillis};
 use holdfast_service::of_cluster;
 
 use crate::app::App;
@@ -81,10 +81,11 @@ fn read_view(app: &App, read: &Read, kits: &Kits) -> Result<Availability, Proble
 /// Checks that the caller has access to every store. The middleware has checked the role, but does not see the body.
 fn authorize(parts: &Parts, stores: &[StoreId]) -> Result<(), Problem> {
     // There is no named caller if authentication is turned off.
-    let Some(caller @ WhoAmI { name: Some(name), .. }) = parts.extensions.get::<WhoAmI>() else {
+    let Some(caller @ Identity { name: Some(name), .. }) = parts.extensions.get::<Identity>() else {
         return Ok(());
     };
-    let roles = Roles::of(&caller.roles)
+    let roles = caller
+        .all_roles()
         .ok_or_else(|| Problem::new(ErrorCode::Unauthenticated, "the caller has no role"))?;
     let principal = Judged { name, roles, stores: caller.stores.as_deref() };
     stores.iter().try_for_each(|store| principal.needs_store(store))

@@ -3,7 +3,7 @@
 use axum::extract::{Path, State};
 use axum::http::request::Parts;
 use holdfast_api::routes::DlqRoute;
-use holdfast_api::{DeadLetter, Problem, WhoAmI};
+use holdfast_api::{DeadLetter, Identity, Problem};
 use holdfast_http::query::{Params, id};
 use holdfast_http::response::HandlerResult;
 use holdfast_http::{Routes, endpoint, response};
@@ -32,7 +32,7 @@ async fn list(State(app): State<App>, parts: Parts) -> HandlerResult {
     let (store, after) = (params.id::<StoreId>("storeId")?, params.number("after")?);
     let mut page = app.registry.letters(store.as_ref(), after, params.limit()?).await.map_err(of_cluster)?;
     // The letters of webhooks tell of subscriptions, which only an administrator may read.
-    if parts.extensions.get::<WhoAmI>().is_some_and(|caller| !caller.roles.contains(&Role::Admin)) {
+    if parts.extensions.get::<Identity>().is_some_and(|caller| !caller.roles.contains(&Role::Admin)) {
         page.dead_letters.retain(DeadLetter::is_from_store);
     }
     let letters = page.dead_letters.iter().map(shown).collect::<Result<Vec<Letter>, Problem>>()?;

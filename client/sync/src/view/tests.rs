@@ -85,6 +85,7 @@ pub(super) fn movement(seq: u64, prev_seq: u64, kind: &str, available: i64) -> F
         book_entry: false,
         counted: None,
         superseded: false,
+        staff: None,
     };
     FeedRecord { seq, at_ms: 7, movement: Some(Box::new(movement)), incoming: None }
 }

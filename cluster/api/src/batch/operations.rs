@@ -27,11 +27,10 @@ const _: fn(&Command) = |command| match command {
     registry::routes::registry_commands!() => {}
     catalog::routes::catalog_commands!() => {}
     stores::routes::store_commands!() => {}
-    // `Fact` is another form of `count`, `sale` and `receive`, and `Qualified` of the command that it wraps. The sync service
-    // sends a `StoreEvent` in the binary encoding. The others are not batchable.
+    // `Fact` is another form of `count`, `sale` and `receive`, and `Qualified` of the command that it wraps. The others are
+    // not batchable.
     Command::Fact(_)
     | Command::Qualified(_)
-    | Command::StoreEvent(_)
     | Command::Tick
     | Command::Configure { .. }
     | Command::TrimLedger { .. }

@@ -2,20 +2,23 @@
 
 use std::fmt;
 
-use holdfast_model::{Actor, ENROLMENT_TTL_MS, StoreId, UtcMillis};
+use holdfast_model::{Actor, ENROLMENT_TTL_MS, RoleName, StoreId, UtcMillis};
 use serde::{Deserialize, Serialize};
 
 use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
 open_requests! {
-    /// Creates a code with which one device gets an API key that has the `stock` role in one store.
+    /// Creates a code with which one device gets an API key for one store.
     NewEnrolment {
         /// The name of the device's key, which is recorded as the actor of its commands.
         name: Actor,
         /// The device's store.
         store_id: StoreId,
         ;
+        /// The device's role: `stock`, which is the default, or from model version 8 on `floor`, `till` or `browse`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        role: Option<RoleName>,
     }
 }
 
@@ -44,6 +47,9 @@ open_responses! {
         name: Actor,
         /// Its store.
         store_id: StoreId,
+        /// Its role if that is `browse`, `till` or `floor`. Absent for `stock`.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        limited_roles: Vec<RoleName>,
     }
 }
 
@@ -112,7 +118,7 @@ impl EnrolledDevice {
     /// Creates the body.
     #[must_use]
     pub const fn new(name: Actor, store_id: StoreId) -> Self {
-        Self { name, store_id }
+        Self { name, store_id, limited_roles: Vec::new() }
     }
 }
 

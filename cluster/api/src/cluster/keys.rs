@@ -1,42 +1,76 @@
-//! Request and response bodies for API keys and the caller's identity.
+//! Request and response bodies for API keys and the caller's identity. Responses list limited roles in a field of their own, because
+//! released clients cannot parse them in `roles`.
 
-use holdfast_model::{Actor, ApiKeyAction, ApiKeyView, Command, Role, Roles, SecretHash, StoreId};
+use holdfast_model::{Actor, ApiKeyAction, ApiKeyView, Command, Role, RoleName, Roles, SecretHash, StoreId};
 use serde::{Deserialize, Serialize};
 
+use crate::wire::macros::{open_requests, open_responses};
 use crate::wire::time::rfc3339;
 
-/// Creates an API key.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub struct NewApiKey {
-    /// The key's name, which is recorded as the actor of every command sent with it.
-    pub name: Actor,
-    /// At least one of the roles `read`, `sell`, `stock` and `admin`. Every role includes read access.
-    pub roles: Vec<Role>,
-    /// The stores that the key is restricted to. If absent, it has access to all stores.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stores: Option<Vec<StoreId>>,
-    /// The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
-    /// the node generates a secret and returns it once.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(feature = "openapi", schemars(extend("pattern" = "^[0-9a-fA-F]{64}$")))]
-    pub secret_hash: Option<String>,
+open_requests! {
+    /// Creates an API key with at least one role.
+    #[cfg_attr(feature = "openapi", schemars(rename = "NewApiKey"))]
+    NewKey {
+        /// The key's name, which is recorded as the actor of every command sent with it.
+        name: Actor,
+        /// The key's roles. Limited roles are accepted here too.
+        #[cfg_attr(feature = "openapi", schemars(with = "Vec<Role>"))]
+        roles: Vec<RoleName>,
+        ;
+        /// Further roles, such as `browse`, `till` or `floor`. These three need model version 8.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        limited_roles: Vec<RoleName>,
+        /// The stores that the key is restricted to. If absent, it has access to all stores.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        stores: Option<Vec<StoreId>>,
+        /// The hex-encoded SHA-256 of a secret that the client generated, so that the secret itself stays with the client. If absent,
+        /// the node generates a secret and returns it once.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(extend("pattern" = "^[0-9a-fA-F]{64}$")))]
+        secret_hash: Option<String>,
+    }
 }
 
-/// An API key's name and permissions, without its secret.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct ApiKey {
-    /// The key's name, which is recorded as the actor of every command sent with it.
-    pub name: Actor,
-    /// The roles that the key grants.
-    pub roles: Vec<Role>,
-    /// The stores that the key is restricted to, or null for all stores.
-    pub stores: Option<Vec<StoreId>>,
-    /// The creation time in RFC 3339.
-    pub at: String,
+open_responses! {
+    /// An API key's name and permissions, without its secret.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ApiKey"))]
+    ListedKey {
+        /// The key's name, which is recorded as the actor of every command sent with it.
+        name: Actor,
+        /// The roles among `read`, `sell`, `stock` and `admin`.
+        roles: Vec<Role>,
+        /// The roles among `browse`, `till` and `floor`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        limited_roles: Vec<RoleName>,
+        /// The stores that the key is restricted to, or null for all stores.
+        stores: Option<Vec<StoreId>>,
+        /// The creation time in RFC 3339.
+        at: String,
+    }
+
+    /// All API keys.
+    #[cfg_attr(feature = "openapi", schemars(rename = "ApiKeyList"))]
+    KeyList {
+        /// The keys, sorted by name.
+        keys: Vec<ListedKey>,
+    }
+
+    /// The caller's authenticated identity.
+    #[cfg_attr(feature = "openapi", schemars(rename = "WhoAmI"))]
+    Identity {
+        /// The caller's name, or null if authentication is disabled.
+        name: Option<Actor>,
+        /// The roles among `read`, `sell`, `stock` and `admin`.
+        roles: Vec<Role>,
+        /// The roles among `browse`, `till` and `floor`. Absent if there are none.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        limited_roles: Vec<RoleName>,
+        /// The stores that the caller is restricted to, or null for all stores.
+        stores: Option<Vec<StoreId>>,
+        /// Milliseconds until the caller's token expires. Absent for an API key, which does not expire.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        expires_in_ms: Option<u64>,
+    }
 }
 
 /// The response to creating an API key.
@@ -51,54 +85,64 @@ pub struct MadeApiKey {
     pub secret: Option<String>,
 }
 
-/// All API keys.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct ApiKeyList {
-    /// The keys, sorted by name.
-    pub keys: Vec<ApiKey>,
-}
-
-/// The caller's authenticated identity.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
-#[serde(rename_all = "camelCase")]
-pub struct WhoAmI {
-    /// The caller's name, or null if authentication is disabled.
-    pub name: Option<Actor>,
-    /// The caller's roles.
-    pub roles: Vec<Role>,
-    /// The stores that the caller is restricted to, or null for all stores.
-    pub stores: Option<Vec<StoreId>>,
-    /// Milliseconds until the caller's token expires. Absent for an API key, which does not expire.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub expires_in_ms: Option<u64>,
-}
-
-impl NewApiKey {
+impl NewKey {
     /// Builds the command that creates the key with this secret hash.
     ///
     /// # Errors
-    /// Returns a message if `roles` or `stores` is an empty list.
+    /// Returns a message if the key has no role, or if `stores` is an empty list.
     pub fn into_command(self, secret: SecretHash) -> Result<Command, String> {
-        let roles =
-            Roles::of(&self.roles).ok_or("roles must name at least one of read, sell, stock, admin")?;
-        let stores = self.stores.map(|mut stores| {
-            stores.sort();
-            stores.dedup();
-            stores
-        });
-        if stores.as_ref().is_some_and(Vec::is_empty) {
-            return Err("stores must name at least one, or be left out for all".to_owned());
-        }
-        Ok(Command::ApiKey { name: self.name, action: ApiKeyAction::Create { secret, roles, stores } })
+        let roles = Roles::of_both(&[], &[self.roles, self.limited_roles].concat());
+        key_command(self.name, secret, roles, self.stores)
     }
 }
 
-impl From<&ApiKeyView> for ApiKey {
-    fn from(view: &ApiKeyView) -> Self {
-        let (name, roles, stores) = (view.name.clone(), view.roles.list(), view.stores.clone());
-        Self { name, roles, stores, at: rfc3339(view.at_utc) }
+pub(crate) fn key_command(
+    name: Actor,
+    secret: SecretHash,
+    roles: Option<Roles>,
+    stores: Option<Vec<StoreId>>,
+) -> Result<Command, String> {
+    let roles =
+        roles.ok_or("roles must name at least one of read, sell, stock, admin, browse, till, floor")?;
+    let stores = stores.map(|mut stores| {
+        stores.sort();
+        stores.dedup();
+        stores
+    });
+    if stores.as_ref().is_some_and(Vec::is_empty) {
+        return Err("stores must name at least one, or be left out for all".to_owned());
+    }
+    Ok(Command::ApiKey { name, action: ApiKeyAction::Create { secret, roles, stores } })
+}
+
+impl From<Vec<ApiKeyView>> for KeyList {
+    fn from(views: Vec<ApiKeyView>) -> Self {
+        let listed = |view: ApiKeyView| ListedKey {
+            name: view.name,
+            roles: view.roles.list(),
+            limited_roles: view.roles.limited(),
+            stores: view.stores,
+            at: rfc3339(view.at_utc),
+        };
+        Self { keys: views.into_iter().map(listed).collect() }
+    }
+}
+
+impl Identity {
+    /// Creates the body.
+    #[must_use]
+    pub fn new(
+        name: Option<Actor>,
+        roles: Roles,
+        stores: Option<Vec<StoreId>>,
+        expires_in_ms: Option<u64>,
+    ) -> Self {
+        Self { name, roles: roles.list(), limited_roles: roles.limited(), stores, expires_in_ms }
+    }
+
+    /// All of the caller's roles, or `None` if it has none.
+    #[must_use]
+    pub fn all_roles(&self) -> Option<Roles> {
+        Roles::of_both(&self.roles, &self.limited_roles)
     }
 }

@@ -74,15 +74,15 @@ pub(crate) mod openapi {
         OverviewRoute, SettingsRoute,
     };
     use crate::cluster::{
-        AddMember, ApiKeyList, ArchiveRange, ArchiveStatus, Audit, AuditLine, EnrolledDevice, EnrolmentCode,
-        EnrolmentList, MadeApiKey, NewApiKey, NewEnrolment, Nodes, RaiseModelVersion, Redemption, Refusals,
-        Status, TransferLeadership, TrimLedger,
+        AddMember, ArchiveRange, ArchiveStatus, Audit, AuditLine, EnrolledDevice, EnrolmentCode,
+        EnrolmentList, KeyList, MadeApiKey, NewEnrolment, NewKey, Nodes, RaiseModelVersion, Redemption,
+        Refusals, Status, TransferLeadership, TrimLedger,
     };
     use crate::openapi::codes::LEDGER;
     use crate::openapi::{Document, LedgerStart, Live, Ready, SnapshotTaken};
     use crate::problem::ErrorCode as Code;
     use crate::wire::route::Route;
-    use crate::{NDJSON, OCTET_STREAM, WhoAmI};
+    use crate::{Identity, NDJSON, OCTET_STREAM};
 
     /// Error codes of a membership or leadership change.
     const CHANGE: &[Code] = &[Code::InvalidMembership, Code::MembershipBusy];
@@ -264,21 +264,22 @@ pub(crate) mod openapi {
             match route {
                 KeyRoute::WhoAmI => document
                     .operation(route, "whoAmI", "Get the authenticated caller")
-                    .answers::<WhoAmI>(200, "The caller.")
+                    .answers::<Identity>(200, "The caller.")
                     .refuses(&[Code::Malformed, Code::NoLeader, Code::Stopped]),
                 KeyRoute::List => document
                     .operation(route, "apiKeys", "List API keys")
                     .looks()
-                    .answers::<ApiKeyList>(200, "The keys."),
+                    .answers::<KeyList>(200, "The keys."),
                 KeyRoute::Create => document
                     .operation(route, "createApiKey", "Create an API key")
-                    .takes::<NewApiKey>()
+                    .takes::<NewKey>()
                     .changes()
                     .creates::<MadeApiKey>("The key")
                     .refuses(&[
                         Code::ApiKeyExists,
                         Code::ApiKeysFull,
                         Code::TooManyStores,
+                        Code::ModelVersion,
                         Code::SecurityOff,
                     ]),
                 KeyRoute::Revoke => document

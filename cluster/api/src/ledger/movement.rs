@@ -107,7 +107,8 @@ bodies! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         corrects: Option<u64>,
         /// Why Holdfast booked the movement: `ALREADY_COUNTED`, `HAND_OVER`, `MATCHED`, `VOIDED`, `WASTE`, `STOCKTAKE`,
-        /// `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Later releases can add codes.
+        /// `LINES_REPLACED`, `REROUTED`, `REPAIR` or `MERGED`. Otherwise the code of one of the store view's reasons, such as
+        /// `SHORT_PICK` or `DAMAGED_ON_DELIVERY`. Later releases can add codes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reason_code: Option<String>,
         /// The import or the stocktake that booked the movement.
@@ -122,6 +123,9 @@ bodies! {
         /// For a count: true if the row had a later count already, so that this one changed nothing.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         superseded: bool,
+        /// The name that the person at the actor's device gave, in the header `Holdfast-Staff`. It is not authenticated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        staff: Option<String>,
     }
 
     /// A page of ledger records.
@@ -173,8 +177,12 @@ impl From<&model::Movement> for Movement {
             already_counted: movement.is_already_counted_correction(),
             first_seq: tagged.first_seq.map(|seq| seq.0),
             corrects: tagged.corrects.map(|seq| seq.0),
-            reason_code: tagged.reason_code.map(|code| code.name().to_owned()),
+            reason_code: tagged
+                .reason_code
+                .or_else(|| model::ReasonCode::of_reason(movement.reason.as_ref()?.as_str()))
+                .map(|code| code.name().to_owned()),
             run_id: tagged.run.map(|run| run.to_string()),
+            staff: tagged.staff.as_ref().map(ToString::to_string),
             book_entry: tagged.book_entry,
             counted: tagged.count.map(|count| count.counted),
             superseded: tagged.count.is_some_and(|count| count.is_superseded),

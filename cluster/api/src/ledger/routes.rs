@@ -57,7 +57,7 @@ pub(crate) mod openapi {
     use crate::stock::Row;
     use crate::ticket::{FeedTicket, NewFeedTicket};
     use crate::wire::route::Route;
-    use crate::{EVENT_STREAM, NDJSON, WhoAmI, ticket};
+    use crate::{EVENT_STREAM, Identity, NDJSON, ticket};
 
     /// Adds the operations for movements, the change feed and the snapshot that a consumer starts from.
     pub fn describe_ledger(document: &mut Document) {
@@ -226,7 +226,7 @@ pub(crate) mod openapi {
                 "name": ticket::PARAMETER, "in": "query", "required": true,
                 "description": "The ticket to check.", "schema": {"type": "string"},
             }))
-            .answers::<WhoAmI>(200, "The ticket's principal, scope and remaining lifetime.")
+            .answers::<Identity>(200, "The ticket's principal, scope and remaining lifetime.")
             .refuses(&[Code::Unauthenticated, Code::RateLimited, Code::NoLeader, Code::Stopped]);
     }
 }

@@ -27,7 +27,7 @@ impl From<Conflict> for Problem {
             ),
             Conflict::ExceedsOrder => (
                 Code::ExceedsOrder,
-                format!("the order was moved or has fewer open units in this store, so the others {SOLD}"),
+                format!("the order was moved or has fewer open units in this store. Nothing was substituted, and any others that left {SOLD}"),
             ),
             Conflict::OverReturn => {
                 (Code::OverReturn, format!("fewer units have left with the order, so the others {RETURNED}. {SETTLES}"))

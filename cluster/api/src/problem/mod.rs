@@ -442,6 +442,11 @@ impl From<&Refusal> for Problem {
                 Self::new(Code::Forbidden, format!("the caller may not act in store {store}")).with("storeId", store.as_str())
             }
             Refusal::OutOfScope { store: None } => Self::new(Code::Forbidden, "the caller is restricted to specific stores"),
+            Refusal::NotOwnMovement => Self::new(
+                Code::Forbidden,
+                "the caller may undo only what it has already booked itself; anything else needs the role stock",
+            )
+            .with("role", "stock"),
             Refusal::HoldOnOtherRows { hold } => Self::new(
                 Code::ExceedsHold,
                 format!("{hold} has lines on other rows: give a qty, or use /holds/{hold}/confirm or /release"),

@@ -1,8 +1,9 @@
 //! Request bodies and parameters for stocktakes.
 
 use holdfast_model::{
-    self as model, Code, Command, ItemId, ItemRef, MAX_STOCKTAKE_ITEMS, MAX_TALLIES_PER_COMMAND, Place,
-    Reference, StocktakeAction, StocktakeId, StocktakeScope, StoreId, TallyId, TallyRequest,
+    self as model, Code, Command, CounterId, CounterStatus, ItemId, ItemRef, MAX_STOCKTAKE_ITEMS,
+    MAX_TALLIES_PER_COMMAND, Place, Reference, StocktakeAction, StocktakeId, StocktakeScope, StoreId,
+    TallyId, TallyRequest,
 };
 use serde::{Deserialize, Serialize};
 use uuid::Uuid;
@@ -60,6 +61,21 @@ open_requests! {
         /// Whether the tally is taken back. That differs from a quantity of 0, which counts the place as empty.
         #[serde(default, skip_serializing_if = "std::ops::Not::not")]
         withdrawn: bool,
+        /// Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version 8.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        accept_late: bool,
+    }
+
+    /// Says how far a device or a person is with counting. Needs model version 8.
+    CounterReport {
+        /// The caller's id. A known id replaces that counter's report.
+        counter_id: CounterId,
+        /// How far it is.
+        status: CounterStatus,
+        ;
+        /// The name by which colleagues know it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        name: Option<Reference>,
     }
 
     /// Posts a stocktake.
@@ -189,8 +205,14 @@ impl NewTally {
                 ));
             }
         }
+        let accept_late = tallies[0].accept_late;
+        if tallies.iter().any(|tally| tally.accept_late != accept_late) {
+            return Err("acceptLate must be set on all tallies of a request or on none".to_owned());
+        }
         let tallies = tallies.into_iter().map(Self::into_request).collect::<Result<_, _>>()?;
-        Ok(Command::Stocktake { stocktake, action: StocktakeAction::Tally(tallies) })
+        let action =
+            if accept_late { StocktakeAction::TallyAsFact(tallies) } else { StocktakeAction::Tally(tallies) };
+        Ok(Command::Stocktake { stocktake, action })
     }
 
     fn into_request(self) -> Result<TallyRequest, String> {
@@ -206,6 +228,15 @@ impl NewTally {
         (request.place, request.occurred_at) = (self.place, occurred_at);
         (request.revision, request.withdrawn) = (self.revision, self.withdrawn);
         Ok(request)
+    }
+}
+
+impl CounterReport {
+    /// Converts the body into its command.
+    #[must_use]
+    pub fn into_command(self, stocktake: StocktakeId) -> Command {
+        let report = model::CounterReport::new(self.counter_id, self.name, self.status);
+        Command::Stocktake { stocktake, action: StocktakeAction::Counter(Box::new(report)) }
     }
 }
 

@@ -1,8 +1,8 @@
 //! Response bodies for stocktakes.
 
 use holdfast_model::{
-    self as model, Actor, CountResult, ItemId, ItemName, Place, Reference, RunId, StocktakeId, StocktakeView,
-    StoreId, TallyId,
+    self as model, Actor, CountResult, CounterId, CounterStatus, ItemId, ItemName, Place, Reference, RunId,
+    StocktakeId, StocktakeView, StoreId, TallyId,
 };
 use serde::{Deserialize, Serialize};
 
@@ -83,6 +83,31 @@ open_responses! {
         /// The run of its counts, which `holdfast undo` takes. Absent until one is booked, and before model version 8.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         run_id: Option<RunId>,
+        /// Who counts in it. Only reads of an open stocktake have it.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        counters: Vec<Counter>,
+        /// Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        submitted: bool,
+        /// The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        held_items: Option<u64>,
+    }
+
+    /// A device or a person that counts in a stocktake.
+    Counter {
+        /// The caller's id.
+        counter_id: CounterId,
+        /// The name by which colleagues know it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        name: Option<Reference>,
+        /// How far it is.
+        status: CounterStatus,
+        /// Who sent its latest report.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        by: Option<Actor>,
+        /// When that report arrived, in RFC 3339.
+        at: String,
     }
 
     /// A stocktake with one page of its lines.
@@ -126,6 +151,9 @@ open_responses! {
         seq: Option<u64>,
         /// Its tallies that are not withdrawn, oldest first.
         tallies: Vec<Tally>,
+        /// Whether it has late tallies that wait to be posted. Absent if not.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        held: bool,
     }
 
     /// The units of an item that were found in one place.
@@ -204,6 +232,21 @@ impl From<&StocktakeView> for Stocktake {
             failed_items: view.failed_items,
             lines_removed: view.lines_removed,
             run_id: None,
+            counters: Vec::new(),
+            submitted: false,
+            held_items: None,
+        }
+    }
+}
+
+impl From<&model::Counter> for Counter {
+    fn from(counter: &model::Counter) -> Self {
+        Self {
+            counter_id: counter.report.id.clone(),
+            name: counter.report.name.clone(),
+            status: counter.report.status,
+            by: counter.by.clone(),
+            at: rfc3339(counter.at),
         }
     }
 }
@@ -235,6 +278,7 @@ impl From<model::StocktakeLine> for StocktakeLine {
             moved: line.moved,
             result,
             seq,
+            held: line.held,
             tallies: line.tallies.into_iter().map(tally).collect(),
         }
     }

@@ -12,6 +12,8 @@ families! {
         Tally: ("POST", "/stocktakes/{stocktakeId}/tallies", STOCK, Named),
         Post: ("POST", "/stocktakes/{stocktakeId}/post", STOCK, Named),
         Cancel: ("POST", "/stocktakes/{stocktakeId}/cancel", STOCK, Named),
+        Counter: ("POST", "/stocktakes/{stocktakeId}/counters", STOCK, Named),
+        PostLate: ("POST", "/stocktakes/{stocktakeId}/post-late", STOCK, Named),
     }
 }
 
@@ -23,8 +25,8 @@ pub(crate) mod openapi {
     use crate::openapi::Document;
     use crate::problem::ErrorCode as Code;
     use crate::stocktakes::{
-        LineFilter, NewStocktake, NewTally, Stocktake, StocktakePage, StocktakePosting, StocktakeReport,
-        StocktakeStatus,
+        CounterReport, LineFilter, NewStocktake, NewTally, Stocktake, StocktakePage, StocktakePosting,
+        StocktakeReport, StocktakeStatus,
     };
     use crate::wire::route::Route;
 
@@ -44,6 +46,7 @@ pub(crate) mod openapi {
                     .operation(route, "stocktakes", "List open and recent stocktakes")
                     .query::<StoreId>("storeId", "Only those of this store.")
                     .query_of("status", &StocktakeStatus::ALL.map(StocktakeStatus::name), "Filter by status.")
+                    .query::<bool>("submitted", "Only those that wait for a supervisor, or only the others.")
                     .query::<StocktakeId>("after", "The `next` value of the previous page.")
                     .pages()
                     .looks()
@@ -86,6 +89,18 @@ pub(crate) mod openapi {
                         "The leader goes on posting. Poll the stocktake, or repeat the request.",
                     )
                     .refuses(CHANGE),
+                StocktakeRoute::Counter => document
+                    .operation(route, "reportCounter", "Join, finish or submit an open stocktake")
+                    .takes::<CounterReport>()
+                    .changes()
+                    .answers::<Stocktake>(200, "The stocktake. Unless it is open, nothing has changed.")
+                    .refuses(&[Code::UnknownStocktake, Code::StocktakeLimit]),
+                StocktakeRoute::PostLate => document
+                    .operation(route, "postLateTallies", "Book the held items of a posted stocktake")
+                    .changes()
+                    .answers::<Stocktake>(200, "The stocktake. Poll it while it is `POSTING`.")
+                    .refuses(CHANGE)
+                    .refuses(&[Code::UnsupportedMediaType]),
                 StocktakeRoute::Cancel => document
                     .operation(route, "cancelStocktake", "End an open stocktake without changing any stock")
                     .changes()

@@ -1,6 +1,9 @@
-//! Stores: their heartbeats, and whether they are silent.
+//! Stores: their events and notices, their heartbeats, and whether they are silent.
 
 mod bodies;
+mod event;
+mod notice;
 pub(crate) mod routes;
 
 pub use bodies::*;
+pub use event::ReportedEvent;

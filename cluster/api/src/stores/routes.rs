@@ -1,8 +1,10 @@
-//! The routes of heartbeats, with their batch operations and OpenAPI descriptions.
+//! The routes of heartbeats with their OpenAPI descriptions, and the batch operations of a store.
 
 use holdfast_model::{Command, StoreId};
 
 use super::bodies::Heartbeat;
+use super::event::ReportedEvent;
+use super::notice::NewNotice;
 use crate::wire::operation::operations;
 use crate::wire::parameters::Retire;
 use crate::wire::route::{READ, STOCK, families};
@@ -28,6 +30,10 @@ operations! {
         "heartbeat" ["storeId" store: StoreId] (body: Heartbeat) => body.into_command(store)?;
     Command::StopMonitoring { .. } =>
         "stopMonitoring" ["storeId" store: StoreId] (_: Retire) => Command::StopMonitoring { store };
+    Command::StoreEvent(_) =>
+        "storeEvent" ["storeId" store: StoreId] (body: ReportedEvent) => body.into_command(&store)?;
+    Command::DeadLetter { action: LetterAction::Keep { .. }, .. } =>
+        "notice" ["storeId" store: StoreId] (body: NewNotice) => body.into_command(store);
 }
 
 #[cfg(feature = "openapi")]

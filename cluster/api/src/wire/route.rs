@@ -11,7 +11,7 @@ use super::path_segment::path_segment;
 pub enum Need {
     /// The route is public.
     Nothing,
-    /// The caller must be authenticated, with any role.
+    /// The caller must be authenticated, with any role that includes `read`.
     AnyRole,
     /// The caller must have this role.
     Role(Role),

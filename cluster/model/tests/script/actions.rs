@@ -51,6 +51,8 @@ pub fn tagged_options(args: &mut Args) -> Result<TaggedOptions, Failure> {
     options.run = args.parse("run")?.map(run);
     options.book_entry = args.flag("book_entry");
     options.seq_is_last_seen = args.flag("last_seen");
+    options.staff = args.parse("staff")?;
+    options.own_only = args.flag("own_only");
     options.correction = args.flag("correction");
     options.tracked = args.parse("tracked")?;
     let decimals = args.parse("decimals")?.unwrap_or(0);

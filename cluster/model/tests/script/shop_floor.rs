@@ -37,6 +37,20 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             let (order, Line { store, item, qty }) = (args.order()?, one_line(args)?);
             (store, StoreEventKind::Return { order, item: goods(item), qty })
         }
+        "taken_back" => {
+            let (order, Line { store, item, qty }) =
+                (args.word("an order's reference")?.parse()?, one_line(args)?);
+            (store, StoreEventKind::TakeBack { order, item: goods(item), qty })
+        }
+        "substituted" => {
+            let order = args.order()?;
+            let [old, Line { store, item, qty }] =
+                <[Line; 2]>::try_from(args.lines()?).map_err(|_| "two lines are needed")?;
+            (
+                store,
+                StoreEventKind::Substitution { order, replaced: (old.item, old.qty), item: goods(item), qty },
+            )
+        }
         "waste" => {
             let Line { store, item, qty } = one_line(args)?;
             (

@@ -33,6 +33,8 @@ pub fn command(name: &str, args: &mut Args) -> Result<Option<Command>, Failure> 
             (stocktake, StocktakeAction::Open { store, scope, reference: None })
         }
         "tally" => (id(args)?, StocktakeAction::Tally(tallies(args)?)),
+        "tally_as_fact" => (id(args)?, StocktakeAction::TallyAsFact(tallies(args)?)),
+        "post_late" => (id(args)?, StocktakeAction::PostLate),
         "post" => (
             id(args)?,
             StocktakeAction::Post(if args.flag("zero") { Uncounted::Zero } else { Uncounted::Keep }),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use holdfast_api::{ErrorCode, Problem};
-use holdfast_model::{Actor, Role, Roles, StoreId};
+use holdfast_model::{Actor, RoleName, Roles, StoreId};
 use serde_json::Value;
 use sha2::{Digest, Sha256};
 
@@ -30,6 +30,8 @@ pub struct ClaimSettings {
     pub roles: Vec<String>,
     /// The prefix that marks a value as a Holdfast role, or an empty string.
     pub role_prefix: String,
+    /// Whether `browse`, `till` and `floor` count. Existing tokens may have these names for another service.
+    pub limited_roles: bool,
     /// The path of the claim that holds store IDs.
     pub stores: String,
     /// The prefix that marks a value as a store ID, or an empty string.
@@ -43,6 +45,7 @@ impl Default for ClaimSettings {
         Self {
             roles: vec!["roles".to_owned()],
             role_prefix: String::new(),
+            limited_roles: false,
             stores: "stores".to_owned(),
             store_prefix: String::new(),
             require_stores: false,
@@ -58,15 +61,20 @@ impl ClaimSettings {
             let Some(claim) = find(claims, path).filter(|claim| !claim.is_null()) else { continue };
             for value in values(path, claim)? {
                 roles.extend(
-                    value.strip_prefix(self.role_prefix.as_str()).and_then(|role| role.parse::<Role>().ok()),
+                    value
+                        .strip_prefix(self.role_prefix.as_str())
+                        .and_then(|role| role.parse::<RoleName>().ok()),
                 );
             }
         }
-        Roles::of(&roles).ok_or_else(|| {
+        let has_limited = roles.iter().any(|role| role.is_limited());
+        roles.retain(|role| self.limited_roles || !role.is_limited());
+        Roles::of_both(&[], &roles).ok_or_else(|| {
+            let hint = if has_limited { "; browse, till and floor need --jwt-limited-roles" } else { "" };
             let (prefix, paths) = (&self.role_prefix, self.roles.join(" or "));
             let detail = format!(
                 "{name} has none of the roles {prefix}read, {prefix}sell, {prefix}stock and {prefix}admin in the claim \
-                 {paths} (--jwt-roles-claim)"
+                 {paths} (--jwt-roles-claim){hint}"
             );
             Problem::new(ErrorCode::Forbidden, detail)
         })
@@ -150,6 +158,7 @@ pub fn actor(subject: &str) -> Actor {
 
 #[cfg(test)]
 mod tests {
+    use holdfast_model::Role;
     use std::collections::BTreeSet;
 
     use serde_json::json;
@@ -197,6 +206,17 @@ mod tests {
     }
 
     #[test]
+    fn limited_roles_count_only_once_they_are_enabled() {
+        let roles_of = |limited_roles, roles: &str| {
+            let settings = ClaimSettings { limited_roles, ..ClaimSettings::default() };
+            settings.roles_of(&actor("alice"), &json!({"roles": roles}))
+        };
+        assert_eq!(roles_of(false, "read floor").unwrap(), Roles::from(RoleName::Read));
+        assert!(roles_of(false, "floor").unwrap_err().detail.contains("--jwt-limited-roles"));
+        assert_eq!(roles_of(true, "floor").unwrap(), Roles::from(RoleName::Floor));
+    }
+
+    #[test]
     fn prefixes_select_roles_and_stores_from_a_shared_claim() {
         let settings = ClaimSettings {
             roles: vec!["scope".to_owned(), "permissions".to_owned()],
@@ -204,6 +224,7 @@ mod tests {
             stores: "scope".to_owned(),
             store_prefix: "store:".to_owned(),
             require_stores: true,
+            limited_roles: false,
         };
         let name = actor("alice");
         let claims =

@@ -9,16 +9,16 @@ use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use holdfast_api::routes::StocktakeRoute;
 use holdfast_api::{
-    LineFilter, NewStocktake, NewTally, Problem, Retire, Stocktake, StocktakeLine, StocktakePage,
-    StocktakePosting, StocktakeReport, StocktakeStatus,
+    CounterReport, LineFilter, NewStocktake, NewTally, Problem, Retire, Stocktake, StocktakeLine,
+    StocktakePage, StocktakePosting, StocktakeReport, StocktakeStatus,
 };
 use holdfast_http::body::json_array;
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::{
-    self as model, Command, Inventory, ItemId, LineCursor, LineQuery, Refusal, RunId, StocktakeAction,
-    StocktakeId, StocktakeRefusal, StocktakeView, StoreId,
+    self as model, Command, CounterStatus, Inventory, ItemId, LineCursor, LineQuery, Refusal, RunId,
+    StocktakeAction, StocktakeId, StocktakeRefusal, StocktakeView, StoreId,
 };
 use tokio::time::{Instant, sleep};
 
@@ -47,6 +47,8 @@ pub fn routes() -> Routes<App> {
         StocktakeRoute::Tally => endpoint(tally),
         StocktakeRoute::Post => endpoint(post),
         StocktakeRoute::Cancel => endpoint(cancel),
+        StocktakeRoute::Counter => endpoint(report_counter),
+        StocktakeRoute::PostLate => endpoint(post_late),
     })
 }
 
@@ -58,15 +60,19 @@ async fn open(State(app): State<App>, request: Request) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["storeId", "status", "after", "limit"])?;
+    let params = parse_query(&uri, &["storeId", "status", "submitted", "after", "limit"])?;
     let (after, limit) = (params.id::<StocktakeId>("after")?, params.limit()?);
     let status = choice(&params, "status", StocktakeStatus::ALL.map(|status| (status.name(), status)))?;
+    let submitted = choice(&params, "submitted", [("true", true), ("false", false)])?;
     let store = params.id::<StoreId>("storeId")?;
     let stores = principal.listed_stores(store.as_ref())?;
     await_consistency(&app, &params).await?;
     let page = read_page(&app, after, limit, |inventory, after, limit| {
         inventory.scan_stocktakes(stores, after, limit, |view| {
-            status.is_none_or(|status| status == view.status.into()).then(|| body_of(inventory, view))
+            status
+                .is_none_or(|status| status == view.status.into())
+                .then(|| body_of(inventory, view))
+                .filter(|body| submitted.is_none_or(|submitted| submitted == body.submitted))
         })
     })
     .await;
@@ -82,6 +88,12 @@ pub(super) fn of_store(inventory: &Inventory, store: &StoreId) -> Vec<Stocktake>
 fn body_of(inventory: &Inventory, view: &StocktakeView) -> Stocktake {
     let mut body = Stocktake::from(view);
     body.run_id = Some(RunId::from_uuid(view.id.uuid())).filter(|&run| inventory.run_records(run).is_some());
+    if view.status == model::StocktakeStatus::Open {
+        body.counters = inventory.stocktake_counters(view.id).map(Into::into).collect();
+    }
+    body.held_items = Some(inventory.held_stocktake_items(view.id)).filter(|&held| held > 0);
+    body.submitted = body.held_items.is_some()
+        || body.counters.iter().any(|counter| counter.status == CounterStatus::Submitted);
     body
 }
 
@@ -219,6 +231,27 @@ async fn once_posted(
         break;
     }
     response
+}
+
+async fn report_counter(
+    State(app): State<App>,
+    Path(stocktake): Path<String>,
+    request: Request,
+) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let stocktake = id(&stocktake)?;
+    let body: CounterReport = buffered.json()?;
+    let request = keyed(body.into_command(stocktake), "stocktakes/counters", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
+}
+
+async fn post_late(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {
+    let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
+    let stocktake = id(&stocktake)?;
+    let Retire {} = buffered.json()?;
+    let command = Command::Stocktake { stocktake, action: StocktakeAction::PostLate };
+    let request = keyed(command, "stocktakes/post-late", &buffered.parts)?;
+    Ok(execute(&app, &buffered, request, false).await)
 }
 
 async fn cancel(State(app): State<App>, Path(stocktake): Path<String>, request: Request) -> HandlerResult {

@@ -70,6 +70,7 @@ async fn admit_and_commit(
     buffered: &BufferedRequest,
     mut submission: Submission,
 ) -> Result<(Submitted, EndedHolds), Response> {
+    let staff = buffered.staff().map_err(|refused| problem(&refused))?;
     let refusals =
         admission::before_routing(app, buffered, &submission).await.map_err(|refused| problem(&refused))?;
     // This covers withheld commands too, because a follower forwards the whole request.
@@ -81,7 +82,7 @@ async fn admit_and_commit(
     let mut submitted = if withheld.is_some() && submission.requests.is_empty() {
         Submitted { replies: Vec::new(), applied_seq: app.replica().applied_seq() }
     } else {
-        let proposal = Proposal::new(app, buffered, submission);
+        let proposal = Proposal::new(app, buffered, submission, staff);
         on_leader(app, buffered, can_repeat, |left| proposal.attempt(left)).await?
     };
     let ended = prepare_replies(app, buffered, &mut submitted).await;

@@ -1,10 +1,12 @@
 //! Attaches to commands the checks that `apply` must repeat, because the state can change between the node's check and the commit.
-//! The write path calls it on the leader, after fingerprints have been taken.
+//! It also attaches the staff name, which a retry may change. The write path calls it on the leader, after fingerprints have been taken.
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_model::{Inventory, Request, RowKey, SHOP_FLOOR_VERSION, StoreId, share_scopes};
+use holdfast_model::{
+    Command, Description, Inventory, Request, RowKey, SHOP_FLOOR_VERSION, StoreId, VERSION_8, share_scopes,
+};
 use holdfast_replica::{SubmitError, Submitted};
 
 use crate::http::App;
@@ -15,17 +17,28 @@ pub struct Guards<'a> {
     pub stores: Option<&'a Arc<[StoreId]>>,
     /// The row in the URL of a confirm or release of a whole hold.
     pub only_row: Option<RowKey>,
+    /// Whether the caller may undo only its own movements.
+    pub own_only: bool,
+    /// The name in `Holdfast-Staff`.
+    pub staff: Option<Description>,
 }
 
 impl Guards<'_> {
     /// Adds the guards to `requests`. A guard must not raise the model version, so an older cluster has only the node's checks.
     pub fn attach(&self, app: &App, requests: &mut [Request]) {
-        if (self.stores.is_none() && self.only_row.is_none())
-            || app.replica().read(Inventory::model_version) < SHOP_FLOOR_VERSION
-        {
+        if self.stores.is_none() && self.only_row.is_none() && !self.own_only && self.staff.is_none() {
+            return;
+        }
+        let version = app.replica().read(Inventory::model_version);
+        if version < SHOP_FLOOR_VERSION {
             return;
         }
         for Request { command, .. } in requests {
+            let own_only = self.own_only && command.undoes();
+            if version >= VERSION_8 && (own_only || self.staff.is_some()) {
+                *command = std::mem::replace(command, Command::Tick)
+                    .with_tagged(|tagged| (tagged.own_only, tagged.staff) = (own_only, self.staff.clone()));
+            }
             if let Some(stores) = self.stores {
                 command.restrict_to_stores(stores);
             }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use axum::http::HeaderMap;
-use holdfast_model::Request;
+use holdfast_model::{Description, Request};
 use holdfast_replica::{SubmitError, Submitted};
 use holdfast_trace::SpanKind;
 use parking_lot::Mutex;
@@ -16,7 +16,7 @@ use super::guards::{self, Guards};
 use super::idempotency::{Aliases, Submission};
 use super::request::BufferedRequest;
 use super::{admin, admission, count_lookup, dead_letter_share};
-use crate::auth::{Principal, needs_admin};
+use crate::auth::{Caller, Principal, needs_admin};
 use crate::errors::of_archive_error;
 use crate::http::App;
 
@@ -33,7 +33,12 @@ pub struct Proposal<'a> {
 }
 
 impl<'a> Proposal<'a> {
-    pub fn new(app: &'a App, buffered: &'a BufferedRequest, submission: Submission) -> Self {
+    pub fn new(
+        app: &'a App,
+        buffered: &'a BufferedRequest,
+        submission: Submission,
+        staff: Option<Description>,
+    ) -> Self {
         let Submission { mut requests, aliases, only_row } = submission;
         for request in &mut requests {
             request.command.assign_ids(Uuid::now_v7);
@@ -44,8 +49,10 @@ impl<'a> Proposal<'a> {
         if !needs_current_state && !aliases.is_empty() {
             app.replica().read(|inventory| aliases.resolve(inventory, &mut requests));
         }
-        let stores = Principal::of(&buffered.parts).and_then(|caller| caller.stores.as_ref());
-        let (headers, guards) = (&buffered.parts.headers, Guards { stores, only_row });
+        let caller = Principal::of(&buffered.parts);
+        let own_only = caller.is_some_and(Caller::is_limited);
+        let stores = caller.and_then(|caller| caller.stores.as_ref());
+        let (headers, guards) = (&buffered.parts.headers, Guards { stores, only_row, own_only, staff });
         Self {
             app,
             headers,

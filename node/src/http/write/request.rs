@@ -10,6 +10,7 @@ use holdfast_api::{OCTET_STREAM, Problem, header, json_error_code};
 use holdfast_http::body::{Classifier, has_content_type, json_object_with, read_body};
 use holdfast_http::response::malformed;
 use holdfast_http::{Delayed, MemoryPermit};
+use holdfast_model::Description;
 use serde::de::DeserializeOwned;
 use tokio::time::Instant;
 
@@ -17,6 +18,8 @@ use crate::http::App;
 
 /// Header names, built at compile time so that they are not parsed for each request.
 const REDIRECT: HeaderName = HeaderName::from_static(header::REDIRECT);
+
+const STAFF: HeaderName = HeaderName::from_static(header::STAFF);
 
 const TIMEOUT_MS: HeaderName = HeaderName::from_static(header::TIMEOUT_MS);
 
@@ -81,6 +84,19 @@ impl BufferedRequest {
             timeout = timeout.min(Duration::from_millis(millis));
         }
         Ok(head_read_at + Delayed::remaining(&self.parts.extensions, timeout)?)
+    }
+
+    /// The name of the person who makes the write, if the request gives one.
+    ///
+    /// # Errors
+    /// If `Holdfast-Staff` is invalid.
+    pub(super) fn staff(&self) -> Result<Option<Description>, Problem> {
+        let Some(value) = self.parts.headers.get(STAFF) else { return Ok(None) };
+        header::staff_name(value.as_bytes()).map(Some).ok_or_else(|| {
+            malformed(
+                "Holdfast-Staff must be 1 to 256 bytes of UTF-8 without control characters, percent-encoded",
+            )
+        })
     }
 
     /// Whether the client prefers a redirect to the leader over having the request forwarded.

@@ -100,6 +100,8 @@ kinds! {
     C::Action(action) if matches!(**action, A::Chargeback { .. }) => (Chargeback, Orders, 2),
     C::StoreEvent(event) if matches!(event.kind, E::Fulfillment { .. }) => (FulfillmentEvent, Orders, 1),
     C::StoreEvent(event) if matches!(event.kind, E::Return { .. }) => (ReturnEvent, Orders, 1),
+    C::StoreEvent(event) if matches!(event.kind, E::TakeBack { .. }) => (TakeBack, Orders, 1),
+    C::StoreEvent(event) if matches!(event.kind, E::Substitution { .. }) => (Substitution, Orders, 1),
 
     C::Reverse(_) => (Reverse, Corrections, 6),
     C::StoreEvent(event) if matches!(event.kind, E::Void { .. }) => (Void, Corrections, 2),
@@ -121,6 +123,9 @@ kinds! {
     C::Stocktake { action: S::Cancel, .. } => (CancelStocktake, Stocktakes, 1),
     C::Stocktake { action: S::Book(_), .. } => (BookStocktake, Stocktakes, 2),
     C::Stocktake { action: S::Finish, .. } => (FinishStocktake, Stocktakes, 1),
+    C::Stocktake { action: S::TallyAsFact(_), .. } => (TallyAsFact, Stocktakes, 3),
+    C::Stocktake { action: S::PostLate, .. } => (PostLateTallies, Stocktakes, 1),
+    C::Stocktake { action: S::Counter(_), .. } => (ReportCounter, Stocktakes, 1),
 
     C::Subscription { action: SubscriptionAction::Subscribe { .. }, .. } => (Subscribe, Registry, 1),
     C::Subscription { action: SubscriptionAction::SubscribeToSignals { .. }, .. } => (SubscribeToSignals, Registry, 1),
@@ -130,7 +135,7 @@ kinds! {
     C::DeadLetter { action: LetterAction::Remove, .. } => (RemoveLetter, Registry, 1),
     C::ApiKey { action: ApiKeyAction::Create { .. }, .. } => (CreateApiKey, Registry, 1),
     C::ApiKey { action: ApiKeyAction::Revoke, .. } => (RevokeApiKey, Registry, 1),
-    C::Enrolment { action, .. } if matches!(**action, EnrolmentAction::Create { .. }) => (Enrol, Registry, 1),
+    C::Enrolment { action, .. } if matches!(**action, EnrolmentAction::Create { .. } | EnrolmentAction::CreateWithRoles { .. }) => (Enrol, Registry, 1),
     C::Enrolment { action, .. } if matches!(**action, EnrolmentAction::Redeem { .. }) => (Redeem, Registry, 2),
 
     C::Tick => (Tick, Cluster, 1),

@@ -219,6 +219,7 @@ impl View {
             "FULFILLMENT" => (Effect::Committed, -1),
             "WASTE" if report.block_id.is_some() => (Effect::Blocked, -1),
             "SALE" | "WASTE" => (Effect::Free, -1),
+            "SUBSTITUTION" => return Ok(Vec::new()),
             _ => (Effect::Free, 1),
         };
         let (item_id, code) = (report.item_id.clone(), report.code.clone());

@@ -92,7 +92,7 @@ async fn existing_stores(client: &Client) -> Result<BTreeSet<String>, Error> {
             Ok(stores)
         }
         Err(error) if error.code() == Some(ErrorCode::Forbidden) => {
-            Ok(client.who_am_i().await?.stores.iter().flatten().map(ToString::to_string).collect())
+            Ok(client.identity().await?.stores.iter().flatten().map(ToString::to_string).collect())
         }
         Err(error) => Err(error),
     }

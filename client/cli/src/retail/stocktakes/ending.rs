@@ -1,10 +1,10 @@
-//! `holdfast stocktake post` and `cancel`, which say first what they will erase.
+//! `holdfast stocktake submit`, `post`, `post-late` and `cancel`. Each says first what it will erase.
 
 use std::cmp::Reverse;
 
 use clap::{Args, ValueEnum};
-use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeStatus, Uncounted};
-use holdfast_sdk::model::StocktakeId;
+use holdfast_sdk::api::{CounterReport, LineFilter, Stocktake, StocktakeStatus, Uncounted};
+use holdfast_sdk::model::{CounterId, CounterStatus, StocktakeId};
 use holdfast_sdk::{Client, Error};
 use serde_json::json;
 
@@ -46,15 +46,64 @@ pub struct CancelArgs {
     confirmation: Confirmation,
 }
 
+/// Arguments of `holdfast stocktake submit`.
+#[derive(Debug, Args)]
+pub struct SubmitArgs {
+    /// Stocktake ID
+    stocktake: StocktakeId,
+    /// The ID under which you are listed among its counters
+    #[arg(long, default_value = "cli")]
+    counter: CounterId,
+}
+
+/// Arguments of `holdfast stocktake post-late`.
+#[derive(Debug, Args)]
+pub struct PostLateArgs {
+    /// Stocktake ID
+    stocktake: StocktakeId,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+impl SubmitArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let report = CounterReport::new(self.counter, CounterStatus::Submitted);
+        let status = client.report_counter(self.stocktake, report).await?.status;
+        if status != StocktakeStatus::Open {
+            return Err(Failure::Check(format!(
+                "the stocktake is {}, and only an open one can be submitted",
+                status.name()
+            )));
+        }
+        review::print_summary(out, &client.stocktake(self.stocktake).await?)
+    }
+}
+
+impl PostLateArgs {
+    pub async fn run(self, client: &Client, out: &Output) -> CliResult {
+        let lines = client.stocktake_lines(self.stocktake, Some(LineFilter::Counted)).await?;
+        let sentences: Vec<String> = lines
+            .iter()
+            .filter(|line| line.held)
+            .map(|line| format!("{} will change by {:+}.", line.item_id, line.variance.unwrap_or(0)))
+            .collect();
+        if !self.confirmation.ask(out, &Loss { needs_consent: !sentences.is_empty(), sentences })? {
+            return Ok(());
+        }
+        await_results(client, out, client.post_late_tallies(self.stocktake).await?).await
+    }
+}
+
 impl PostArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
         let id = self.stocktake;
         let stocktake = client.stocktake(id).await?;
         review::warn_of_overlap(client, out, &stocktake).await;
-        let (uncounted, loss) = match self.uncounted {
+        let (uncounted, mut loss) = match self.uncounted {
             UncountedRule::Keep => (Uncounted::Keep, Loss::default()),
             UncountedRule::Zero => (Uncounted::Zero, loss_by_zeroing(client, &stocktake).await?),
         };
+        loss.sentences.extend(unfinished_counters(&stocktake));
         if self.confirmation.is_dry_run() {
             return preview(client, out, &stocktake, &loss).await;
         }
@@ -62,33 +111,40 @@ impl PostArgs {
             return Ok(());
         }
         let posted = client.post_stocktake(id, uncounted).await;
-        let mut stocktake = posted.map_err(|error| error.about("run this command again"))?;
-        if stocktake.status == StocktakeStatus::Posting {
-            out.note(
-                "waiting until every count is booked; the cluster continues if this command is interrupted",
-            );
-            stocktake = client.await_stocktake(id).await.map_err(unfinished)?;
-        }
-        let mut unbooked =
-            client.stocktake_lines(id, Some(LineFilter::Superseded)).await.map_err(unfinished)?;
-        if !unbooked.is_empty() {
-            out.note(&format!(
-                "{} not booked, because a later count stands",
-                quantity(unbooked.len(), "item was", "items were")
-            ));
-        }
-        if stocktake.failed_items > 0 {
-            unbooked
-                .splice(..0, client.stocktake_lines(id, Some(LineFilter::Failed)).await.map_err(unfinished)?);
-        }
-        review::print_lines(out, &stocktake, &unbooked, MAX_LISTED_LINES)?;
-        match stocktake.failed_items {
-            0 => Ok(()),
-            failed => Err(Failure::Check(format!(
-                "{} could not be booked and must be counted again; see holdfast stocktake show {id} --filter failed",
-                quantity(failed, "item", "items")
-            ))),
-        }
+        await_results(client, out, posted.map_err(|error| error.about("run this command again"))?).await
+    }
+}
+
+fn unfinished_counters(stocktake: &Stocktake) -> Option<String> {
+    let names = review::counter_names(stocktake, CounterStatus::Counting);
+    (!names.is_empty())
+        .then(|| format!("Still counting, perhaps with tallies that are not sent yet: {names}."))
+}
+
+/// Waits until posting has ended, and lists the items that it did not book.
+async fn await_results(client: &Client, out: &Output, mut stocktake: Stocktake) -> CliResult {
+    let id = stocktake.stocktake_id;
+    if stocktake.status == StocktakeStatus::Posting {
+        out.note("waiting until every count is booked; the cluster continues if this command is interrupted");
+        stocktake = client.await_stocktake(id).await.map_err(unfinished)?;
+    }
+    let mut unbooked = client.stocktake_lines(id, Some(LineFilter::Superseded)).await.map_err(unfinished)?;
+    if !unbooked.is_empty() {
+        out.note(&format!(
+            "{} not booked, because a later count stands",
+            quantity(unbooked.len(), "item was", "items were")
+        ));
+    }
+    if stocktake.failed_items > 0 {
+        unbooked.splice(..0, client.stocktake_lines(id, Some(LineFilter::Failed)).await.map_err(unfinished)?);
+    }
+    review::print_lines(out, &stocktake, &unbooked, MAX_LISTED_LINES)?;
+    match stocktake.failed_items {
+        0 => Ok(()),
+        failed => Err(Failure::Check(format!(
+            "{} could not be booked and must be counted again; see holdfast stocktake show {id} --filter failed",
+            quantity(failed, "item", "items")
+        ))),
     }
 }
 
@@ -154,7 +210,8 @@ impl CancelArgs {
         if self.confirmation.is_dry_run() {
             check_open(&stocktake)?;
         }
-        let mut loss = Loss::default();
+        let mut loss =
+            Loss { sentences: Vec::from_iter(unfinished_counters(&stocktake)), needs_consent: false };
         if stocktake.status == StocktakeStatus::Open && stocktake.tallies > 0 {
             let Stocktake { tallies, counted_items, store_id, .. } = &stocktake;
             loss.sentences.push(format!(

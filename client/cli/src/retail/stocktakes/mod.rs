@@ -11,7 +11,7 @@ use holdfast_sdk::api::NewStocktake;
 use holdfast_sdk::model::{ItemId, Reference, StocktakeId, StoreId};
 use uuid::Uuid;
 
-use self::ending::{CancelArgs, PostArgs};
+use self::ending::{CancelArgs, PostArgs, PostLateArgs, SubmitArgs};
 use self::review::{ListArgs, ShowArgs};
 use self::tally::TallyArgs;
 use crate::output::Output;
@@ -42,6 +42,8 @@ pub enum StocktakeCommand {
     Show(ShowArgs),
     /// List open and recently ended stocktakes
     List(ListArgs),
+    /// Ask a supervisor to post a stocktake
+    Submit(SubmitArgs),
     /// Book one dated count for each item, and wait until all are booked
     ///
     /// With --uncounted zero, says first what will be erased, and needs --yes unless it runs at a terminal. The cluster continues
@@ -49,6 +51,8 @@ pub enum StocktakeCommand {
     ///
     /// Example: holdfast stocktake post STOCKTAKE --uncounted zero --dry-run
     Post(PostArgs),
+    /// Book the held items of a posted stocktake, whose tallies arrived late
+    PostLate(PostLateArgs),
     /// Cancel an open stocktake without changing any stock
     ///
     /// If it has tallies, needs --yes unless it runs at a terminal.
@@ -100,6 +104,8 @@ impl StocktakeCommand {
             Self::Show(args) => args.run(client, out).await,
             Self::List(args) => args.run(client, out).await,
             Self::Post(args) => args.run(client, out).await,
+            Self::Submit(args) => args.run(client, out).await,
+            Self::PostLate(args) => args.run(client, out).await,
             Self::Cancel(args) => args.run(client, out).await,
         }
     }

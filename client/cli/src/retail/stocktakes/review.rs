@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 use comfy_table::Table;
 use holdfast_sdk::Client;
 use holdfast_sdk::api::{LineFilter, Stocktake, StocktakeLine, StocktakeStatus, Tally};
-use holdfast_sdk::model::{ItemId, StocktakeId, StoreId};
+use holdfast_sdk::model::{CounterStatus, ItemId, StocktakeId, StoreId};
 use serde::Serialize;
 
 use crate::output::failure::CliResult;
@@ -66,6 +66,9 @@ pub struct ListArgs {
     /// List only stocktakes with this status
     #[arg(long, value_enum)]
     status: Option<Status>,
+    /// List only those that wait for a supervisor: submitted by staff, or with held items
+    #[arg(long)]
+    submitted: bool,
     /// Maximum number of stocktakes to list
     #[arg(long, default_value_t = 100)]
     limit: usize,
@@ -144,7 +147,8 @@ impl ShowArgs {
 
 impl ListArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let found = client.stocktakes(self.store.as_ref(), self.status.map(Into::into)).await?;
+        let mut found = client.stocktakes(self.store.as_ref(), self.status.map(Into::into)).await?;
+        found.retain(|stocktake| stocktake.submitted || !self.submitted);
         paging::print(out, &found, self.limit, stocktakes_table)
     }
 }
@@ -179,6 +183,15 @@ pub fn summary_table(stocktake: &Stocktake) -> Table {
     stocktakes_table(std::slice::from_ref(stocktake))
 }
 
+/// Names the counters that have `status`, each with its API key.
+pub fn counter_names(stocktake: &Stocktake, status: CounterStatus) -> String {
+    let names = stocktake.counters.iter().filter(|counter| counter.status == status).map(|counter| {
+        let name = counter.name.as_ref().map_or(counter.counter_id.as_str(), |name| name.as_str());
+        counter.by.as_ref().map_or_else(|| name.to_owned(), |by| format!("{name} ({by})"))
+    });
+    names.collect::<Vec<_>>().join(", ")
+}
+
 fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
     let line = |stocktake: &Stocktake| {
         let scope = match (&stocktake.prefix, stocktake.scope_items) {
@@ -198,13 +211,16 @@ fn stocktakes_table(stocktakes: &[Stocktake]) -> Table {
             or_blank(stocktake.uncounted.map(|_| stocktake.failed_items)),
             or_blank(stocktake.reference.as_ref()),
             or_blank(stocktake.run_id),
+            counter_names(stocktake, CounterStatus::Counting),
+            counter_names(stocktake, CounterStatus::Submitted),
+            or_blank(stocktake.held_items),
         ]
     };
     let always = ["stocktake", "store", "status", "scope", "opened at", "tallies", "items"];
     numbers(
         sparse_table(
             &always,
-            &["booked", "failed", "reference", "run"],
+            &["booked", "failed", "reference", "run", "still counting", "submitted by", "held"],
             stocktakes.iter().map(line).collect(),
         ),
         5,
@@ -222,7 +238,7 @@ pub fn lines_table(lines: &[StocktakeLine]) -> Table {
             line.on_hand.to_string(),
             or_blank((line.moved != 0).then_some(line.moved)),
             or_blank(line.counted_at.as_ref()),
-            or_blank(result.as_ref().and_then(serde_json::Value::as_str)),
+            or_blank(result.as_ref().and_then(serde_json::Value::as_str).or(line.held.then_some("HELD"))),
             or_blank(line.name.as_ref()),
         ]
     };

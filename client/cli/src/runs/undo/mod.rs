@@ -34,7 +34,7 @@ pub struct Undo {
 
 impl Undo {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let (run, scope) = (self.run, client.who_am_i().await?.stores);
+        let (run, scope) = (self.run, client.identity().await?.stores);
         if !model_version::is_reached(client, VERSION_8).await? {
             return Err(Failure::Check(model_version::needed_by("undo", VERSION_8)));
         }

@@ -572,6 +572,7 @@ class AsyncMethods(AsyncBase):
         *,
         store_id: Id | None = None,
         status: str | None = None,
+        submitted: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> AsyncPages[types.Stocktake]:
@@ -580,7 +581,7 @@ class AsyncMethods(AsyncBase):
             types.Stocktake,
             "/stocktakes",
             "stocktakes",
-            {"storeId": store_id, "status": status},
+            {"storeId": store_id, "status": status, "submitted": submitted or None},
             page_size,
             cursor,
         )
@@ -593,6 +594,20 @@ class AsyncMethods(AsyncBase):
         A large stocktake is returned as `POSTING`: follow with `await_stocktake()`.
         """
         call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
+        return await self._send(types.Stocktake, call)
+
+    async def report_counter(
+        self, stocktake_id: Id, body: inputs.CounterReport, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Says that a device or a person is counting, has finished, or submits the stocktake."""
+        call = write("POST", route("/stocktakes/{}/counters", stocktake_id), body, idempotency_key)
+        return await self._send(types.Stocktake, call)
+
+    async def post_late_tallies(
+        self, stocktake_id: Id, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Starts to book the held items of a posted stocktake: follow with `await_stocktake()`."""
+        call = write("POST", route("/stocktakes/{}/post-late", stocktake_id), None, idempotency_key)
         return await self._send(types.Stocktake, call)
 
     async def cancel_stocktake(
@@ -639,7 +654,7 @@ class AsyncMethods(AsyncBase):
         return await self._send(types.EnrolmentCode, call)
 
     async def redeem_enrolment(self, code: str, secret: str) -> types.EnrolledDevice:
-        """Makes `secret` an API key with the `stock` role in the code's store.
+        """Makes `secret` an API key with the enrolment's role and store.
 
         It needs no credentials. Get the secret from `new_device_secret()`, and store it first. The same
         pair can be sent again.

@@ -569,6 +569,7 @@ class Methods(Base):
         *,
         store_id: Id | None = None,
         status: str | None = None,
+        submitted: bool = False,
         cursor: str | int | None = None,
         page_size: int = PAGE_SIZE,
     ) -> Pages[types.Stocktake]:
@@ -577,7 +578,7 @@ class Methods(Base):
             types.Stocktake,
             "/stocktakes",
             "stocktakes",
-            {"storeId": store_id, "status": status},
+            {"storeId": store_id, "status": status, "submitted": submitted or None},
             page_size,
             cursor,
         )
@@ -590,6 +591,18 @@ class Methods(Base):
         A large stocktake is returned as `POSTING`: follow with `await_stocktake()`.
         """
         call = write("POST", route("/stocktakes/{}/post", stocktake_id), body, idempotency_key)
+        return self._send(types.Stocktake, call)
+
+    def report_counter(
+        self, stocktake_id: Id, body: inputs.CounterReport, *, idempotency_key: Id | None = None
+    ) -> types.Stocktake:
+        """Says that a device or a person is counting, has finished, or submits the stocktake."""
+        call = write("POST", route("/stocktakes/{}/counters", stocktake_id), body, idempotency_key)
+        return self._send(types.Stocktake, call)
+
+    def post_late_tallies(self, stocktake_id: Id, *, idempotency_key: Id | None = None) -> types.Stocktake:
+        """Starts to book the held items of a posted stocktake: follow with `await_stocktake()`."""
+        call = write("POST", route("/stocktakes/{}/post-late", stocktake_id), None, idempotency_key)
         return self._send(types.Stocktake, call)
 
     def cancel_stocktake(self, stocktake_id: Id, *, idempotency_key: Id | None = None) -> types.Stocktake:
@@ -634,7 +647,7 @@ class Methods(Base):
         return self._send(types.EnrolmentCode, call)
 
     def redeem_enrolment(self, code: str, secret: str) -> types.EnrolledDevice:
-        """Makes `secret` an API key with the `stock` role in the code's store.
+        """Makes `secret` an API key with the enrolment's role and store.
 
         It needs no credentials. Get the secret from `new_device_secret()`, and store it first. The same
         pair can be sent again.

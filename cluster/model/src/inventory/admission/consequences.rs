@@ -1,11 +1,14 @@
 //! Estimates the work that a command causes beyond what it names: following an event, settling pending matches, and withdrawing
 //! refunds. Their own limits bound it, so it refuses no single command.
 
+use std::collections::BTreeSet;
+
 use super::Admission;
 use super::work::{DELIVERY, HISTORY, SCANNED};
 use crate::inventory::tables::recent::Topic;
 use crate::{
-    Action, ArchiveId, Command, FactKind, ItemRef, Quantity, ReceiptKind, RowKey, StoreEventKind, Target,
+    Action, ArchiveId, Command, FactKind, ItemRef, OrderAction, Quantity, ReceiptKind, RowKey,
+    StoreEventKind, Target,
 };
 
 /// Storing one line of an event whose booking may have to change.
@@ -23,6 +26,7 @@ impl Admission<'_> {
             _ => {
                 self.settling_work(command, change)
                     + self.following_work(command, rows)
+                    + self.pairing_work(command, rows, change)
                     + self.voiding_work(command)
                     + self.withdrawing_work(command, change)
             }
@@ -38,7 +42,8 @@ impl Admission<'_> {
 
     fn settling_work(&self, command: &Command, change: u64) -> u64 {
         let inventory = self.inventory;
-        let is_report = command.event().is_some() && command.voided_event().is_none();
+        let is_edit = matches!(command.plain(), Command::StoreEvent(it) if matches!(it.kind, StoreEventKind::Substitution { .. }));
+        let is_report = command.event().is_some() && command.voided_event().is_none() && !is_edit;
         if is_report || (!inventory.recent.has_pending() && self.pending().all(|it| it.waiting.is_empty())) {
             return 0;
         }
@@ -49,6 +54,34 @@ impl Admission<'_> {
             matches!(command.properties().target, Target::NewTransfer { .. } | Target::Transfer(_));
         let per_line = if is_transfer { SCANNED } else { HISTORY };
         waiting.map(|(events, lines)| lines * REBOOKED + events * (change + lines * per_line)).sum()
+    }
+
+    /// A report reads the others of its order. A store's return, a void or a reversal may also book them again.
+    fn pairing_work(&mut self, command: &Command, rows: u64, change: u64) -> u64 {
+        let (is_followed, may_rebook) = match command.plain() {
+            Command::Order { action: OrderAction::Return(_), .. } => (true, false),
+            Command::Reverse(_) => (false, true),
+            Command::StoreEvent(event) if matches!(event.kind, StoreEventKind::Fulfillment { .. }) => {
+                return 0;
+            }
+            _ if command.event().is_some() => (command.voided_event().is_none(), true),
+            _ => return 0,
+        };
+        let orders = self.inventory.needed_records(command).filter_map(|id| match id {
+            ArchiveId::Order(order) => Some(Topic::Pairing(order).id()),
+            _ => None,
+        });
+        let mut work = 0;
+        for topic in BTreeSet::from_iter(orders) {
+            let (events, lines) = self.waiting_under(topic);
+            work += if may_rebook { lines * REBOOKED + events * change } else { lines * HISTORY };
+            if is_followed {
+                work += rows * FOLLOWED;
+                let (events, lines) = self.footprint.waiting.entry(topic).or_default();
+                (*events, *lines) = (*events + 1, *lines + rows);
+            }
+        }
+        work
     }
 
     /// The topic of the receipts that name the command's transfer by its reference.

@@ -183,6 +183,9 @@ impl Admission<'_> {
             },
             Command::StoreEvent(event) => match event.kind {
                 StoreEventKind::Fulfillment { .. } => Access { changes: ready(1), is_recorded: true, ..once },
+                StoreEventKind::Substitution { .. } => {
+                    Access { changes: ready(1), movements: 5, sets_lines: true, is_recorded: true }
+                }
                 StoreEventKind::Scan { .. } => once,
                 StoreEventKind::Void { .. } => {
                     let is_part =
@@ -191,6 +194,7 @@ impl Admission<'_> {
                 }
                 // The components of a kit are booked one by one.
                 StoreEventKind::Return { .. }
+                | StoreEventKind::TakeBack { .. }
                 | StoreEventKind::Waste { .. }
                 | StoreEventKind::Receipt { .. } => Access { changes: lines.rows, is_recorded: true, ..once },
             },
@@ -263,6 +267,10 @@ impl Admission<'_> {
                 }
                 Command::Stocktake { stocktake, action } => {
                     let records = match action {
+                        StocktakeAction::TallyAsFact(tallies) => {
+                            6 * tallies.len().min(MAX_TALLIES_PER_COMMAND)
+                        }
+                        StocktakeAction::PostLate => crate::MAX_LATE_ITEMS,
                         StocktakeAction::Tally(tallies) => 3 * tallies.len().min(MAX_TALLIES_PER_COMMAND),
                         _ => action.records().min(crate::MAX_STOCKTAKE_ITEMS),
                     };

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::booking::step::Step;
 use super::op::requests::Conditions;
 use crate::inventory::state::{Fetched, Inventory, OutOfScope, ScopeCheck};
-use crate::{Command, CommandOptions, Line, Qualified, Refusal, Request, RowKey, StoreId};
+use crate::{Actor, Command, CommandOptions, Line, Original, Qualified, Refusal, Request, RowKey, StoreId};
 
 impl Inventory {
     #[inline]
@@ -17,7 +17,24 @@ impl Inventory {
             let command = if self.rules().payment_accounts { &request.command } else { command };
             self.check_scope(command, options, step.scope_of(request.actor.as_ref()))?;
         }
+        if options.tagged.own_only && !self.undoes_own(step, command, request.actor.as_ref()) {
+            return Err(Refusal::NotOwnMovement);
+        }
         only_row.as_ref().map_or(Ok(()), |row| self.check_only_row(command, row))
+    }
+
+    /// Whether `actor` booked all that a reversal or a void undoes. If the leader's look-up is missing, the rule refuses it.
+    fn undoes_own(&self, step: &Step, command: &Command, actor: Option<&Actor>) -> bool {
+        let are_own = |originals: &[Original]| originals.iter().all(|it| it.tagged.actor.as_ref() == actor);
+        let Some(id) = command.voided_event() else { return are_own(command.originals()) };
+        if let Some(event) = self.recent.event(id) {
+            let is_own_report = event.report.as_ref().is_some_and(|it| it.actor.as_ref() == actor);
+            return if event.booked.is_empty() { is_own_report } else { are_own(&event.booked) };
+        }
+        // An event that has not arrived may turn out to be another caller's.
+        let booked_in_entry = step.voided.get(&id).and_then(Option::as_deref);
+        self.known_event(step, id).is_some()
+            && are_own(booked_in_entry.unwrap_or_else(|| command.originals()))
     }
 
     fn check_scope(

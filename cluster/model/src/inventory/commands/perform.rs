@@ -59,6 +59,9 @@ impl Inventory {
             self.date_movements(step, first, None, occurred_at);
             self.note_occurrence(step, first, occurred_at);
         }
+        if let Some(staff) = &operation.tagged.staff {
+            step.name_staff(first, request.actor.as_ref(), staff);
+        }
         // A reservation has no movement to link, and nothing waits for it.
         if matches!(operation.op, Op::Reserve(..)) {
             return Ok(success);
@@ -197,7 +200,7 @@ impl Inventory {
                     OrderOp::Pick(request) => self.pick(step, by, ix, request, conditions),
                     OrderOp::Fulfil(request) => self.fulfil(step, by, ix, request, conditions),
                     OrderOp::Cancel(request) => self.cancel(step, by, ix, request, conditions),
-                    OrderOp::Return(request) => self.take_back(step, by, ix, request),
+                    OrderOp::Return(request) => self.record_return(step, by, ix, request, timing),
                     OrderOp::PaymentRefunded(payment) => self.refund(step, by, ix, payment),
                     OrderOp::RefundPaid(refund, amount) => self.refund_lines(step, by, ix, refund, amount),
                 }

@@ -315,7 +315,12 @@ fn earlier_on_stocktake(known: &StocktakeView, action: &StocktakeAction) -> Earl
         StocktakeAction::Post(uncounted) => by_state(known.uncounted == Some(*uncounted), 0),
         StocktakeAction::Cancel => by_state(known.status == StocktakeStatus::Cancelled, 0),
         // Each tally and each count takes effect once by itself.
-        StocktakeAction::Tally(_) | StocktakeAction::Book(_) | StocktakeAction::Finish => Ok(None),
+        StocktakeAction::Tally(_)
+        | StocktakeAction::Book(_)
+        | StocktakeAction::Finish
+        | StocktakeAction::TallyAsFact(_)
+        | StocktakeAction::PostLate
+        | StocktakeAction::Counter(_) => Ok(None),
     }
 }
 

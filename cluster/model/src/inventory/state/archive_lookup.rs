@@ -7,7 +7,7 @@ use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Topic};
 use crate::types::commands::key::{event_id, event_key, payment_refund_id, reinstated_id, reversal_id};
 use crate::{
     ArchiveBounds, ArchiveId, ArchivedRecord, Command, DeadLetterId, FactKind, LetterAction, LetterSummary,
-    OrderAction, OrderId, Reference, Request, Seq, StoreEventKind, StoreId,
+    OrderAction, OrderId, ReceiptKind, Reference, Request, Seq, StoreEventKind, StoreId,
 };
 
 /// The memory of a dedup record with its index entry, in bytes. It decides eviction, so changing it needs a new model version.
@@ -130,7 +130,7 @@ impl Inventory {
         command: &'a Command,
     ) -> impl Iterator<Item = ArchiveId> + use<'a> {
         let voided = command.voided_event().and_then(|id| self.recent.event(self.recent.chain(id).last()?));
-        let rung_up = till_sale(command)
+        let rung_up = order_reference(command)
             .map_or_else(Vec::new, |(store, reference)| self.orders_to_ring_up(store, reference));
         command
             .named_records()
@@ -138,7 +138,7 @@ impl Inventory {
             .chain(rung_up.into_iter().map(ArchiveId::Order))
     }
 
-    /// The orders that a sale with `reference` may ring up, oldest first among those in memory.
+    /// The orders that a sale or a return with `reference` may belong to.
     pub(crate) fn orders_to_ring_up(&self, store: &StoreId, reference: Option<&Reference>) -> Vec<OrderId> {
         let Some(reference) = reference.filter(|_| self.rules().sales_match_orders) else {
             return Vec::new();
@@ -150,7 +150,10 @@ impl Inventory {
             .filter_map(|respell| Reference::new(respell(typed)).ok().filter(|other| other != reference));
         let mut candidates =
             std::iter::once(reference.clone()).chain(respelled).map(|it| self.orders_named(store, &it));
-        candidates.find(|orders| !orders.is_empty()).unwrap_or_default()
+        // An order without a reference is known by its id.
+        candidates
+            .find(|orders| !orders.is_empty())
+            .unwrap_or_else(|| Vec::from_iter(typed.parse::<OrderId>().ok()))
     }
 
     fn orders_named(&self, store: &StoreId, reference: &Reference) -> Vec<OrderId> {
@@ -158,18 +161,24 @@ impl Inventory {
         let in_memory = in_memory
             .map(|(_, ix)| self.orders.get(ix))
             .filter(|it| it.reference.as_ref() == Some(reference));
-        let archived = self.recent.archived_orders(&Topic::OrderReference(store, reference));
-        in_memory.map(|order| order.id).chain(archived.iter().copied()).collect()
+        let archived = [Some(store), None]
+            .map(|store| self.recent.archived_orders(&Topic::OrderReference(store, reference)));
+        in_memory.map(|order| order.id).chain(archived.concat()).collect()
     }
 }
 
-/// The store and the reference of a sale that is a store event.
-fn till_sale(command: &Command) -> Option<(&StoreId, Option<&Reference>)> {
+/// The store and the reference of a store event that may name an order by it.
+fn order_reference(command: &Command) -> Option<(&StoreId, Option<&Reference>)> {
+    let is_on_till = |kind| matches!(kind, FactKind::Sale(_) | FactKind::Receipt(_, ReceiptKind::Return));
     if let Command::StoreEvent(event) = command.plain() {
-        let is_sale = matches!(event.kind, StoreEventKind::Scan { kind: FactKind::Sale(_), .. });
-        return is_sale.then_some((&event.store, event.reference.as_ref()));
+        return match &event.kind {
+            StoreEventKind::TakeBack { order, .. } => Some((&event.store, Some(order))),
+            StoreEventKind::Scan { kind, .. } if is_on_till(*kind) => {
+                Some((&event.store, event.reference.as_ref()))
+            }
+            _ => None,
+        };
     }
-    let sale =
-        command.fact().filter(|fact| matches!(fact.kind, FactKind::Sale(_)) && fact.event.is_some())?;
-    Some((sale.store, sale.reference))
+    let fact = command.fact().filter(|fact| is_on_till(fact.kind) && fact.event.is_some())?;
+    Some((fact.store, fact.reference))
 }

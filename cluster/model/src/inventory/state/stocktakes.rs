@@ -8,10 +8,10 @@ use std::ops::Bound;
 
 use super::{CountQuery, Inventory, Scan};
 use crate::inventory::tables::rows::{Row, signed};
-use crate::inventory::tables::stocktakes::Stocktake;
+use crate::inventory::tables::stocktakes::{LateStage, Stocktake};
 use crate::version::Rules;
 use crate::{
-    CountLookup, CountResult, ItemId, LineCursor, Moment, Record, Seq, StocktakeId, StocktakeLine,
+    CountLookup, CountResult, Counter, ItemId, LineCursor, Moment, Record, Seq, StocktakeId, StocktakeLine,
     StocktakeView, StoreId, Tally,
 };
 
@@ -22,7 +22,7 @@ const MAX_EXAMINED: usize = 1024;
 #[derive(Clone, Copy)]
 pub struct PlannedCount {
     /// The sum of its tallies, or `None` for an uncounted row.
-    tallied: Option<u64>,
+    pub tallied: Option<u64>,
     pub occurred: Moment,
 }
 
@@ -30,10 +30,10 @@ impl PlannedCount {
     /// An item is counted at its last tally on the sales floor, because sales happen there, and otherwise at its last tally. An
     /// uncounted row is counted at the opening, so that goods which have arrived since then stay.
     pub fn of(stocktake: &Stocktake, item: &ItemId, rules: Rules) -> Self {
-        Self::of_tallies(stocktake, &Vec::from_iter(stocktake.tallies_of(item)), rules)
+        Self::of_tallies(stocktake, item, &Vec::from_iter(stocktake.tallies_of(item)), rules)
     }
 
-    fn of_tallies(stocktake: &Stocktake, tallies: &[Tally], rules: Rules) -> Self {
+    fn of_tallies(stocktake: &Stocktake, item: &ItemId, tallies: &[Tally], rules: Rules) -> Self {
         let is_on_floor = |tally: &Tally| {
             tally.place.as_ref().is_some_and(|place| {
                 place.is_sales_floor()
@@ -41,9 +41,12 @@ impl PlannedCount {
             })
         };
         let decisive = tallies.iter().max_by_key(|tally| (is_on_floor(tally), tally.occurred));
+        let occurred = decisive.map_or(stocktake.header.opened, |tally| tally.occurred);
+        // The count that late tallies correct would supersede one that occurs before it.
+        let earliest = stocktake.late().get(item).and_then(|late| late.earlier_count);
         Self {
             tallied: decisive.map(|_| tallies.iter().map(|tally| tally.qty).sum()),
-            occurred: decisive.map_or(stocktake.header.opened, |tally| tally.occurred),
+            occurred: earliest.map_or(occurred, |earliest| earliest.max(occurred)),
         }
     }
 
@@ -81,7 +84,7 @@ impl LineQuery {
     /// Whether posting has dealt with the item.
     #[must_use]
     pub const fn is_posted(&self) -> bool {
-        self.line.result.is_some()
+        self.line.result.is_some() || self.line.held
     }
 
     /// Runs the look-up that booking the item's count needs.
@@ -129,6 +132,17 @@ impl Inventory {
     #[must_use]
     pub fn stocktake(&self, id: StocktakeId) -> Option<StocktakeView> {
         self.stocktakes.get(id).map(|stocktake| stocktake.header.clone())
+    }
+
+    /// A stocktake's counters, in the order of their ids.
+    pub fn stocktake_counters(&self, id: StocktakeId) -> impl Iterator<Item = &Counter> {
+        self.stocktakes.get(id).into_iter().flat_map(|stocktake| stocktake.counters().values())
+    }
+
+    /// The number of a stocktake's items whose late tallies wait for a supervisor.
+    #[must_use]
+    pub fn held_stocktake_items(&self, id: StocktakeId) -> u64 {
+        self.stocktakes.get(id).map_or(0, Stocktake::held_items)
     }
 
     /// The stocktakes whose ids follow `after`, in the order of their ids.
@@ -246,6 +260,8 @@ impl Inventory {
             && row.number.get() < header.first_new_row
             && stocktake.covers(item)
             && !stocktake.is_counted(item)
+            // Withdrawing its tallies after the review must not get a row zeroed.
+            && !stocktake.late().contains_key(item)
             && (!row.retired || row.on_hand() != 0 || stocktake.result(item).is_some())
     }
 
@@ -256,11 +272,11 @@ impl Inventory {
     fn line_query(&self, stocktake: &Stocktake, item: &ItemId) -> LineQuery {
         let mut tallies: Vec<Tally> = stocktake.tallies_of(item).collect();
         let (store, planned) =
-            (&stocktake.header.store, PlannedCount::of_tallies(stocktake, &tallies, self.rules()));
+            (&stocktake.header.store, PlannedCount::of_tallies(stocktake, item, &tallies, self.rules()));
         let query = |moment: Moment| self.row_query(store, item, Some(moment.at), moment.seq);
         tallies.sort_by_key(|tally| tally.occurred);
         let ends = tallies.first().zip(tallies.last()).map(|(first, last)| [first.occurred, last.occurred]);
-        let result = stocktake.result(item);
+        let result = stocktake.current_result(item);
         let (expected, variance) = match result {
             Some(CountResult::Booked { expected, variance, .. }) => (Some(expected), Some(variance)),
             Some(CountResult::Superseded | CountResult::Failed) | None => (None, None),
@@ -276,6 +292,7 @@ impl Inventory {
             variance,
             moved: 0,
             result,
+            held: stocktake.late_stage(item) == LateStage::Held,
         };
         let span = ends.filter(|[first, last]| first != last).map(|ends| Box::new(ends.map(query)));
         LineQuery { line, planned, count: query(planned.occurred), span }

@@ -86,7 +86,9 @@ impl Inventory {
         let bytes = |class| {
             // What a record takes, and what each of its lines or entries adds. A test compares them with the allocator's figures.
             let (record, line) = match class {
-                Class::Pending | Class::Unannounced | Class::Followed | Class::Prepaid => (1500, 550),
+                Class::Pending | Class::Unannounced | Class::Followed | Class::Prepaid | Class::Returns => {
+                    (1500, 550)
+                }
                 Class::Catalog
                 | Class::Marks
                 | Class::Documents

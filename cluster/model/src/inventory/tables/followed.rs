@@ -22,8 +22,30 @@ pub struct Report {
     pub actor: Option<Actor>,
     pub reason: Option<Reason>,
     pub reference: Option<Reference>,
-    /// Whether it is a till's sale whose reference has named the order.
-    pub is_rung_up: bool,
+    pub reporter: Reporter,
+    /// Whether `store` is only where the units of a return had left, because the shop did not say where they came back.
+    pub is_store_assumed: bool,
+}
+
+impl Report {
+    pub fn stated_store(&self) -> Option<&StoreId> {
+        (!self.is_store_assumed).then_some(&self.store)
+    }
+
+    pub fn is_rung_up(&self) -> bool {
+        self.reporter == Reporter::Till
+    }
+}
+
+/// Who has linked goods to an order. Different reporters may describe the same goods.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Reporter {
+    /// A caller that names its document, if any, by id.
+    Document,
+    /// A till, whose sale or return has the order's reference.
+    Till,
+    /// See [`crate::StoreEventKind::TakeBack`].
+    Staff,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -81,7 +103,7 @@ pub struct Followed {
     pub first_booked: Vec<(Seq, Option<ItemId>)>,
     /// What it has handed over for an immediate order.
     pub handed_over: Vec<PrepaidLine>,
-    /// By row, the units of an order that it has not booked, because they were both rung up and handed over.
+    /// By row, the units of an order that it has not booked, because another [`Reporter`] has.
     pub paired: Vec<(u32, u64)>,
     /// For a void, the id that it names.
     pub voided_id: Option<EventId>,
@@ -112,10 +134,18 @@ impl Followed {
         self.report.as_ref()?.what.document()
     }
 
-    /// The order that it has rung up, or with whose sale on a till it is paired.
-    pub fn rung_up_order(&self) -> Option<OrderId> {
-        let report = self.report.as_ref().filter(|report| report.is_rung_up || !self.paired.is_empty())?;
-        if let Happening::Sale(order) = report.what { order } else { None }
+    /// The order with whose other reports it is or may be paired.
+    pub fn pairing_order(&self) -> Option<OrderId> {
+        let report = self.report.as_ref()?;
+        match report.what {
+            Happening::Sale(order) if report.is_rung_up() || !self.paired.is_empty() => order,
+            Happening::Return(order) => order,
+            _ => None,
+        }
+    }
+
+    pub fn standing(&self) -> impl Iterator<Item = &Original> {
+        self.booked.iter().filter(|original| !original.is_reversed)
     }
 
     pub fn voided_event(&self) -> Option<u128> {
@@ -134,6 +164,6 @@ impl Followed {
 
     /// The movements that are booked without a document.
     pub fn uncovered(&self) -> impl Iterator<Item = &Original> {
-        self.booked.iter().filter(|original| original.document.is_none() && !original.is_reversed)
+        self.standing().filter(|original| original.document.is_none())
     }
 }

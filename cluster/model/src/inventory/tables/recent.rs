@@ -13,7 +13,7 @@ use crate::collections::slab::{Identified, Slab};
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::digest;
 use crate::inventory::tables::digest::DigestKind;
-use crate::inventory::tables::followed::{Followed, MAX_VOID_CHAIN, Report};
+use crate::inventory::tables::followed::{Followed, Happening, MAX_VOID_CHAIN, Report};
 use crate::{
     ArchiveId, ClusterTime, CountTime, DeadLetterId, HoldId, ItemId, MergeBalances, OrderId, Original,
     Quantity, Reference, RunId, Seq, StoreId, TransferId, UtcMillis, codec,
@@ -43,10 +43,12 @@ pub enum Class {
     Carts,
     /// The references of archived orders, which a till may yet ring up.
     References,
+    /// The returns of orders, which somebody else may yet report.
+    Returns,
 }
 
 impl Class {
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Pending,
         Self::Unannounced,
         Self::Followed,
@@ -57,12 +59,13 @@ impl Class {
         Self::Runs,
         Self::Carts,
         Self::References,
+        Self::Returns,
     ];
 
     /// The most lines or entries. An event takes about 1.4 KB plus 0.5 KB per line, and an entry of another class about 200 bytes.
     pub const fn limit(self) -> u64 {
         match self {
-            Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid => 50_000,
+            Self::Pending | Self::Unannounced | Self::Followed | Self::Prepaid | Self::Returns => 50_000,
             Self::Catalog | Self::Carts | Self::References => 500_000,
             Self::Marks | Self::Documents | Self::Runs => 100_000,
         }
@@ -130,12 +133,15 @@ pub enum Topic<'a> {
     Payment(OrderId),
     Departure(TransferId),
     Cart(HoldId),
-    OrderReference(&'a StoreId, &'a Reference),
-    /// See [`Followed::rung_up_order`].
-    RungUp(OrderId),
+    /// A store has a list of its own only for the orders that do not fit the cluster's.
+    OrderReference(Option<&'a StoreId>, &'a Reference),
+    /// See [`Followed::pairing_order`].
+    Pairing(OrderId),
     Merge(&'a StoreId, &'a ItemId),
     /// The receipts that wait under any [`Topic::Reference`] of the row.
     Unannounced(&'a StoreId, &'a ItemId),
+    /// One store's part of the shop's return with this order event.
+    Return(Seq, &'a StoreId),
 }
 
 impl Topic<'_> {
@@ -181,7 +187,8 @@ fn class_of(event: &Followed) -> Class {
     match &event.report {
         Some(report) if event.is_pending && report.what.document().is_none() => Class::Unannounced,
         _ if event.is_pending => Class::Pending,
-        _ if !event.handed_over.is_empty() || event.rung_up_order().is_some() => Class::Prepaid,
+        Some(Report { what: Happening::Return(Some(_)), .. }) => Class::Returns,
+        _ if !event.handed_over.is_empty() || event.pairing_order().is_some() => Class::Prepaid,
         _ => Class::Followed,
     }
 }
@@ -194,7 +201,7 @@ fn topics_of(event: &Followed) -> Vec<u128> {
         .chain(event.first_booked.iter().map(|(seq, _)| *seq));
     let mut topics = Vec::from_iter(seqs.map(|seq| Topic::Movement(seq).id()));
     topics.extend(event.notice().map(|letter| Topic::Notice(letter).id()));
-    topics.extend(event.rung_up_order().map(|order| Topic::RungUp(order).id()));
+    topics.extend(event.pairing_order().map(|order| Topic::Pairing(order).id()));
     if event.is_pending || !event.handed_over.is_empty() {
         topics.extend(event.report.iter().flat_map(awaited_topics));
     }

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 use super::digest::{self, DigestKind};
 use crate::collections::packed::PackedMap;
 use crate::{
-    CountResult, ItemId, StocktakeId, StocktakeStatus, StocktakeView, StoreId, Tally, TallyId, UtcMillis,
-    codec,
+    CountResult, Counter, CounterId, ItemId, Moment, StocktakeId, StocktakeStatus, StocktakeView, StoreId,
+    Tally, TallyId, UtcMillis, codec,
 };
 
 /// One part of a stocktake.
@@ -22,6 +22,25 @@ pub enum StocktakeRecord {
     Item(ItemId),
     Tally(ItemId, Tally),
     Result(ItemId, CountResult),
+    Counter(Counter),
+    Late(ItemId, LateItem),
+}
+
+/// An item whose tallies have changed since posting began.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+pub struct LateItem {
+    pub stage: LateStage,
+    /// When the count that was booked before the change occurred.
+    pub earlier_count: Option<Moment>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LateStage {
+    /// A supervisor has to release it.
+    Held,
+    /// The leader has to book it.
+    Due,
+    Settled,
 }
 
 impl StocktakeRecord {
@@ -41,6 +60,10 @@ pub struct Stocktake {
     item_of: PackedMap,
     /// The encoded [`CountResult`] of each item.
     results: PackedMap,
+    counters: Arc<BTreeMap<CounterId, Counter>>,
+    late: Arc<BTreeMap<ItemId, LateItem>>,
+    /// The number of those that are held.
+    held_items: u64,
     /// The sum of the digests of all records but the header.
     lines_digest: u128,
     header_digest: u128,
@@ -54,6 +77,9 @@ impl Stocktake {
             tallies: PackedMap::default(),
             item_of: PackedMap::default(),
             results: PackedMap::default(),
+            counters: Arc::default(),
+            late: Arc::default(),
+            held_items: 0,
             lines_digest: 0,
             header_digest,
         }
@@ -110,18 +136,43 @@ impl Stocktake {
         self.results.get(bytes(item)).map(decode)
     }
 
+    pub fn counters(&self) -> &BTreeMap<CounterId, Counter> {
+        &self.counters
+    }
+
+    pub fn late(&self) -> &BTreeMap<ItemId, LateItem> {
+        &self.late
+    }
+
+    pub const fn held_items(&self) -> u64 {
+        self.held_items
+    }
+
+    /// An item without late tallies has nothing to settle.
+    pub fn late_stage(&self, item: &ItemId) -> LateStage {
+        self.late.get(item).map_or(LateStage::Settled, |late| late.stage)
+    }
+
+    /// The item's result, unless late tallies have outdated it.
+    pub fn current_result(&self, item: &ItemId) -> Option<CountResult> {
+        self.result(item).filter(|_| self.late_stage(item) == LateStage::Settled)
+    }
+
     /// The ids of the items that have a result.
     pub fn posted_items(&self) -> impl Iterator<Item = &str> {
         self.results.starting_at(&[]).map(|(item, _)| str::from_utf8(item).expect("a key is an id"))
     }
 
-    /// Whether every counted item has its result.
+    /// Whether every counted item has its current result or is held.
     pub fn are_tallies_posted(&self) -> bool {
+        if self.late.values().any(|late| late.stage == LateStage::Due) {
+            return false;
+        }
         let mut posted = self.results.starting_at(&[]).map(|(item, _)| item).peekable();
         self.tallies.starting_at(&[]).filter(|(_, value)| is_live(value)).all(|(key, _)| {
             let (item, _) = split_key(key);
             while posted.next_if(|other| *other < item).is_some() {}
-            posted.peek() == Some(&item)
+            posted.peek() == Some(&item) || self.late_stage(&stored_id(item)) == LateStage::Held
         })
     }
 
@@ -132,11 +183,13 @@ impl Stocktake {
             .chain(self.items.iter().cloned().map(StocktakeRecord::Item))
             .chain(tallies.map(|(key, value)| StocktakeRecord::Tally(item_in(key), unpack_tally(key, value))))
             .chain(results.map(|(item, result)| StocktakeRecord::Result(stored_id(item), decode(result))))
+            .chain(self.counters.values().cloned().map(StocktakeRecord::Counter))
+            .chain(self.late.iter().map(|(item, late)| StocktakeRecord::Late(item.clone(), *late)))
     }
 
     /// The number of records that are not the header.
     pub fn line_records(&self) -> usize {
-        self.items.len() + self.item_of.len() + self.results.len()
+        self.items.len() + self.item_of.len() + self.results.len() + self.counters.len() + self.late.len()
     }
 
     /// Stores a record, and returns the one that it replaces.
@@ -163,6 +216,15 @@ impl Stocktake {
             StocktakeRecord::Result(item, result) => {
                 let old = self.results.set(bytes(&item), Some(&codec::encode(&result)))?;
                 Some(StocktakeRecord::Result(item, decode(&old)))
+            }
+            StocktakeRecord::Counter(counter) => Arc::make_mut(&mut self.counters)
+                .insert(counter.report.id.clone(), counter)
+                .map(StocktakeRecord::Counter),
+            StocktakeRecord::Late(item, late) => {
+                self.held_items += u64::from(late.stage == LateStage::Held);
+                let old = Arc::make_mut(&mut self.late).insert(item.clone(), late)?;
+                self.held_items -= u64::from(old.stage == LateStage::Held);
+                Some(StocktakeRecord::Late(item, old))
             }
         }
     }

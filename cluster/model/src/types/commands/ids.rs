@@ -45,6 +45,9 @@ impl Command {
                         visit(item.as_str());
                     }
                 }
+                if let StoreEventKind::Substitution { replaced: (item, _), .. } = &event.kind {
+                    visit(item.as_str());
+                }
                 if let StoreEventKind::Void { event } = &event.kind {
                     visit(event.as_str());
                 }
@@ -147,7 +150,9 @@ impl Command {
             Self::StopMonitoring { store } => visit(store.as_str()),
             Self::Stocktake { action, .. } => visit_stocktake(action, &mut visit),
             Self::Enrolment { action, .. } => match &**action {
-                EnrolmentAction::Create { store, .. } => visit(store.as_str()),
+                EnrolmentAction::Create { store, .. } | EnrolmentAction::CreateWithRoles { store, .. } => {
+                    visit(store.as_str())
+                }
                 EnrolmentAction::Redeem { .. } => {}
             },
             Self::DeleteGroup { group } => visit(group.as_str()),
@@ -234,7 +239,7 @@ fn visit_stocktake<'a>(action: &'a StocktakeAction, visit: &mut impl FnMut(&'a s
                 items.iter().for_each(|item| visit(item.as_str()));
             }
         }
-        StocktakeAction::Tally(tallies) => {
+        StocktakeAction::Tally(tallies) | StocktakeAction::TallyAsFact(tallies) => {
             for tally in tallies {
                 if let ItemRef::Id(item) = &tally.item {
                     visit(item.as_str());
@@ -242,7 +247,11 @@ fn visit_stocktake<'a>(action: &'a StocktakeAction, visit: &mut impl FnMut(&'a s
             }
         }
         StocktakeAction::Book(counts) => counts.iter().for_each(|(item, _)| visit(item.as_str())),
-        StocktakeAction::Post(_) | StocktakeAction::Cancel | StocktakeAction::Finish => {}
+        StocktakeAction::Post(_)
+        | StocktakeAction::Cancel
+        | StocktakeAction::Finish
+        | StocktakeAction::PostLate
+        | StocktakeAction::Counter(_) => {}
     }
 }
 

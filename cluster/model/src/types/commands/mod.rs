@@ -5,6 +5,7 @@ pub mod command;
 pub mod entry;
 pub mod ids;
 pub mod key;
+mod permission;
 pub mod properties;
 pub mod qualified;
 pub mod readable;

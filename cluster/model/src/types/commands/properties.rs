@@ -5,9 +5,9 @@
 use crate::types::values::config::model_version_of;
 use crate::types::values::id_rules::is_ascii_id;
 use crate::{
-    Actor, Command, Direction, FactKind, HoldId, ItemId, LetterAction, Line, Occurred, OrderAction, OrderId,
-    Origin, Role, Roles, SHOP_FLOOR_VERSION, Seq, StocktakeAction, StocktakeId, StoreEventKind, StoreId,
-    SubscriptionAction, SubscriptionId, TransferId,
+    Actor, ApiKeyAction, Command, Direction, EnrolmentAction, FactKind, HoldId, ItemId, LetterAction, Line,
+    Occurred, OrderAction, OrderId, Origin, Role, SHOP_FLOOR_VERSION, Seq, StocktakeAction, StocktakeId,
+    StoreEventKind, StoreId, SubscriptionAction, SubscriptionId, TransferId,
 };
 
 /// What other components need to know about a command without applying it.
@@ -302,14 +302,19 @@ impl Command {
                     StocktakeAction::Post(_) | StocktakeAction::Cancel => {
                         Properties::new(Stock, target, Updates, true, 7)
                     }
+                    StocktakeAction::TallyAsFact(_) | StocktakeAction::Counter(_) => {
+                        Properties::new(Stock, target, Grows, false, 8)
+                    }
+                    StocktakeAction::PostLate => Properties::new(Stock, target, Updates, false, 8),
                     StocktakeAction::Book(_) | StocktakeAction::Finish => {
                         Properties::administrative(target, 7)
                     }
                 };
                 Properties { batchable: false, ..properties }
             }
-            Self::Enrolment { name, .. } => {
-                Properties { idempotent: true, ..Properties::administrative(Target::ApiKey(name), 7) }
+            Self::Enrolment { name, action } => {
+                let version = if matches!(**action, EnrolmentAction::CreateWithRoles { .. }) { 8 } else { 7 };
+                Properties { idempotent: true, ..Properties::administrative(Target::ApiKey(name), version) }
             }
             Self::Atomic { .. } => Properties {
                 batchable: false,
@@ -323,6 +328,9 @@ impl Command {
                 Properties::administrative(Target::Cluster, 6)
             }
             Self::RaiseModelVersion { to } => Properties::administrative(Target::Cluster, *to),
+            Self::ApiKey { name, action: ApiKeyAction::Create { roles, .. } } if roles.has_limited() => {
+                Properties::administrative(Target::ApiKey(name), 8)
+            }
             Self::ApiKey { name, .. } => Properties::administrative(Target::ApiKey(name), 2),
 
             Self::Action(action) => action.properties(),
@@ -344,7 +352,7 @@ impl Command {
                     event.kind,
                     StoreEventKind::Void { .. } | StoreEventKind::Scan { kind: FactKind::Count { .. }, .. }
                 ),
-                ..Properties::new(Stock, Target::Store(&event.store), Updates, true, 7)
+                ..Properties::new(Stock, Target::Store(&event.store), Updates, true, event.model_version())
             },
         }
     }
@@ -372,19 +380,6 @@ impl Command {
         } else {
             self.model_version()
         }
-    }
-
-    /// Checks that `roles` allow the command.
-    ///
-    /// # Errors
-    /// Returns a role that is missing.
-    pub fn check_roles(&self, roles: Roles) -> Result<(), Role> {
-        let Properties { role, other_role, .. } = self.properties();
-        let is_forced = matches!(self, Self::Qualified(qualified) if !qualified.options.forced.is_empty());
-        if is_forced && !roles.allow(Role::Stock) {
-            return Err(Role::Stock);
-        }
-        if roles.allow(role) || other_role.is_some_and(|role| roles.allow(role)) { Ok(()) } else { Err(role) }
     }
 
     /// Whether the leader must read the ledger before proposing the command: for a count that states when it was taken, as a time or

@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
-    Amount, Command, HoldId, LetterBody, Metadata, PaymentId, Reference, Request, Rerouting, RowKey, RunId,
-    SignalBasis, StoreId, Target, Unit, UtcMillis, codec,
+    Amount, Command, Description, HoldId, LetterBody, Metadata, PaymentId, Reference, Request, Rerouting,
+    RowKey, RunId, SignalBasis, StoreId, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -91,6 +91,10 @@ tagged! {
         10 => pub keep_quantities: bool,
         /// What needs an operator in the store that sends a heartbeat.
         11 => pub warning: Option<Reference>,
+        /// The name of the person who used the caller's device. The leader adds it after it has taken the fingerprint.
+        20 => pub staff: Option<Description>,
+        /// A guard: a reversal or a void is refused unless the same caller booked what it undoes.
+        21 => pub own_only: bool,
     }
 }
 

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
-use crate::{CountTime, Movement, MovementKind, RunId, Seq, StoreId};
+use crate::{CountTime, Description, Movement, MovementKind, RunId, Seq, StoreId};
 
 tagged! {
     /// The fields of a movement from model version 8 on.
@@ -28,6 +28,8 @@ tagged! {
         9 => pub continues: Option<Seq>,
         /// Whether a reversal's original is on a row that was merged into this one. Its units are part of `adjusted` here.
         10 => pub corrects_merged_row: bool,
+        /// The name that the person at the actor's device gave.
+        20 => pub staff: Option<Description>,
     }
 }
 
@@ -55,9 +57,50 @@ pub enum ReasonCode {
     Repair,
     /// One item was merged into another. No goods moved.
     Merged,
+    /// A picker did not find the units.
+    ShortPick,
+    /// A picker took another item.
+    Substitute,
+    /// Staff counted one item.
+    ShelfCount,
+    /// The units were damaged in the store.
+    Damaged,
+    /// The units arrived damaged.
+    DamagedOnDelivery,
+    /// A customer returned the units damaged.
+    ReturnedDamaged,
+    /// The units are past their date.
+    OutOfDate,
+    /// The store used the units itself.
+    StoreUse,
+    /// The units were missing from a delivery.
+    DidNotArrive,
+    /// Staff undid their entry.
+    Mistake,
 }
 
 impl ReasonCode {
+    /// The code that a caller's reason stands for. The store view sends these phrases in every language, and older ledgers have them.
+    #[must_use]
+    pub fn of_reason(reason: &str) -> Option<Self> {
+        let starts_with =
+            |start: &str| reason.get(..start.len()).is_some_and(|found| found.eq_ignore_ascii_case(start));
+        Some(match reason {
+            "shelf count" => Self::ShelfCount,
+            "Damaged" => Self::Damaged,
+            "Damaged on delivery" => Self::DamagedOnDelivery,
+            "Returned damaged" => Self::ReturnedDamaged,
+            "Out of date" => Self::OutOfDate,
+            "Store use" => Self::StoreUse,
+            "did not arrive" => Self::DidNotArrive,
+            "entered by mistake" => Self::Mistake,
+            _ if starts_with("waste: ") => Self::Waste,
+            _ if starts_with("short pick") => Self::ShortPick,
+            _ if starts_with("substitute") => Self::Substitute,
+            _ => return None,
+        })
+    }
+
     /// The name in JSON.
     #[must_use]
     pub const fn name(self) -> &'static str {
@@ -72,6 +115,16 @@ impl ReasonCode {
             Self::Rerouted => "REROUTED",
             Self::Repair => "REPAIR",
             Self::Merged => "MERGED",
+            Self::ShortPick => "SHORT_PICK",
+            Self::Substitute => "SUBSTITUTE",
+            Self::ShelfCount => "SHELF_COUNT",
+            Self::Damaged => "DAMAGED",
+            Self::DamagedOnDelivery => "DAMAGED_ON_DELIVERY",
+            Self::ReturnedDamaged => "RETURNED_DAMAGED",
+            Self::OutOfDate => "OUT_OF_DATE",
+            Self::StoreUse => "STORE_USE",
+            Self::DidNotArrive => "DID_NOT_ARRIVE",
+            Self::Mistake => "MISTAKE",
         }
     }
 }

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::codec::tagged::tagged;
 use crate::{
-    ArchiveId, Cause, Command, CountTime, HoldId, Movement, MovementKind, OrderId, Reason, ReasonCode,
+    Actor, ArchiveId, Cause, Command, CountTime, HoldId, Movement, MovementKind, OrderId, Reason, ReasonCode,
     ReceiptKind, Reference, RowKey, Seq, StatedCount, StoreEventKind, TransferId, UtcMillis,
 };
 
@@ -120,6 +120,7 @@ impl Original {
     /// Adds what model version 8 needs to book the movement again.
     pub(crate) fn tagged_as(self, movement: &Movement) -> Self {
         let tagged = TaggedOriginal {
+            actor: movement.actor.clone(),
             reason: movement.reason.clone(),
             reference: movement.reference.clone(),
             is_return: movement.fact().is_some_and(|fact| fact.receipt_kind == Some(ReceiptKind::Return)),
@@ -216,6 +217,7 @@ tagged! {
         7 => pub is_prepaid: bool,
         /// Whether the movement is one half of a merge.
         8 => pub is_merge: bool,
+        20 => pub actor: Option<Actor>,
     }
 }
 

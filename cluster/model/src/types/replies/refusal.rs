@@ -464,6 +464,8 @@ pub enum Refusal {
         /// The current number.
         picked: u64,
     },
+    /// The caller may reverse or void only what it has booked itself. It is never stored under an idempotency key.
+    NotOwnMovement,
 }
 
 impl From<CatalogRefusal> for Refusal {

@@ -6,8 +6,8 @@ use std::str::FromStr;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    Actor, CountLookup, ItemId, ItemName, ItemRef, Place, Reference, Seq, StocktakeId, StoreId, TallyId,
-    UtcMillis,
+    Actor, CountLookup, CounterId, ItemId, ItemName, ItemRef, Place, Reference, Seq, StocktakeId, StoreId,
+    TallyId, UtcMillis,
 };
 
 /// The most stocktakes that one store can have open or posting. It allows one for each department.
@@ -26,6 +26,10 @@ pub const MAX_TALLY_QTY: u64 = 1_000_000_000_000;
 pub const MAX_STOCKTAKE_TALLIES: usize = 250_000;
 /// The most tallies, listed items and results of all stocktakes together below model version 8. See [`crate::Caps`].
 pub const MAX_STOCKTAKE_RECORDS: usize = 2_000_000;
+/// The most counters of one stocktake. Every read of the stocktake lists them all.
+pub const MAX_COUNTERS: usize = 200;
+/// The most items of one stocktake that can get tallies after its posting. One command releases them all.
+pub const MAX_LATE_ITEMS: usize = 10_000;
 /// How long an ended stocktake is kept, and how long before the opening a tally may have occurred. A phone can be offline for this long.
 pub const STOCKTAKE_RETENTION_MS: u64 = 7 * 86_400_000;
 
@@ -52,6 +56,12 @@ pub enum StocktakeAction {
     Book(Vec<(ItemId, CountLookup)>),
     /// Ends the posting if every count is booked. Only the leader proposes it.
     Finish,
+    /// Like `Tally`, but the tallies are kept even if the stocktake is no longer open.
+    TallyAsFact(Vec<TallyRequest>),
+    /// Releases the held items of a posted stocktake. The leader then books their counts.
+    PostLate,
+    /// Records how far a counter is. It has no effect once the stocktake is no longer open.
+    Counter(Box<CounterReport>),
 }
 
 impl StocktakeAction {
@@ -59,11 +69,57 @@ impl StocktakeAction {
     pub(crate) fn records(&self) -> usize {
         1 + match self {
             Self::Open { scope, .. } => scope.items().len(),
-            Self::Tally(tallies) => tallies.len(),
+            Self::Tally(tallies) | Self::TallyAsFact(tallies) => tallies.len(),
             Self::Book(counts) => counts.len(),
-            Self::Post(_) | Self::Cancel | Self::Finish => 0,
+            Self::Post(_) | Self::Cancel | Self::Finish | Self::PostLate | Self::Counter(_) => 0,
         }
     }
+}
+
+/// How far a counter is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "SCREAMING_SNAKE_CASE")]
+#[non_exhaustive]
+pub enum CounterStatus {
+    /// It may have tallies that it has not sent.
+    Counting,
+    /// It has sent all of its tallies.
+    Finished,
+    /// It has finished, and asks a supervisor to post the stocktake.
+    Submitted,
+}
+
+/// What a device or a person that counts in a stocktake says of itself.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct CounterReport {
+    /// The caller's id. Several devices may share an API key.
+    pub id: CounterId,
+    /// The name by which colleagues know it.
+    pub name: Option<Reference>,
+    /// How far it is.
+    pub status: CounterStatus,
+}
+
+impl CounterReport {
+    /// Creates a report.
+    #[must_use]
+    pub const fn new(id: CounterId, name: Option<Reference>, status: CounterStatus) -> Self {
+        Self { id, name, status }
+    }
+}
+
+/// A device or a person that counts in a stocktake.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Counter {
+    /// Its latest report.
+    pub report: CounterReport,
+    /// Who sent that report.
+    pub by: Option<Actor>,
+    /// When it arrived.
+    pub at: UtcMillis,
 }
 
 /// The items that a stocktake covers.
@@ -273,6 +329,8 @@ pub struct StocktakeLine {
     pub moved: i64,
     /// What posting did. Before that, it is set if posting would not book the count.
     pub result: Option<CountResult>,
+    /// Whether it has late tallies that wait for [`StocktakeAction::PostLate`].
+    pub held: bool,
 }
 
 /// A position among a stocktake's lines. The tallied items come first, by id, and then the uncounted rows in creation order.
@@ -346,6 +404,10 @@ pub enum StocktakeLimit {
     StocktakeTallies,
     /// [`crate::Caps::stocktake_records`].
     Records,
+    /// [`MAX_COUNTERS`].
+    Counters,
+    /// [`MAX_LATE_ITEMS`].
+    LateItems,
 }
 
 /// What is wrong with a tally.

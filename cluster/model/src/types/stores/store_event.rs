@@ -6,8 +6,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    ArchiveId, Code, Command, CountLookup, Event, EventId, FactKind, HoldId, ItemRef, OrderId, OrderStatus,
-    Quantity, Reason, Reference, ReversalLookup, Seq, StoreId, TransferId,
+    ArchiveId, Code, Command, CountLookup, Event, EventId, FactKind, HoldId, ItemId, ItemRef, OrderId,
+    OrderStatus, Quantity, Reason, Reference, ReversalLookup, Seq, StoreId, TransferId,
 };
 
 /// Something that has happened in a store. [`crate::Fact`] has the events that concern only a row.
@@ -80,6 +80,26 @@ pub enum StoreEventKind {
         /// What happened.
         kind: FactKind,
     },
+    /// The store packed other goods in place of open units of an order. It needs model version 8.
+    Substitution {
+        /// The order.
+        order: OrderId,
+        /// The units that were ordered.
+        replaced: (ItemId, Quantity),
+        /// The item that was packed. The ordered item itself states the real weight of its whole line.
+        item: ItemRef,
+        /// The number of units.
+        qty: Quantity,
+    },
+    /// Staff took back units of an order, which a till and the shop may report too. It needs model version 8.
+    TakeBack {
+        /// The order's reference, or its id.
+        order: Reference,
+        /// The item that came back.
+        item: ItemRef,
+        /// The number of units.
+        qty: Quantity,
+    },
 }
 
 /// The outcome of a [`StoreEvent`].
@@ -131,12 +151,22 @@ impl StoreEvent {
         Command::StoreEvent(Box::new(self))
     }
 
+    pub(crate) const fn model_version(&self) -> u32 {
+        if matches!(self.kind, StoreEventKind::Substitution { .. } | StoreEventKind::TakeBack { .. }) {
+            8
+        } else {
+            7
+        }
+    }
+
     /// The items that the event moves.
     pub(crate) fn items(&self) -> impl Iterator<Item = (&ItemRef, Quantity)> {
         let (several, one) = match &self.kind {
             StoreEventKind::Fulfillment { items, .. } => (&items[..], None),
             StoreEventKind::Receipt { item, qty, .. }
             | StoreEventKind::Return { item, qty, .. }
+            | StoreEventKind::Substitution { item, qty, .. }
+            | StoreEventKind::TakeBack { item, qty, .. }
             | StoreEventKind::Waste { item, qty, .. } => (&[][..], Some((item, *qty))),
             StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } => (&[][..], None),
         };
@@ -146,12 +176,14 @@ impl StoreEvent {
     /// The order, transfer or block that the event names.
     pub(crate) fn document(&self) -> Option<ArchiveId> {
         match self.kind {
-            StoreEventKind::Fulfillment { order, .. } | StoreEventKind::Return { order, .. } => {
-                Some(ArchiveId::Order(order))
-            }
+            StoreEventKind::Fulfillment { order, .. }
+            | StoreEventKind::Return { order, .. }
+            | StoreEventKind::Substitution { order, .. } => Some(ArchiveId::Order(order)),
             StoreEventKind::Receipt { transfer, .. } => Some(ArchiveId::Transfer(transfer)),
             StoreEventKind::Waste { block, .. } => block.map(ArchiveId::Hold),
-            StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } => None,
+            StoreEventKind::Void { .. } | StoreEventKind::Scan { .. } | StoreEventKind::TakeBack { .. } => {
+                None
+            }
         }
     }
 }

@@ -8,105 +8,13 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Actor, ClusterTime, StoreId, UtcMillis};
+use crate::{Actor, ClusterTime, Roles, StoreId, UtcMillis};
 
 /// The maximum number of API keys below model version 8. See [`crate::Caps`].
 pub const MAX_API_KEYS: u64 = 10_000;
 
 /// The maximum number of stores that a key can list. A caller that needs more needs a key without a store restriction.
 pub const MAX_KEY_STORES: usize = 1000;
-
-/// A set of permissions. Every role includes read access.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "lowercase")]
-#[repr(u8)]
-pub enum Role {
-    /// Read stock, holds, orders and movements.
-    Read = 1,
-    /// Create and change holds and orders.
-    Sell = 2,
-    /// Manage rows and transfers, and record deliveries, completed sales and stocktakes.
-    Stock = 4,
-    /// Full access, including API keys and cluster membership.
-    Admin = 8,
-}
-
-impl Role {
-    /// All roles, in declaration order.
-    pub const ALL: [Self; 4] = [Self::Read, Self::Sell, Self::Stock, Self::Admin];
-
-    /// The role's lowercase name.
-    #[must_use]
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Read => "read",
-            Self::Sell => "sell",
-            Self::Stock => "stock",
-            Self::Admin => "admin",
-        }
-    }
-}
-
-impl fmt::Display for Role {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(self.as_str())
-    }
-}
-
-/// The error for a string that is not the name of a role.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("a role must be read, sell, stock or admin, got {0:?}")]
-pub struct RoleError(String);
-
-impl FromStr for Role {
-    type Err = RoleError;
-
-    fn from_str(text: &str) -> Result<Self, RoleError> {
-        let found = Self::ALL.into_iter().find(|role| role.as_str() == text);
-        found.ok_or_else(|| RoleError(text.chars().take(16).collect()))
-    }
-}
-
-/// A non-empty set of roles.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[serde(try_from = "u8", into = "u8")]
-pub struct Roles(u8);
-
-impl Roles {
-    /// The set of the listed roles, or `None` if the list is empty.
-    #[must_use]
-    pub fn of(roles: &[Role]) -> Option<Self> {
-        let bits = roles.iter().fold(0, |bits, role| bits | *role as u8);
-        (bits != 0).then_some(Self(bits))
-    }
-
-    /// Whether these roles grant `role`. Every role grants `Read`, and `Admin` grants every role.
-    #[must_use]
-    pub const fn allow(self, role: Role) -> bool {
-        matches!(role, Role::Read) || self.0 & (role as u8 | Role::Admin as u8) != 0
-    }
-
-    /// The roles in the set, in the order in which `Role` declares them.
-    #[must_use]
-    pub fn list(self) -> Vec<Role> {
-        Role::ALL.into_iter().filter(|role| self.0 & *role as u8 != 0).collect()
-    }
-}
-
-impl TryFrom<u8> for Roles {
-    type Error = &'static str;
-
-    fn try_from(bits: u8) -> Result<Self, Self::Error> {
-        if (1..16).contains(&bits) { Ok(Self(bits)) } else { Err("a role bit set must be between 1 and 15") }
-    }
-}
-
-impl From<Roles> for u8 {
-    fn from(roles: Roles) -> Self {
-        roles.0
-    }
-}
 
 /// How long an enrolment code can be redeemed. It is long enough to fetch the device, and makes a photo of the code worthless soon.
 pub const ENROLMENT_TTL_MS: u64 = 15 * 60_000;
@@ -204,6 +112,15 @@ pub enum EnrolmentAction {
         /// The hash of the device's secret.
         secret: SecretHash,
     },
+    /// Like `Create`, with other roles than the stock role. It needs model version 8.
+    CreateWithRoles {
+        /// The hash of the code that redeems it.
+        code: SecretHash,
+        /// The device's store.
+        store: StoreId,
+        /// The roles that the device gets there.
+        roles: Roles,
+    },
 }
 
 /// The current state of an API key, without its secret or the secret's hash.
@@ -224,19 +141,6 @@ pub struct ApiKeyView {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_role_can_read_and_admin_implies_all_roles() {
-        let sell = Roles::of(&[Role::Sell]).unwrap();
-        assert!(sell.allow(Role::Read) && sell.allow(Role::Sell));
-        assert!(!sell.allow(Role::Stock) && !sell.allow(Role::Admin));
-        let admin = Roles::of(&[Role::Admin]).unwrap();
-        assert!(Role::ALL.into_iter().all(|role| admin.allow(role)));
-        let read = Roles::of(&[Role::Read]).unwrap();
-        assert_eq!(Role::ALL.map(|role| read.allow(role)), [true, false, false, false]);
-        assert!(Roles::of(&[]).is_none() && Roles::try_from(0).is_err() && Roles::try_from(16).is_err());
-        assert!("root".parse::<Role>().is_err());
-    }
 
     #[test]
     fn a_secret_hash_round_trips_and_is_redacted_in_debug_output() {

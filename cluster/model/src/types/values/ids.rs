@@ -244,6 +244,10 @@ text_id!(
     TallyId, "tallyId", Rule::UnicodeId
 );
 text_id!(
+    /// The caller's id for a device or a person that counts. It is unique within the stocktake.
+    CounterId, "counterId", Rule::UnicodeId
+);
+text_id!(
     /// Where in a store the units of a tally were found.
     Place, "place", Rule::UnicodeId
 );

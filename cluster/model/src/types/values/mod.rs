@@ -10,6 +10,7 @@ pub mod metadata;
 pub mod order;
 pub mod quantity;
 pub mod registry;
+pub mod role;
 #[cfg(feature = "schema")]
 mod schema;
 pub mod signal;

@@ -12,10 +12,10 @@ use crate::types::values::id_rules::{
 };
 use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFIX};
 use crate::{
-    Actor, Code, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId, HoldId,
-    ItemId, ItemName, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place, Quantity, Reason,
-    Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId, TallyId,
-    TransferId, WebhookUrl,
+    Actor, Code, CounterId, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId,
+    HoldId, ItemId, ItemName, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place, Quantity,
+    Reason, Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId,
+    TallyId, TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -43,6 +43,7 @@ schemas! {
     Actor = ascii_id("The caller that requested a change.", "till-4");
     Owner = id("The owner of a hold, as named by the caller.", "cart-7");
     EditId = id("The caller's id for an edit. Unique within the order.", "edit-1");
+    CounterId = id("The caller's id for a device or a person that counts. Unique within the stocktake.", "phone-2");
     TallyId = id("The caller's id for a tally. Unique within the stocktake.", "phone-2-17");
     Place = id("Where in the store the units were found.", "SALES_FLOOR");
     ItemName = text("The name of an item.", "Stoneware mug, blue");

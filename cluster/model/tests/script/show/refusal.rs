@@ -175,6 +175,7 @@ fn show_about_fulfillment(refusal: &Refusal) -> String {
 fn show_about_shop_floor(refusal: &Refusal) -> String {
     match refusal {
         Refusal::OutOfScope { store: Some(store) } => format!("out of scope: {store}"),
+        Refusal::NotOwnMovement => "not the caller's own".to_owned(),
         Refusal::HoldOnOtherRows { hold } => format!("{} has other rows", hold.show()),
         Refusal::StockBlocked { lines, omitted } => format!("stock blocked {}", named(lines, *omitted)),
         Refusal::WriteOffBelowZero { lines, omitted } => format!("below zero {}", named(lines, *omitted)),

@@ -33,6 +33,7 @@ impl Show for StocktakeLine {
             Some(CountResult::Booked { .. }) => ", booked",
             Some(CountResult::Superseded) => ", superseded",
             Some(CountResult::Failed) => ", failed",
+            None if self.held => ", held",
             None => "",
         };
         format!("{text}, on hand {}{result}", self.on_hand)

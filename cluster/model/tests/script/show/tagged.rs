@@ -33,6 +33,7 @@ impl Show for TaggedMovement {
             if_some("counted", self.count.map(|count| count.counted)),
             flag("superseded", self.count.is_some_and(|count| count.is_superseded)),
             flag("ends kit", self.ends_kit),
+            if_some("staff", self.staff.as_ref()),
         ];
         joined(parts, ", ")
     }

@@ -9,7 +9,7 @@ use holdfast_api::{
 };
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Actor, ApiKeyView, Command, EnrolmentAction, Inventory, Refusal, StoreId};
+use holdfast_model::{Actor, ApiKeyView, Command, EnrolmentAction, Inventory, Refusal, RoleName, StoreId};
 use holdfast_replica::wall_clock;
 use uuid::Uuid;
 
@@ -47,7 +47,14 @@ async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     }
     // The code has 122 random bits, and few enough characters for a QR code that a phone reads easily.
     let code = format!("{CODE_PREFIX}{}", Uuid::new_v4().simple());
-    let action = EnrolmentAction::Create { code: hash(&code), store: body.store_id.clone() };
+    let store = body.store_id.clone();
+    let action = match body.role {
+        None | Some(RoleName::Stock) => EnrolmentAction::Create { code: hash(&code), store },
+        Some(role) if role.is_limited() => {
+            EnrolmentAction::CreateWithRoles { code: hash(&code), store, roles: role.into() }
+        }
+        Some(_) => return Err(malformed("role must be floor, stock, till or browse").into()),
+    };
     let name = body.name.clone();
     let created = json(201, &EnrolmentCode::new(body, code, wall_clock()));
     Ok(enrol(&app, &buffered, name, action, created).await)
@@ -79,9 +86,11 @@ async fn redeem(State(app): State<App>, request: Request) -> HandlerResult {
         inventory.api_key(&code.of_enrolment()).or_else(|| inventory.api_key(&secret))
     };
     let key = app.auth().find_key(app.replica(), look).await?;
-    let found = key.and_then(|key| Some((store_of(&key)?, key.name)));
-    let (store, name) = found.ok_or_else(|| Problem::from(&Refusal::InvalidEnrolment))?;
-    let redeemed = json(200, &EnrolledDevice::new(name.clone(), store));
+    let found = key.and_then(|key| Some((store_of(&key)?, key.name, key.roles)));
+    let (store, name, roles) = found.ok_or_else(|| Problem::from(&Refusal::InvalidEnrolment))?;
+    let mut device = EnrolledDevice::new(name.clone(), store);
+    device.limited_roles = roles.limited();
+    let redeemed = json(200, &device);
     Ok(enrol(&app, &buffered, name, EnrolmentAction::Redeem { code, secret }, redeemed).await)
 }
 

@@ -3,7 +3,7 @@
 use axum::extract::{Path, Request, State};
 use axum::http::Uri;
 use holdfast_api::routes::KeyRoute;
-use holdfast_api::{ApiKey, ApiKeyList, ErrorCode, MadeApiKey, NewApiKey, Problem, Retire, header};
+use holdfast_api::{ErrorCode, KeyList, MadeApiKey, NewKey, Problem, Retire, header};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
@@ -37,7 +37,7 @@ async fn who_am_i(asker: Principal, uri: Uri) -> HandlerResult {
 }
 
 async fn list(State(app): State<App>, uri: Uri) -> HandlerResult {
-    list_keys(&app, &uri, false, |keys| ApiKeyList { keys: keys.iter().map(ApiKey::from).collect() }).await
+    list_keys(&app, &uri, false, KeyList::from).await
 }
 
 /// Responds with the `body` of all keys or enrolments. These lists have no pages, so they are built without the lock.
@@ -57,7 +57,7 @@ pub async fn list_keys<B: Serialize + 'static>(
 async fn create(State(app): State<App>, request: Request) -> HandlerResult {
     let buffered = BufferedRequest::read(&app, request, MAX_BODY_BYTES).await?;
     check_authentication_is_on(&app)?;
-    let body: NewApiKey = buffered.json()?;
+    let body: NewKey = buffered.json()?;
     if body.secret_hash.is_none() && buffered.parts.headers.contains_key(header::IDEMPOTENCY_KEY) {
         let detail = "a retry would generate a different secret: with an Idempotency-Key, send secretHash";
         return Err(malformed(detail).into());

@@ -82,6 +82,38 @@ async fn tallies_add_up_and_can_be_retried_corrected_and_withdrawn() {
 }
 
 #[tokio::test]
+async fn a_submitted_stocktake_names_who_is_counting_keeps_late_tallies_and_can_be_undone() {
+    let shell = shell_with_stocktake().await;
+    let counter = json!({"counterId": "phone-2", "name": "Bea", "status": "COUNTING"});
+    shell.node().post(&format!("/stocktakes/{ID}/counters"), counter).await.expect(200);
+    shell.json(&format!("stocktake tally {ID} A 4")).await;
+    assert_eq!(shell.json("stocktake list --submitted").await, json!([]));
+    shell.json(&format!("stocktake submit {ID}")).await;
+    assert_eq!(shell.listed("stocktake list --submitted", "stocktakeId").await, [ID]);
+    shell.shows(&format!("stocktake post {ID} --uncounted keep"), 0, &["Still counting", "Bea"]).await;
+    shell.shows(&format!("stocktake submit {ID}"), 1, &["is POSTED"]).await;
+
+    let late = |item, accept| json!({"tallyId": item, "itemId": item, "qty": 3, "acceptLate": accept, "occurredAt": minutes_ago(1)});
+    let tallies = format!("/stocktakes/{ID}/tallies");
+    shell
+        .node()
+        .post(&tallies, json!([late("A", true), late("B", false)]))
+        .await
+        .expect_problem(400, "malformed");
+    shell.node().post(&tallies, json!([late("A", true), late("B", true)])).await.expect(200);
+    // Repeating the posting waits for it, and releases nothing.
+    shell.json(&format!("stocktake post {ID} --uncounted keep")).await;
+    assert_eq!(on_hand(&shell).await, json!([7, 10, 10]));
+    shell.shows("dead-letter list", 0, &["late_tally"]).await;
+    assert_eq!(shell.listed("stocktake list --submitted", "stocktakeId").await, [ID]);
+    shell.shows(&format!("stocktake post-late {ID}"), 1, &["B will change by -7", "--yes"]).await;
+    let posted = shell.json(&format!("stocktake post-late {ID} --yes")).await;
+    assert_eq!(on_hand(&shell).await, json!([7, 3, 10]));
+    shell.json(&format!("undo {}", text_of(&posted, "runId"))).await;
+    assert_eq!(on_hand(&shell).await, json!([10, 10, 10]));
+}
+
+#[tokio::test]
 async fn a_count_sheet_is_loaded_once_and_its_rejected_lines_can_be_repaired() {
     let shell = shell_with_stocktake().await;
     let load = format!("stocktake tally {ID} --file sheet.csv");

@@ -32,7 +32,7 @@ pub async fn key(admin: &Http, name: &str, roles: &[&str], stores: Option<&[&str
 }
 
 /// Creates the API key with which the order and sync services authenticate to the cluster, and returns a file with its secret.
-async fn service_key_file(admin: &Http) -> NamedTempFile {
+pub async fn service_key_file(admin: &Http) -> NamedTempFile {
     let file = NamedTempFile::new().unwrap();
     std::fs::write(&file, key(admin, "services", &["admin"], None).await).unwrap();
     file
@@ -46,7 +46,7 @@ fn audit_log_lines(cluster: &Cluster, parts: &[&str]) -> Vec<String> {
 }
 
 /// Creates a row in each of S1, S2 and S3, and a receipt, hold, order, transfer, stocktake, subscription and group in each of S1 and S2.
-async fn seed_records(admin: &Http) {
+pub async fn seed_records(admin: &Http) {
     for store in ["S1", "S2", "S3"] {
         let new = json!({"storeId": store, "itemId": "A", "available": 100});
         admin.post("/admin/newSKU", new).await.expect(201);
@@ -73,7 +73,7 @@ async fn seed_records(admin: &Http) {
 }
 
 /// Builds a request path for a route, using the records of store S1 (`store_index` 0) or S2 (1).
-fn path_of(access: &Access, store_index: usize) -> String {
+pub fn path_of(access: &Access, store_index: usize) -> String {
     let store = ["S1", "S2"][store_index];
     let path = access
         .path
@@ -103,7 +103,7 @@ fn path_of(access: &Access, store_index: usize) -> String {
 }
 
 /// Builds a request body for a route, using store S1 (`store_index` 0) or S2 (1). Routes that need no body get an empty object.
-fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
+pub fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
     let store = ["S1", "S2"][store_index];
     let lines = json!([{"storeId": store, "itemId": "A", "qty": 1}]);
     match pattern {
@@ -128,6 +128,7 @@ fn body_of(method: &str, pattern: &str, store_index: usize) -> Value {
         "/stocktakes" => json!({"storeId": store}),
         "/stocktakes/{stocktakeId}/tallies" => json!([{"tallyId": "t1", "itemId": "A", "qty": 100}]),
         "/stocktakes/{stocktakeId}/post" => json!({"uncounted": "KEEP"}),
+        "/stocktakes/{stocktakeId}/counters" => json!({"counterId": "c1", "status": "FINISHED"}),
         "/movements/{seq}/reverse" => json!({"reason": "mistake"}),
         "/batch" => json!({"commands": [{"op": "reserve", "lines": lines}]}),
         path if path.ends_with("/reserve") => json!({"qty": 1}),
@@ -307,7 +308,7 @@ impl AccessTable<'_> {
 }
 
 /// Reads the order service's routes from its OpenAPI document, and returns the access rule of the matching node route for each.
-async fn routes_of_order(order: &Http) -> Vec<Access> {
+pub async fn routes_of_order(order: &Http) -> Vec<Access> {
     let document = order.get("/openapi.json").await.expect(200).body;
     let paths = document["paths"].as_object().expect("the OpenAPI document has paths").iter();
     let routes = paths.flat_map(|(path, methods)| {

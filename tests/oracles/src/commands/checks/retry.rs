@@ -107,6 +107,7 @@ pub fn is_stored(reply: &Reply) -> bool {
             | Refusal::StoreSilent { .. }
             | Refusal::Stocktake(_)
             | Refusal::InvalidEnrolment
+            | Refusal::NotOwnMovement
             | Refusal::StaleLookup)
     )
 }

@@ -2,7 +2,7 @@
 
 use holdfast_model::{
     ApiKeyAction, Command, ConfigChange, DeadLetterId, Direction, EnrolmentAction, Heartbeat, LetterAction,
-    LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId,
+    LetterBody, Roles, SecretHash, Seq, Setting, Signal, SubscriptionAction, SubscriptionId, VERSION_8,
 };
 use uuid::Uuid;
 
@@ -55,15 +55,25 @@ impl Draw<'_> {
         Command::ApiKey { name: self.name("user", 3), action }
     }
 
+    fn roles(&mut self) -> Roles {
+        let end = if self.state.model_version() >= VERSION_8 { 128 } else { 16 };
+        Roles::try_from(self.rng.u8(1..end)).expect("the bits are those of roles")
+    }
+
     pub fn create_api_key(&mut self) -> Command {
-        let roles = Roles::try_from(self.rng.u8(1..16)).expect("the bits are those of roles");
+        let roles = self.roles();
         let action =
             ApiKeyAction::Create { secret: self.secret(), roles, stores: self.maybe(2, Self::stores) };
         self.api_key(action)
     }
 
     pub fn enrol(&mut self) -> Command {
-        let action = Box::new(EnrolmentAction::Create { code: self.secret(), store: self.store() });
+        let (code, store) = (self.secret(), self.store());
+        let action = Box::new(if self.state.model_version() >= VERSION_8 && self.rng.bool() {
+            EnrolmentAction::CreateWithRoles { code, store, roles: self.roles() }
+        } else {
+            EnrolmentAction::Create { code, store }
+        });
         Command::Enrolment { name: self.name("user", 3), action }
     }
 

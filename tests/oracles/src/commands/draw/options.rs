@@ -106,6 +106,8 @@ impl Draw<'_> {
                 on(&[K::PutCatalogItem]).then(|| Unit::new("kg", 3).ok().filter(|_| self.rng.bool()));
             tagged.keep_quantities = tagged.unit.is_some() && self.rng.bool();
             tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
+            tagged.staff = (on(MOVING) || on(COUNTING)).then(|| self.text());
+            tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);
         }
         command.with_options(options)
     }

@@ -219,6 +219,24 @@ impl Draw<'_> {
         Ok(self.store_event(store, StoreEventKind::Fulfillment { order: order.order, items }))
     }
 
+    pub fn substitution_event(&mut self) -> Drawn {
+        let order = self.open_order()?;
+        let (old, new) = (self.part(&order.hold, |line| line.reserved), self.line());
+        let (replaced, item) = ((old.item, old.qty), self.item_ref(new.item));
+        Ok(self.store_event(
+            old.store,
+            StoreEventKind::Substitution { order: order.order, replaced, item, qty: new.qty },
+        ))
+    }
+
+    pub fn take_back_event(&mut self) -> Drawn {
+        let (order, store) = (self.fulfilled_order()?, self.store());
+        let Line { item, qty, .. } = self.part(&order.hold, |line| line.confirmed);
+        let order = order.order.to_string().parse().expect("an id is a valid reference");
+        let kind = StoreEventKind::TakeBack { order, item: self.item_ref(item), qty };
+        Ok(self.store_event(store, kind))
+    }
+
     pub fn return_event(&mut self) -> Drawn {
         let (order, store) = (self.fulfilled_order()?, self.store());
         let Line { item, qty, .. } = self.part(&order.hold, |line| line.confirmed);

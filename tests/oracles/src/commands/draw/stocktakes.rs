@@ -1,8 +1,8 @@
 //! Commands on stocktakes, including those with which the leader posts one.
 
 use holdfast_model::{
-    Command, MAX_TALLY_QTY, StocktakeAction, StocktakeId, StocktakeScope, StocktakeStatus, TallyRequest,
-    Uncounted,
+    Command, CounterReport, CounterStatus, MAX_TALLY_QTY, StocktakeAction, StocktakeId, StocktakeScope,
+    StocktakeStatus, TallyRequest, Uncounted,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed, read};
@@ -28,15 +28,41 @@ impl Draw<'_> {
         Command::Stocktake { stocktake: StocktakeId::from_uuid(self.uuid()), action }
     }
 
-    pub fn tally(&mut self) -> Drawn {
-        let tallies = self.several(|draw| {
+    fn tallies(&mut self) -> Vec<TallyRequest> {
+        self.several(|draw| {
             let (item, qty) = (draw.item(), if draw.is_extreme() { MAX_TALLY_QTY } else { draw.number(5) });
             let mut tally = TallyRequest::new(draw.label("t", 5), draw.item_ref(item), qty);
             tally.place = draw.maybe(2, |draw| parsed(draw.one_of(&["floor", "back room"])));
             (tally.occurred_at, tally.withdrawn) = (draw.maybe(2, Self::past), draw.chance(6));
             tally.revision = draw.number(2).try_into().unwrap_or(u32::MAX);
             tally
-        });
+        })
+    }
+
+    pub fn tally_as_fact(&mut self) -> Drawn {
+        let status = self.one_of(&[StocktakeStatus::Open, StocktakeStatus::Posting, StocktakeStatus::Posted]);
+        let tallies = self.tallies();
+        self.on_stocktake(status, StocktakeAction::TallyAsFact(tallies))
+    }
+
+    pub fn post_late_tallies(&mut self) -> Drawn {
+        let state = self.state;
+        let held = self.prefer(state.stocktakes(None), |it| state.held_stocktake_items(it.id) > 0);
+        Ok(Command::Stocktake {
+            stocktake: held.ok_or(Kind::TallyAsFact)?.id,
+            action: StocktakeAction::PostLate,
+        })
+    }
+
+    pub fn report_counter(&mut self) -> Drawn {
+        let status =
+            self.one_of(&[CounterStatus::Counting, CounterStatus::Finished, CounterStatus::Submitted]);
+        let report = CounterReport::new(self.label("c", 3), self.note(), status);
+        self.on_stocktake(StocktakeStatus::Open, StocktakeAction::Counter(Box::new(report)))
+    }
+
+    pub fn tally(&mut self) -> Drawn {
+        let tallies = self.tallies();
         self.on_stocktake(StocktakeStatus::Open, StocktakeAction::Tally(tallies))
     }
 

@@ -3,8 +3,8 @@
 
 use holdfast_model::{
     Action, Checkout, Command, Direction, Event, Fact, FactKind, FulfillmentMode, Goods, LetterAction,
-    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference, StoreEvent,
-    StoreEventKind, StoreId, notice_id,
+    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference, ReturnRequest,
+    StoreEvent, StoreEventKind, StoreId, notice_id,
 };
 
 use super::values::quantity;
@@ -90,8 +90,18 @@ impl Draw<'_> {
             let sold = FactKind::Sale(self.maybe(3, Self::qty).unwrap_or(line.qty));
             let mut rung_up =
                 Fact::new(line.store.clone(), line.item.clone(), sold, Occurred::Event(self.new_event()));
-            rung_up.reference = reference;
+            rung_up.reference.clone_from(&reference);
             commands.push(rung_up.into_command());
+        }
+        if reference.is_some() && self.rng.bool() {
+            let mut request = ReturnRequest::new(self.label("r", 6), lines);
+            request.block = self.maybe(3, Self::new_hold);
+            commands.push(Command::Order { order, action: OrderAction::Return(request.into()) });
+            let returned = FactKind::Receipt(self.qty(), ReceiptKind::Return);
+            let mut refund =
+                Fact::new(self.store(), line.item.clone(), returned, Occurred::Event(self.new_event()));
+            refund.reference = reference;
+            commands.insert(commands.len() - self.rng.usize(..2), refund.into_command());
         }
         if self.rng.bool() {
             let (store, item, qty) = (self.store(), self.item_ref(line.item), self.qty());

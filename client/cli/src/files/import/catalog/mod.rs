@@ -26,7 +26,7 @@ use crate::output::Output;
 /// Returns why this client must leave the catalog alone, if it must. Writing an entry would raise an older cluster's model version,
 /// which cannot be undone.
 pub async fn obstacle(client: &Client) -> Result<Option<String>, Error> {
-    if client.who_am_i().await?.stores.is_some() {
+    if client.identity().await?.stores.is_some() {
         return Ok(Some("the catalog is shared by all stores, and this key is limited to some".to_owned()));
     }
     let is_reached = model_version::is_reached(client, SHOP_FLOOR_VERSION).await?;

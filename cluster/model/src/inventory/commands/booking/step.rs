@@ -16,7 +16,7 @@ use crate::inventory::tables::undo::Undo;
 use crate::types::commands::qualified::Scope;
 use crate::types::values::signal::StockLevel;
 use crate::{
-    Actor, ArchiveId, ArchivedRecord, Command, ItemId, Movement, MovementDetail, MovementKind,
+    Actor, ArchiveId, ArchivedRecord, Command, Description, ItemId, Movement, MovementDetail, MovementKind,
     OrderEventKind, Original, Reason, ReasonCode, Record, Reference, Refusal, Request, RowKey, Seq, StoreId,
 };
 
@@ -121,6 +121,18 @@ impl Step {
                     || matches!(movement.kind, MovementKind::Counted | MovementKind::Blocked))
             {
                 movement.tagged_mut().first_seq.get_or_insert(first.seq());
+            }
+        }
+    }
+
+    /// Records `staff` on the movements of `actor` from position `first` on.
+    pub(crate) fn name_staff(&mut self, first: usize, actor: Option<&Actor>, staff: &Description) {
+        for record in &mut self.records[first..] {
+            if let Record::Movement(movement) = record
+                && movement.actor.as_ref() == actor
+                && movement.kind != MovementKind::Expired
+            {
+                movement.tagged_mut().staff = Some(staff.clone());
             }
         }
     }

@@ -4,8 +4,8 @@ use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::{
-    Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, MAX_KEY_STORES, Outcome, Refusal, Role, Roles,
-    SecretHash, StoreId,
+    Actor, ApiKeyAction, ENROLMENT_TTL_MS, EnrolmentAction, MAX_KEY_STORES, Outcome, Refusal, RoleName,
+    Roles, SecretHash, StoreId,
 };
 
 impl Inventory {
@@ -23,10 +23,13 @@ impl Inventory {
     }
 
     pub(crate) fn act_on_enrolment(&mut self, name: &Actor, action: &EnrolmentAction) -> Decision {
-        let (secret, stores, is_replaced) = match action {
+        let is_pending = self.api_keys.get(name).is_some_and(|key| key.secret.is_enrolment());
+        let (secret, roles, stores) = match action {
             EnrolmentAction::Create { code, store } => {
-                let is_pending = self.api_keys.get(name).is_some_and(|key| key.secret.is_enrolment());
-                (code.of_enrolment(), Some(vec![store.clone()]), is_pending)
+                (code.of_enrolment(), RoleName::Stock.into(), Some(vec![store.clone()]))
+            }
+            EnrolmentAction::CreateWithRoles { code, store, roles } => {
+                (code.of_enrolment(), *roles, Some(vec![store.clone()]))
             }
             EnrolmentAction::Redeem { code, secret } => {
                 let key = self.api_keys.get(name).ok_or(Refusal::InvalidEnrolment)?;
@@ -36,17 +39,17 @@ impl Inventory {
                 if key.secret != code.of_enrolment() || !is_fresh {
                     return Err(Refusal::InvalidEnrolment);
                 }
-                (*secret, key.stores.clone(), true)
+                let keeps_roles = self.rules().enrolments_have_roles;
+                (*secret, if keeps_roles { key.roles } else { RoleName::Stock.into() }, key.stores.clone())
             }
         };
-        if is_replaced {
+        if is_pending {
             // The new key must not be refused once the old one is gone.
             if self.api_keys.of_secret(&secret).is_some_and(|other| other.name != *name) {
                 return Err(Refusal::InvalidEnrolment);
             }
             self.remove_api_key(name);
         }
-        let roles = Roles::of(&[Role::Stock]).expect("the list has a role");
         self.create_api_key(name, secret, roles, stores.as_deref())
     }
 

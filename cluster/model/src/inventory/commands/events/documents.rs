@@ -7,7 +7,7 @@ use crate::inventory::commands::op::Timing;
 use crate::inventory::commands::op::lines::{MergedLine, part_of};
 use crate::inventory::commands::op::requests::{Conditions, FulfilRequest, Taking};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, PrepaidLine, Report};
+use crate::inventory::tables::followed::{Happening, PrepaidLine, Report, Reporter};
 use crate::inventory::tables::recent::Topic;
 use crate::{
     ArchiveId, Conflict, FulfillmentId, HoldId, HoldKind, Line, OrderId, OrderStatus, Quantity, Refusal,
@@ -43,6 +43,9 @@ impl Inventory {
             }
             Happening::Return(Some(order)) => {
                 cover_each(lines, |line| self.take_return(step, report, order, &[*line]))
+            }
+            Happening::Return(None) if report.reporter == Reporter::Staff => {
+                Ok(covering(Vec::new(), Conflict::UnknownOrder))
             }
             Happening::Delivery(_) => cover_each(lines, |line| self.take_delivery(step, report, line)),
             Happening::Waste(Some(block)) => {
@@ -215,7 +218,7 @@ impl Inventory {
             let known = self.orders.get(ix).returns();
             let id = unused_id(report, ReturnId::new, |id| known.iter().any(|part| part.id == *id));
             let request = ReturnRequest { to: Some(report.store.clone()), ..ReturnRequest::new(id, lines) };
-            self.take_back(step, report.by(), ix, &request)?;
+            self.take_back(step, report.by(), ix, &request, (&request.lines, &[]))?;
             if let Some(time) = report.occurred_at.filter(|_| self.rules().pending_matches) {
                 self.note_part(ix, &Topic::Part(self.clock.last_seq), time.min(self.clock.utc().0));
             }
@@ -256,8 +259,12 @@ fn cover_each(
     Ok(all)
 }
 
-/// An id for an order's fulfillment or return: the event's id, unless the order has used it. Event ids are unique only within a store.
-fn unused_id<T, E>(report: &Report, new: impl Fn(String) -> Result<T, E>, is_used: impl Fn(&T) -> bool) -> T {
+/// An id for an order's fulfillment, return or edit: the event's id, unless the order has used it. Event ids are unique only within a store.
+pub fn unused_id<T, E>(
+    report: &Report,
+    new: impl Fn(String) -> Result<T, E>,
+    is_used: impl Fn(&T) -> bool,
+) -> T {
     let texts =
         report.event.iter().map(ToString::to_string).chain((1_u64..).map(|number| format!("event-{number}")));
     texts.filter_map(|text| new(text).ok()).find(|id| !is_used(id)).expect("the numbers do not end")

@@ -6,7 +6,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::reopening::Reopening;
-use super::reports::standing_goods;
 use super::reversal::{OnReturned, Planned};
 use crate::inventory::commands::booking::notices::Notice;
 use crate::inventory::commands::booking::step::{Attribution, Step};
@@ -15,7 +14,7 @@ use crate::inventory::tables::followed::{Followed, Happening};
 use crate::inventory::tables::recent::{Class, Memo, Topic, awaited_topics};
 use crate::{
     ArchiveId, Cause, Conflict, EventId, MAX_TOTAL, Movement, MovementKind, OrderId, Original, Reason,
-    ReasonCode, Record, Refusal, RowKey,
+    ReasonCode, Record, Refusal, RowKey, Seq,
 };
 
 /// The most events and lines that wait for one document. They bound the work of the command that settles them. A further event
@@ -113,15 +112,25 @@ impl Inventory {
             Vec::from_iter(event.uncovered().filter_map(|it| {
                 self.find_row(&it.row.store, &self.stocked_as(&it.row.store, &it.row.item))
             }));
-        if !self.can_cover(report, &rows) || self.check_report(report).is_err() {
-            return;
+        if self.can_cover(report, &rows) {
+            self.rebook_events(step, &[id]);
         }
-        let (mut event, report, reason) =
-            (event.clone(), report.clone(), Reason::new("matched with its document").ok());
-        let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
-        // Even for an undated fact, a count must absorb either both the reversal and the new booking or neither.
-        event.booked.iter_mut().for_each(|it| it.occurred_at = report.occurred_at);
-        if self.unbook(step, by, id, &mut event, None).is_ok() {
+    }
+
+    /// Takes back the bookings of some events, and then books them again in this order.
+    pub(crate) fn rebook_events(&mut self, step: &mut Step, ids: &[u128]) {
+        let (mut unbooked, reason) = (Vec::new(), Reason::new("matched with its document").ok());
+        for &id in ids {
+            let Some(event @ Followed { report: Some(report), .. }) = self.recent.event(id) else { continue };
+            let (mut event, report) = (event.clone(), report.clone());
+            let by = Attribution { reason: reason.as_ref(), code: Some(ReasonCode::Matched), ..report.by() };
+            // Even for an undated fact, a count must absorb either both the reversal and the new booking or neither.
+            event.booked.iter_mut().for_each(|it| it.occurred_at = report.occurred_at);
+            if self.check_report(&report).is_ok() && self.unbook(step, by, id, &mut event, None).is_ok() {
+                unbooked.push((id, event));
+            }
+        }
+        for (id, event) in unbooked {
             self.book_again(step, id, event);
         }
     }
@@ -137,12 +146,15 @@ impl Inventory {
     ) -> Result<(), Refusal> {
         let planned = self.plan_reversals(step, &event.booked, OnReturned::Reopen)?;
         self.book_reversals(step, by, &planned, void, if void.is_some() { 0 } else { MATCHED });
-        // The order shows no trace of an event that never happened, and the next booking takes the same id.
+        // The order shows no trace of an event that never happened, and the next booking takes the same id. The shop's own
+        // return stays, so that its retry is recognised.
         if let Some(&Planned {
             reopening:
                 reopening @ (Reopening::Fulfillment { order, part } | Reopening::Return { order, part }),
             ..
-        }) = planned.first()
+        }) = planned
+            .first()
+            .filter(|_| void.is_some() || event.report.as_ref().is_some_and(|it| it.event.is_some()))
         {
             self.change_order(order, |order| {
                 let detail = order.detail.get_or_insert_default();
@@ -155,6 +167,7 @@ impl Inventory {
             self.review_returns(order);
         }
         event.booked.iter_mut().for_each(|original| original.is_reversed = true);
+        event.paired.clear();
         self.undate_prepaid(step, event);
         (event.is_pending, event.is_settled) = (false, void.is_some());
         self.follow(step, id, event.clone());
@@ -171,19 +184,23 @@ impl Inventory {
 
     /// Takes the movements that a caller has reversed out of their event, so that nothing books them again.
     pub(crate) fn drop_reversed(&mut self, step: &mut Step, reversed: &[Original]) {
-        let Some((id, event)) = reversed.first().and_then(|first| self.recent.event_with(first.seq)) else {
-            return;
-        };
-        let (mut event, seqs) = (event.clone(), BTreeSet::from_iter(reversed.iter().map(|it| it.seq)));
+        let seqs = BTreeSet::from_iter(reversed.iter().map(|it| it.seq));
+        // The shop's return is followed store by store.
+        for id in BTreeSet::from_iter(seqs.iter().filter_map(|&seq| Some(self.recent.event_with(seq)?.0))) {
+            self.drop_movements(step, id, &seqs);
+        }
+    }
+
+    fn drop_movements(&mut self, step: &mut Step, id: u128, seqs: &BTreeSet<Seq>) {
+        let Some(mut event) = self.recent.event(id).cloned() else { return };
         event.booked.iter_mut().for_each(|original| original.is_reversed |= seqs.contains(&original.seq));
         // A retry must not reach the rest of the event, if that is booked again.
         event.first_booked.retain(|(seq, _)| !seqs.contains(seq));
         let is_covered = event.uncovered().next().is_none();
         (event.is_settled, event.is_pending) = (is_covered, event.is_pending && !is_covered);
+        let goods = self.reported_goods(&event);
         if let Some(report) = &mut event.report {
-            let prepaid = event.handed_over.iter().filter_map(|line| self.line_on(line.row, line.qty));
-            report.goods = standing_goods(&event.booked);
-            report.goods.extend(prepaid.map(|line| (line.item, line.qty)));
+            report.goods = goods;
             if matches!(report.what, Happening::Count { .. }) {
                 report.what = Happening::Sale(None);
             }

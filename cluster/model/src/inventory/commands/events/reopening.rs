@@ -11,7 +11,7 @@ use crate::inventory::tables::holds::{EndedBy, HoldLine};
 use crate::types::ledger::reversal::Document;
 use crate::{
     Cause, ClusterTime, HoldId, HoldKind, Irreversible, Line, MovementKind, OrderEventDetail, OrderEventKind,
-    OrderPart, OrderStatus, Original, Quantity, Return, RowKey, Seq, StoreId, TransferStatus,
+    OrderPart, OrderStatus, Original, Quantity, ReasonCode, Return, RowKey, Seq, StoreId, TransferStatus,
 };
 
 /// The content hash of a fulfillment or return that has been reversed. No request matches it, so reusing the id is a conflict. A
@@ -181,7 +181,9 @@ impl Inventory {
             Reopening::Return { order, part } => {
                 let order = self.orders.get(order);
                 step.annotate(|detail| detail.returned_from = Some(order.id));
-                self.release_phantom_units(step, by, order.returns()[part].block, (row, qty));
+                // The units of a match did arrive, and are booked again at once.
+                let block = order.returns()[part].block.filter(|_| by.code != Some(ReasonCode::Matched));
+                self.release_phantom_units(step, by, block, (row, qty));
             }
             Reopening::Arrival(ix) => {
                 // Units beyond those shipped were never in transit.
@@ -240,7 +242,11 @@ impl Inventory {
     }
 
     /// Takes the reversed units out of one fulfillment or return, and returns its order and the lines that it has lost.
-    fn take_out_of_order(&mut self, booked: &[BookedReversal<'_>]) -> Option<(u32, OrderEventDetail)> {
+    fn take_out_of_order(
+        &mut self,
+        booked: &[BookedReversal<'_>],
+        is_match: bool,
+    ) -> Option<(u32, OrderEventDetail)> {
         let &(last, seq) = booked.last()?;
         let (Reopening::Fulfillment { order: ix, part } | Reopening::Return { order: ix, part }) =
             last.reopening
@@ -285,7 +291,9 @@ impl Inventory {
         } else {
             order.ended_at = order.ended_at.map(|_| self.clock.now);
             let known = &mut order.detail.get_or_insert_default().returns[part];
-            known.content = REVERSED_CONTENT;
+            if !is_match {
+                known.content = REVERSED_CONTENT;
+            }
             OrderEventDetail {
                 part: OrderPart::Return(known.id.clone()),
                 lines: extract(&mut known.lines, known.to.as_ref()),
@@ -324,7 +332,9 @@ impl Inventory {
             matches!(one.reopening, Reopening::Fulfillment { .. } | Reopening::Return { .. })
         });
         let by_part = booked.chunk_by(|(one, _), (next, _)| one.reopening == next.reopening);
-        let parts: Vec<_> = by_part.filter_map(|of_part| self.take_out_of_order(of_part)).collect();
+        let parts: Vec<_> = by_part
+            .filter_map(|of_part| self.take_out_of_order(of_part, by.code == Some(ReasonCode::Matched)))
+            .collect();
         for (ix, detail) in parts {
             if matches!(detail.part, OrderPart::Fulfillment(_)) {
                 let seq = self.clock.last_seq.next();

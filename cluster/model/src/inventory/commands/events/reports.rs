@@ -2,7 +2,7 @@
 
 use crate::inventory::commands::booking::step::{Attribution, Step};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Happening, Report};
+use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
 use crate::types::commands::key::event_id;
 use crate::types::ledger::reversal::Document;
 use crate::types::stores::fact::FactRef;
@@ -22,7 +22,8 @@ impl Report {
             actor: by.actor.cloned(),
             reason: by.reason.cloned(),
             reference: by.reference.cloned(),
-            is_rung_up: false,
+            reporter: Reporter::Document,
+            is_store_assumed: false,
         }
     }
 
@@ -59,7 +60,8 @@ impl Report {
             actor: actor.cloned(),
             reason,
             reference,
-            is_rung_up: false,
+            reporter: Reporter::Document,
+            is_store_assumed: false,
         })
     }
 
@@ -82,7 +84,7 @@ impl Report {
 }
 
 /// The goods of those `originals` that have not been reversed.
-pub fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
+fn standing_goods(originals: &[Original]) -> Vec<(ItemId, Quantity)> {
     let standing = originals.iter().filter(|it| !it.is_reversed);
     standing
         .filter_map(|it| Some((it.row.item.clone(), Quantity::new(it.delta.unsigned_abs()).ok()?)))
@@ -122,6 +124,8 @@ impl Inventory {
         let (what, order) = match event.kind {
             StoreEventKind::Fulfillment { order, .. } => (Happening::Sale(Some(order)), Some(order)),
             StoreEventKind::Return { order, .. } => (Happening::Return(Some(order)), Some(order)),
+            StoreEventKind::TakeBack { .. } => (Happening::Return(None), None),
+            StoreEventKind::Substitution { .. } => (Happening::Sale(None), None),
             StoreEventKind::Receipt { transfer, .. } => (Happening::Delivery(Some(transfer)), None),
             StoreEventKind::Waste { block, .. } => (Happening::Waste(block), None),
             StoreEventKind::Void { event: ref voided } => {
@@ -137,7 +141,20 @@ impl Inventory {
             let goods = self.goods_of(named, qty, report.occurred_at, order)?;
             report.goods.extend(self.tracked_goods(&event.store, goods, event.document().is_some()));
         }
+        if let StoreEventKind::TakeBack { order, .. } = &event.kind {
+            report.what = Happening::Return(self.order_of_return(&report, Some(order)));
+            report.reporter = Reporter::Staff;
+            report.reference.get_or_insert_with(|| order.clone());
+        }
         Ok(report)
+    }
+
+    /// The goods for which an event stands, whoever has booked them.
+    pub(crate) fn reported_goods(&self, event: &Followed) -> Vec<(ItemId, Quantity)> {
+        let prepaid = event.handed_over.iter().map(|line| (line.row, line.qty));
+        let unbooked =
+            prepaid.chain(event.paired.iter().copied()).filter_map(|(row, qty)| self.line_on(row, qty));
+        standing_goods(&event.booked).into_iter().chain(unbooked.map(|line| (line.item, line.qty))).collect()
     }
 
     /// The item that was scanned, and what happened in units of it.

@@ -18,7 +18,7 @@ use crate::inventory::tables::recent::Topic;
 use crate::inventory::tables::rows::Row;
 use crate::inventory::tables::undo::Undo;
 use crate::types::commands::key::reversal_id;
-use crate::types::ledger::reversal::CountWithdrawal;
+use crate::types::ledger::reversal::{CountWithdrawal, Document};
 use crate::{
     Cause, EventId, Irreversible, MAX_TOTAL, MovementKind, Original, ReasonCode, Refusal, Reversal,
     ReversalLookup, Reverse,
@@ -73,6 +73,9 @@ impl Inventory {
         let row = planned.last().ok_or(Refusal::AlreadyReversed)?.row;
         self.book_reversals(step, by, &planned, None, content);
         self.drop_reversed(step, originals);
+        if let Some(Document::Order(order)) = originals.iter().find_map(|it| it.document) {
+            self.review_pairs(step, order);
+        }
         Ok(Success::applied(OutcomeRef::Row(row.slot())))
     }
 

@@ -41,6 +41,12 @@ impl Inventory {
                 }
                 None
             }
+            StoreEventKind::Substitution { order, replaced: (item, qty), .. } => {
+                let report = self.report_of_event(by, event, false)?;
+                let replaced =
+                    Line { store: event.store.clone(), item: self.stocked_as(&event.store, item), qty: *qty };
+                self.substitute(step, &report, *order, &replaced).is_none().then_some(Conflict::ExceedsOrder)
+            }
             _ => {
                 let report = self.report_of_event(by, event, false)?;
                 if report.goods.is_empty() && event.items().next().is_some() {
@@ -88,10 +94,11 @@ impl Inventory {
         if self.rules().pending_matches
             && (event.is_pending
                 || !event.handed_over.is_empty()
-                || event.rung_up_order().is_some()
+                || event.pairing_order().is_some()
                 || self.recent.event(id).is_some())
         {
             self.follow(step, id, event.first_booked_until(self.clock.last_seq));
+            self.prefer_first_return(step, id);
         }
         Ok(conflict)
     }

@@ -5,11 +5,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::inventory::commands::booking::step::Step;
 use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::followed::{Followed, Happening, Report};
+use crate::inventory::tables::followed::{Followed, Happening, Report, Reporter};
 use crate::inventory::tables::recent::{MAX_ORDERS_PER_REFERENCE, Memo, Topic};
-use crate::{Line, OrderId};
+use crate::{Line, OrderId, Reference, StoreId};
+
+/// The most reports of one order that a return or a void considers. It bounds their work.
+const MAX_PAIRED_REPORTS: usize = 256;
 
 /// By row, what the standing events of an order have reported.
 #[derive(Default)]
@@ -27,28 +31,48 @@ fn add_units(units: &mut BTreeMap<u32, u64>, row: u32, qty: u64) {
 }
 
 impl Inventory {
-    /// Makes a sale the hand-over of the oldest order with its reference that has units of its goods left to ring up.
+    /// Makes a sale the hand-over of the oldest order with its reference that has units of its goods left to ring up, and a
+    /// return that order's return.
     pub(crate) fn with_rung_up_order(&self, report: Report) -> Report {
+        let reporter = |order: Option<OrderId>| order.map_or(Reporter::Document, |_| Reporter::Till);
+        if report.what == Happening::Return(None) && report.event.is_some() {
+            let order = self.order_of_return(&report, report.reference.as_ref());
+            return Report { what: Happening::Return(order), reporter: reporter(order), ..report };
+        }
         if report.what != Happening::Sale(None) || report.event.is_none() {
             return report;
         }
-        let has_units_left = |order: &OrderId| {
-            let Some(ix) = self.orders.find(*order) else { return false };
-            let (ordered, tally) = (self.ordered_units(ix), self.till_tally(*order, &report));
+        let has_units_left = |ix| {
+            let (ordered, tally) = (self.ordered_units(ix), self.till_tally(self.orders.get(ix).id, &report));
             let mut rows = report.goods.iter().filter_map(|(item, _)| self.row_slot(&report.store, item));
             rows.any(|row| units_on(&ordered, row) > units_on(&tally.rung_up, row))
         };
-        let order =
-            self.orders_to_ring_up(&report.store, report.reference.as_ref()).into_iter().find(has_units_left);
-        Report { what: Happening::Sale(order), is_rung_up: order.is_some(), ..report }
+        let order = self.oldest_order(&report.store, report.reference.as_ref(), has_units_left);
+        Report { what: Happening::Sale(order), reporter: reporter(order), ..report }
+    }
+
+    /// The oldest order with `reference` that `fits`. The choice must not depend on which orders have been archived.
+    pub(super) fn oldest_order(
+        &self,
+        store: &StoreId,
+        reference: Option<&Reference>,
+        fits: impl Fn(u32) -> bool,
+    ) -> Option<OrderId> {
+        let found =
+            self.orders_to_ring_up(store, reference).into_iter().filter_map(|id| self.orders.find(id));
+        let orders = found.filter(|&ix| fits(ix)).map(|ix| self.orders.get(ix));
+        orders.min_by_key(|order| (order.created_at(), order.id)).map(|order| order.id)
     }
 
     /// Splits a report into the lines that it must book, and [`Followed::paired`].
     pub(crate) fn without_paired(&self, report: &Report) -> (Vec<Line>, Vec<(u32, u64)>) {
         let lines = report.lines();
+        if let Happening::Return(Some(order)) = report.what {
+            return self.pair_return(order, report.reporter, report.stated_store(), &lines);
+        }
         let Happening::Sale(Some(order)) = report.what else { return (lines, Vec::new()) };
         let tally = self.till_tally(order, report);
-        let Some(ix) = self.orders.find(order).filter(|_| report.is_rung_up || !tally.rung_up.is_empty())
+        let Some(ix) = self.orders.find(order).filter(|_| report.is_rung_up() || !tally.rung_up.is_empty())
         else {
             return (lines, Vec::new());
         };
@@ -66,7 +90,7 @@ impl Inventory {
             let [ordered, open, reported, rung_up] =
                 [&ordered, &open, &reported, &tally.rung_up].map(|units| units_on(units, row));
             let gone = ordered.saturating_sub(open);
-            let pairable = if report.is_rung_up {
+            let pairable = if report.is_rung_up() {
                 gone.saturating_sub(rung_up)
             } else {
                 // Whoever reports a hand-over sees the order, so the open units come first.
@@ -82,7 +106,27 @@ impl Inventory {
         (rest, paired.into_iter().filter(|(_, qty)| *qty > 0).collect())
     }
 
-    /// Keeps the reference of an order that is about to be archived, for each store that has sold its goods.
+    /// The standing reports of an order that are or may be paired.
+    pub(crate) fn pairable_reports(
+        &self,
+        order: OrderId,
+    ) -> impl Iterator<Item = (u128, &Followed, &Report)> {
+        let events = self.recent.events_of(Topic::Pairing(order).id()).take(MAX_PAIRED_REPORTS);
+        events.filter(|(_, it)| it.voids == 0).filter_map(|(id, it)| Some((id, it, it.report.as_ref()?)))
+    }
+
+    /// Books the reports of an order that were paired with one which has been voided or reversed.
+    pub(crate) fn review_pairs(&mut self, step: &mut Step, order: OrderId) {
+        let paired = self.pairable_reports(order).filter(|(_, event, _)| !event.paired.is_empty());
+        let turn = |(id, _, it): (u128, &Followed, &Report)| {
+            (matches!(it.what, Happening::Return(_)), it.occurred_at, id)
+        };
+        for (.., id) in BTreeSet::from_iter(paired.map(turn)) {
+            self.rebook_events(step, &[id]);
+        }
+    }
+
+    /// Keeps the reference of an order that is about to be archived.
     pub(crate) fn keep_order_reference(&mut self, ix: u32) {
         let order = self.orders.get(ix);
         let (id, Some(reference)) =
@@ -90,20 +134,27 @@ impl Inventory {
         else {
             return;
         };
-        for store in
-            BTreeSet::from_iter(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store))
-        {
-            let topic = Topic::OrderReference(&store, &reference);
+        let stores =
+            BTreeSet::from_iter(self.ordered_units(ix).into_keys().map(|row| self.row_key(row).store));
+        let mut keep = |store: Option<&StoreId>| {
+            let topic = Topic::OrderReference(store, &reference);
             let mut orders = self.recent.archived_orders(&topic).to_vec();
             if !orders.contains(&id) && orders.len() < MAX_ORDERS_PER_REFERENCE {
                 orders.push(id);
-                self.set_memo(topic.id(), Some(Memo::Orders(orders)));
+                self.set_memo(topic.id(), Some(Memo::Orders(orders.clone())));
+            }
+            orders.contains(&id)
+        };
+        // Any store may take the goods back. But if each store numbers its own orders, one list is too short.
+        if !stores.is_empty() && !keep(None) {
+            for store in &stores {
+                keep(Some(store));
             }
         }
     }
 
     /// By row, the units that an order has reserved or sold.
-    fn ordered_units(&self, ix: u32) -> BTreeMap<u32, u64> {
+    pub(super) fn ordered_units(&self, ix: u32) -> BTreeMap<u32, u64> {
         let hold = self.holds.get(self.hold_of(ix));
         let mut units = BTreeMap::from_iter(hold.reserved_lines());
         hold.lines
@@ -116,13 +167,16 @@ impl Inventory {
     /// Leaves out `report` itself, which may be about to be booked again.
     fn till_tally(&self, order: OrderId, report: &Report) -> TillTally {
         let mut tally = TillTally::default();
-        for (_, event) in self.recent.events_of(Topic::RungUp(order).id()) {
+        for (_, event) in self.recent.events_of(Topic::Pairing(order).id()) {
             let Followed { report: Some(other), voids: 0, paired, .. } = event else { continue };
-            if other.store != report.store || other.event == report.event {
+            if other.what != Happening::Sale(Some(order))
+                || other.store != report.store
+                || other.event == report.event
+            {
                 continue;
             }
             paired.iter().for_each(|&(row, qty)| add_units(&mut tally.paired, self.current_slot(row), qty));
-            for (item, qty) in other.goods.iter().filter(|_| other.is_rung_up) {
+            for (item, qty) in other.goods.iter().filter(|_| other.is_rung_up()) {
                 if let Some(row) = self.row_slot(&other.store, item) {
                     add_units(&mut tally.rung_up, self.current_slot(row), qty.get());
                 }

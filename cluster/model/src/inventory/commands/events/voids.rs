@@ -82,10 +82,11 @@ impl Inventory {
             }
         }
         changed.into_iter().for_each(|(id, event)| self.follow(step, id, event));
+        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None };
+        order.into_iter().for_each(|order| self.review_pairs(step, order));
         // A hand-over of an immediate order frees its units without a record. What settles is then part of the void.
         document.into_iter().for_each(|document| self.settle_document(step, document));
-        let order = if let Some(ArchiveId::Order(order)) = document { Some(order) } else { None }
-            .filter(|&order| self.has_early_returns(order));
+        let order = order.filter(|&order| self.has_early_returns(order));
         report.what = Happening::Void(id, order);
         self.follow(
             step,
@@ -247,6 +248,8 @@ impl Inventory {
         let Operation { op, by, tagged, .. } = Operation::of(request, self.clock.model_version);
         let (report, voided_id) = match op {
             Op::Report(fact) => (self.report_of_fact(by, &fact, tagged.seq_is_last_seen), None),
+            // It has no goods to book later.
+            Op::Event(StoreEvent { kind: StoreEventKind::Substitution { .. }, .. }) => return Ok(()),
             Op::Event(event) => (
                 self.report_of_event(by, event, tagged.seq_is_last_seen),
                 if let StoreEventKind::Void { event } = &event.kind { Some(event.clone()) } else { None },

@@ -9,7 +9,7 @@ use crate::inventory::commands::money::sharing::share_amount;
 use crate::inventory::commands::money::sharing_before_accounts::plan_refunds;
 use crate::inventory::commands::op::requests::{Conditions, Terms};
 use crate::inventory::state::Inventory;
-use crate::{Edit, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart};
+use crate::{Edit, EditId, EditRequest, Line, OrderEventDetail, OrderEventKind, OrderPart, RefundId};
 
 impl Inventory {
     pub(crate) fn edit_order(
@@ -22,8 +22,7 @@ impl Inventory {
         conditions: Conditions,
     ) -> Decision {
         let (order, old) = (self.orders.get(ix), self.hold_of(ix));
-        let (content, part) =
-            (self.content(&(order.id, request, terms)), OrderPart::Edit(request.id.clone()));
+        let content = self.content(&(order.id, request, terms));
         self.check_changeable(ix, conditions, order.progress().edited_lines())?;
         let shares = match request.refund.filter(|amount| amount.minor_units() > 0) {
             Some(amount) if self.rules().payment_accounts => share_amount(order, amount, None)?,
@@ -31,23 +30,40 @@ impl Inventory {
             None => Vec::new(),
         };
         let refund = (!shares.is_empty()).then(|| unused_refund_id(order, content));
-        let before: BTreeMap<u32, u64> = self.holds.get(old).reserved_lines().collect();
+        let before = self.open_rows(ix);
         let bound = self.source(terms, &request.lines, Some(old), false)?;
         self.swap_hold(step, by, ix, (request.hold, &content), &bound, terms)?;
         self.end_rerouting_unless_covering(ix, &request.lines);
         self.keep_kits(ix, request.lines.iter().map(|line| (&line.item, line.qty.get())));
-        let after: BTreeMap<u32, u64> = self.holds.get(self.hold_of(ix)).reserved_lines().collect();
-        let (added, removed) = (self.excess_over(&after, &before), self.excess_over(&before, &after));
-        let seq = self.clock.last_seq.next();
-        let edit = Edit { id: request.id.clone(), added, removed, refund: refund.clone(), seq, content };
-        self.change_order(ix, |order| order.progress_mut().edits.push(edit));
-        let lines = self.excess_over(&after, &BTreeMap::new());
-        self.emit_part_event(step, by, ix, OrderEventKind::Edited, OrderEventDetail { part, lines }, None);
+        self.record_edit(step, by, ix, (request.id.clone(), content), &before, refund.clone());
         if let Some(refund) = refund {
             self.record_refunds(step, by, ix, (refund, content), Vec::new(), shares);
         }
         self.update_picks(step, by, ix, &[]);
         Ok(Success::applied(OutcomeRef::Order(ix)))
+    }
+
+    /// By row, the open units of order `ix`.
+    pub(crate) fn open_rows(&self, ix: u32) -> BTreeMap<u32, u64> {
+        self.holds.get(self.hold_of(ix)).reserved_lines().collect()
+    }
+
+    /// Records how the open units of order `ix` differ from those `before`.
+    pub(crate) fn record_edit(
+        &mut self,
+        step: &mut Step,
+        by: Attribution<'_>,
+        ix: u32,
+        (id, content): (EditId, u64),
+        before: &BTreeMap<u32, u64>,
+        refund: Option<RefundId>,
+    ) {
+        let (after, part) = (self.open_rows(ix), OrderPart::Edit(id.clone()));
+        let (added, removed) = (self.excess_over(&after, before), self.excess_over(before, &after));
+        let edit = Edit { id, added, removed, refund, seq: self.clock.last_seq.next(), content };
+        self.change_order(ix, |order| order.progress_mut().edits.push(edit));
+        let lines = self.excess_over(&after, &BTreeMap::new());
+        self.emit_part_event(step, by, ix, OrderEventKind::Edited, OrderEventDetail { part, lines }, None);
     }
 
     /// The units by which each row of `units` exceeds `base`.

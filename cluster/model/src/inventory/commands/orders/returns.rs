@@ -15,25 +15,36 @@ use crate::{
 /// The reason of the block for a return that states none.
 const RETURNED_UNSELLABLE: &str = "returned unsellable";
 
+/// Adds `paired` to the `units` on each row, which keep their order.
+fn with_paired(mut units: Vec<(u32, u64)>, paired: &[(u32, u64)]) -> Vec<(u32, u64)> {
+    let mut paired = BTreeMap::from_iter(paired.iter().copied());
+    units.iter_mut().for_each(|(row, qty)| *qty += paired.remove(row).unwrap_or(0));
+    units.extend(paired);
+    units
+}
+
 impl Inventory {
+    /// Books `lines`. The rest of the request is `paired`: it is back on those rows already, and is only blocked.
     pub(crate) fn take_back(
         &mut self,
         step: &mut Step,
         by: Attribution<'_>,
         ix: u32,
         request: &ReturnRequest,
+        (lines, paired): (&[Line], &[(u32, u64)]),
     ) -> Decision {
-        let ReturnRequest { id, lines, to, block, .. } = request;
+        let ReturnRequest { id, to, block, .. } = request;
         let (order, content, part) =
             (self.orders.get(ix).id, self.content(request), OrderPart::Return(id.clone()));
-        let merged = merge(lines)?;
+        let is_all_paired = lines.is_empty() && !paired.is_empty();
+        let merged = if is_all_paired { Default::default() } else { merge(lines)? };
         self.check_returnable(ix, &merged)?;
         let arriving: Vec<Line> = lines
             .iter()
             .map(|line| Line { store: to.as_ref().unwrap_or(&line.store).clone(), ..line.clone() })
             .collect();
         let arriving = self.without_kits(arriving)?;
-        let arriving = merge(&arriving)?;
+        let arriving = if is_all_paired { Default::default() } else { merge(&arriving)? };
         let has_row =
             |merged: &&MergedLine<'_>| self.find_row(&merged.line.store, &merged.line.item).is_some();
         // From model version 7 on, a store without a row for the item gets one.
@@ -42,7 +53,7 @@ impl Inventory {
             .filter(|merged| !self.rules().returns_create_rows || has_row(merged))
             .copied()
             .collect();
-        for (row, qty) in self.units_on_rows(&stocked)? {
+        for (row, qty) in with_paired(self.units_on_rows(&stocked)?, paired) {
             self.check_bookable(row, MovementKind::Received, signed(qty))?;
             if block.is_some() {
                 self.check_blockable(row, qty)?;
@@ -63,7 +74,13 @@ impl Inventory {
         self.book_return(step, by, order, &units);
         if let Some(block) = *block {
             let default = Reason::new(RETURNED_UNSELLABLE).expect("the text is a valid reason");
-            self.make_block(step, by, (block, content), &units, by.reason.unwrap_or(&default));
+            self.make_block(
+                step,
+                by,
+                (block, content),
+                &with_paired(units, paired),
+                by.reason.unwrap_or(&default),
+            );
         }
         let as_line = |merged: &MergedLine<'_>| Line {
             qty: Quantity::new(merged.qty).expect("merging checks the sum"),
@@ -110,7 +127,7 @@ impl Inventory {
         // A reversed return keeps its place in the list.
         let recorded: usize =
             self.orders.get(ix).returns().iter().map(|known| known.lines.len().max(1)).sum();
-        if (recorded + lines.len()) as u64 > MAX_RECORDED_LINES {
+        if (recorded + lines.len().max(1)) as u64 > MAX_RECORDED_LINES {
             Err(Refusal::OrderHistoryFull)
         } else {
             Ok(())

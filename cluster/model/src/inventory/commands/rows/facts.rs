@@ -52,7 +52,8 @@ impl Inventory {
             && self.rules().pending_matches
             && receipt == Some(ReceiptKind::Delivery)
             && fact.reference.is_some();
-        let may_ring_up = receipt.is_none() && !self.orders_to_ring_up(store, fact.reference).is_empty();
+        let may_ring_up = receipt != Some(ReceiptKind::Delivery)
+            && !self.orders_to_ring_up(store, fact.reference).is_empty();
         let is_kit = self.rules().dated_catalog && self.kit_as_of(item, fact.occurred_at).is_some();
         let is_plain = !is_kit && !self.catalog.tags(item).untracked;
         if let Some(ix) = self.find_live_row(store, item).filter(|_| is_plain && !may_match && !may_ring_up) {
@@ -80,7 +81,7 @@ impl Inventory {
             return Err(Refusal::UnknownItem { rows: missing, omitted: 0 });
         }
         let before = self.clock.last_seq;
-        if may_match || report.is_rung_up {
+        if may_match || report.is_rung_up() {
             self.book_and_follow(step, report)?;
         } else {
             for Line { item, qty, .. } in &lines {

@@ -2,6 +2,7 @@
 //!
 //! Only `posting` moves stock or writes to the ledger.
 
+mod late;
 mod posting;
 mod tallies;
 
@@ -11,9 +12,10 @@ use super::op::content::stocktake_hash;
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::stocktakes::{Stocktake, StocktakeRecord};
 use crate::{
-    ItemId, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS, MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKES, Moment, Outcome,
-    Reference, STOCKTAKE_RETENTION_MS, Seq, StocktakeAction, StocktakeId, StocktakeLimit, StocktakeRefusal,
-    StocktakeScope, StocktakeStatus, StocktakeView, StoreId, Uncounted,
+    Counter, CounterReport, ItemId, MAX_COUNTERS, MAX_OPEN_STOCKTAKES, MAX_STOCKTAKE_ITEMS,
+    MAX_STOCKTAKE_RECORDS, MAX_STOCKTAKES, Moment, Outcome, Reference, STOCKTAKE_RETENTION_MS, Seq,
+    StocktakeAction, StocktakeId, StocktakeLimit, StocktakeRefusal, StocktakeScope, StocktakeStatus,
+    StocktakeView, StoreId, Uncounted,
 };
 
 /// The most expired stocktakes that one opening removes. More than one, so that they go faster than new ones come.
@@ -36,6 +38,9 @@ impl Inventory {
                 self.open_stocktake(Attribution { reference: reference.as_ref(), ..by }, id, store, scope)
             }
             StocktakeAction::Tally(tallies) => self.add_tallies(by, id, tallies),
+            StocktakeAction::TallyAsFact(tallies) => self.add_tallies_as_facts(step, by, id, tallies),
+            StocktakeAction::PostLate => self.post_held_items(step, by, id),
+            StocktakeAction::Counter(report) => self.report_counter(by, id, report),
             StocktakeAction::Post(uncounted) => self.begin_posting(by, id, *uncounted),
             StocktakeAction::Cancel => self.cancel_stocktake(id),
             StocktakeAction::Book(counts) => self.book_counts(step, id, counts),
@@ -97,6 +102,22 @@ impl Inventory {
         for item in items {
             self.stocktakes.put(id, StocktakeRecord::Item(item.clone()));
         }
+        Ok(true)
+    }
+
+    fn report_counter(&mut self, by: Attribution<'_>, id: StocktakeId, report: &CounterReport) -> Changed {
+        let stocktake = self.known_stocktake(id)?;
+        let old = stocktake.counters().get(&report.id);
+        if stocktake.header.status != StocktakeStatus::Open || old.is_some_and(|old| old.report == *report) {
+            return Ok(false);
+        }
+        let added = usize::from(old.is_none());
+        if stocktake.counters().len() + added > MAX_COUNTERS {
+            return Err(StocktakeRefusal::Limit(StocktakeLimit::Counters));
+        }
+        self.make_space(added)?;
+        let counter = Counter { report: report.clone(), by: by.actor.cloned(), at: self.clock.utc().0 };
+        self.stocktakes.put(id, StocktakeRecord::Counter(counter));
         Ok(true)
     }
 

@@ -9,11 +9,11 @@ use crate::inventory::commands::rows::facts::Placement;
 use crate::inventory::commands::rows::stock::out_of_range;
 use crate::inventory::state::{Inventory, PlannedCount};
 use crate::inventory::tables::rows::signed;
-use crate::inventory::tables::stocktakes::StocktakeRecord;
+use crate::inventory::tables::stocktakes::{LateItem, LateStage, Stocktake, StocktakeRecord};
 use crate::types::stores::fact::FactRef;
 use crate::{
-    CountLookup, CountResult, FactKind, ItemId, MAX_TOTAL, Reason, ReasonCode, Reference, Refusal, RunId,
-    StocktakeId, StocktakeRefusal, StocktakeStatus, Uncounted,
+    CountLookup, CountResult, CountTime, FactKind, ItemId, MAX_TOTAL, Reason, ReasonCode, Reference, Refusal,
+    RunId, StocktakeId, StocktakeRefusal, StocktakeStatus, Uncounted,
 };
 
 impl Inventory {
@@ -38,18 +38,35 @@ impl Inventory {
         let first = step.records.len();
         for (item, lookup) in counts {
             let stocktake = self.known_stocktake(id)?;
-            let is_due = stocktake.is_counted(item)
-                || (header.uncounted == Some(Uncounted::Zero) && self.has_line(stocktake, item));
-            if !is_due || stocktake.result(item).is_some() {
+            if !self.is_part_of_posting(stocktake, item) || stocktake.current_result(item).is_some() {
                 continue;
             }
             let (name, planned) =
                 (RowName { store: &header.store, item }, PlannedCount::of(stocktake, item, self.rules()));
-            let result = match self.book_planned(step, by, name, planned, lookup) {
+            let (late, earlier) = (stocktake.late().get(item).copied(), stocktake.result(item));
+            // A late tally may have dated the count anew since the look-up.
+            if late.is_some()
+                && matches!(lookup, CountLookup::Past(past) if past.time != CountTime::Stated(planned.occurred.at))
+            {
+                continue;
+            }
+            let mut result = match self.book_planned(step, by, name, planned, lookup) {
                 Ok(result) => result,
                 Err(Refusal::StaleLookup) => continue,
                 Err(_) => CountResult::Failed,
             };
+            if let Some(late) = late {
+                let settled = LateItem { stage: LateStage::Settled, ..late };
+                self.stocktakes.put(id, StocktakeRecord::Late(item.clone(), settled));
+            }
+            if let Some(CountResult::Booked { variance: first, .. }) = earlier {
+                header.booked_items -= 1;
+                // The line shows what the stocktake has done in all.
+                if let CountResult::Booked { expected, variance, .. } = &mut result {
+                    (*expected, *variance) = (expected.saturating_sub(first), variance.saturating_add(first));
+                }
+            }
+            header.failed_items -= u64::from(earlier == Some(CountResult::Failed));
             header.booked_items += u64::from(matches!(result, CountResult::Booked { .. }));
             header.failed_items += u64::from(result == CountResult::Failed);
             self.stocktakes.put(id, StocktakeRecord::Result(item.clone(), result));
@@ -64,6 +81,13 @@ impl Inventory {
         Ok(true)
     }
 
+    /// Whether a supervisor has asked for the item's count to be booked.
+    pub(super) fn is_part_of_posting(&self, stocktake: &Stocktake, item: &ItemId) -> bool {
+        let zeroes = stocktake.header.uncounted == Some(Uncounted::Zero);
+        stocktake.late_stage(item) != LateStage::Held
+            && (stocktake.is_counted(item) || (zeroes && self.has_line(stocktake, item)))
+    }
+
     fn book_planned(
         &mut self,
         step: &mut Step,
@@ -73,8 +97,10 @@ impl Inventory {
         lookup: &CountLookup,
     ) -> Result<CountResult, Refusal> {
         let CountLookup::Past(past) = lookup else { return Ok(CountResult::Failed) };
-        // The item may have become a kit since it was tallied.
-        if self.catalog.components(name.item).is_some() {
+        // The item may have become a kit since it was tallied, or have been merged while it was held.
+        if self.catalog.components(name.item).is_some()
+            || self.stocked_as(name.store, name.item) != *name.item
+        {
             return Ok(CountResult::Failed);
         }
         let ix = self.row_or_create(step, by, name);

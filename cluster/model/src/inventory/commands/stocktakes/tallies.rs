@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The tallies that a command will store, with their items.
-type Changes = BTreeMap<TallyId, (ItemId, Tally)>;
+pub(super) type Changes = BTreeMap<TallyId, (ItemId, Tally)>;
 
 impl Inventory {
     pub(super) fn add_tallies(
@@ -22,6 +22,23 @@ impl Inventory {
         id: StocktakeId,
         requests: &[TallyRequest],
     ) -> Changed {
+        let (changes, stocktake) = (self.changed_tallies(by, id, requests)?, self.known_stocktake(id)?);
+        // A retry succeeds even after the stocktake has closed, because its tallies are part of the result.
+        if changes.is_empty() {
+            return Ok(false);
+        }
+        check_open(&stocktake.header)?;
+        let added = check_limits(stocktake, &changes)?;
+        self.make_space(added)?;
+        self.store_tallies(id, changes)
+    }
+
+    pub(super) fn changed_tallies(
+        &self,
+        by: Attribution<'_>,
+        id: StocktakeId,
+        requests: &[TallyRequest],
+    ) -> Result<Changes, StocktakeRefusal> {
         if requests.len() > MAX_TALLIES_PER_COMMAND {
             return Err(StocktakeRefusal::Limit(StocktakeLimit::CommandTallies));
         }
@@ -37,13 +54,11 @@ impl Inventory {
             let change = change.map_err(|fault| StocktakeRefusal::InvalidTally(request.id.clone(), fault))?;
             changes.extend(change.map(|change| (request.id.clone(), change)));
         }
-        // A retry succeeds even after the stocktake has closed, because its tallies are part of the result.
-        if changes.is_empty() {
-            return Ok(false);
-        }
-        check_open(&stocktake.header)?;
-        let (mut header, added) = (stocktake.header.clone(), check_limits(stocktake, &changes)?);
-        self.make_space(added)?;
+        Ok(changes)
+    }
+
+    pub(super) fn store_tallies(&mut self, id: StocktakeId, changes: Changes) -> Changed {
+        let mut header = self.known_stocktake(id)?.header.clone();
         for (item, tally) in changes.into_values() {
             let stocktake = self.known_stocktake(id)?;
             let old = stocktake.tally(&tally.id).filter(|(_, old)| !old.withdrawn);
@@ -127,7 +142,7 @@ impl Inventory {
 }
 
 /// Checks the limits of the stocktake and of its items, and returns the number of new tallies.
-fn check_limits(stocktake: &Stocktake, changes: &Changes) -> Result<usize, StocktakeRefusal> {
+pub(super) fn check_limits(stocktake: &Stocktake, changes: &Changes) -> Result<usize, StocktakeRefusal> {
     let (mut added, mut of_items) = (0, BTreeMap::new());
     for (id, (item, _)) in changes {
         let old_item = stocktake.tally(id).map(|(item, _)| item);

@@ -381,6 +381,7 @@ impl Refused {
             | Refusal::MonitoringFull
             | Refusal::Stocktake(_)
             | Refusal::InvalidEnrolment
+            | Refusal::NotOwnMovement
             | Refusal::StaleLookup => return None,
         })
     }

@@ -704,6 +704,26 @@ public abstract class BlockingMethods {
     return Caller.await(caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/post", stocktakeId), body, idempotencyKey), Stocktake::new));
   }
 
+  /** Join, finish or submit an open stocktake: <code>POST /stocktakes/{stocktakeId}/counters</code>. */
+  public Stocktake reportCounter(String stocktakeId, CounterReport body) {
+    return reportCounter(stocktakeId, body, null);
+  }
+
+  /** Join, finish or submit an open stocktake: <code>POST /stocktakes/{stocktakeId}/counters</code>. */
+  public Stocktake reportCounter(String stocktakeId, CounterReport body, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/counters", stocktakeId), body, idempotencyKey), Stocktake::new));
+  }
+
+  /** Book the held items of a posted stocktake: <code>POST /stocktakes/{stocktakeId}/post-late</code>. */
+  public Stocktake postLateTallies(String stocktakeId) {
+    return postLateTallies(stocktakeId, null);
+  }
+
+  /** Book the held items of a posted stocktake: <code>POST /stocktakes/{stocktakeId}/post-late</code>. */
+  public Stocktake postLateTallies(String stocktakeId, String idempotencyKey) {
+    return Caller.await(caller.send(() -> Call.write("POST", Call.path("/stocktakes/{stocktakeId}/post-late", stocktakeId), null, idempotencyKey), Stocktake::new));
+  }
+
   /** End an open stocktake without changing any stock: <code>POST /stocktakes/{stocktakeId}/cancel</code>. */
   public Stocktake cancelStocktake(String stocktakeId) {
     return cancelStocktake(stocktakeId, null);

@@ -18,7 +18,7 @@ import java.util.Map;
  * CloseTransferCommand}, {@link CancelTransferCommand}, {@link ReverseCommand}, {@link SubscribeCommand}, {@link
  * UnsubscribeCommand}, {@link DeadLetterCommand}, {@link RequeueDeadLetterCommand}, {@link RemoveDeadLetterCommand},
  * {@link PutCatalogItemCommand}, {@link DeleteCatalogItemCommand}, {@link HeartbeatCommand}, {@link
- * StopMonitoringCommand}. */
+ * StopMonitoringCommand}, {@link StoreEventCommand}, {@link NoticeCommand}. */
 public interface BatchCommand extends JsonValue {
   String idempotencyKey();
 
@@ -73,6 +73,8 @@ public interface BatchCommand extends JsonValue {
       case "deleteCatalogItem" -> new DeleteCatalogItemCommand(json);
       case "heartbeat" -> new HeartbeatCommand(json);
       case "stopMonitoring" -> new StopMonitoringCommand(json);
+      case "storeEvent" -> new StoreEventCommand(json);
+      case "notice" -> new NoticeCommand(json);
       default -> throw new IllegalArgumentException("unknown op of a batch command: " + json.get("op"));
     };
   }

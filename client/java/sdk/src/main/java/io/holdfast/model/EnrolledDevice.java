@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** A device that has redeemed its enrolment. */
@@ -13,6 +14,9 @@ public final class EnrolledDevice extends JsonModel {
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static EnrolledDevice fromPlain(Map<String, Object> fields) { return new EnrolledDevice(Json.tree(fields)); }
+
+  /** Its role if that is <code>browse</code>, <code>till</code> or <code>floor</code>. Absent for <code>stock</code>. */
+  public List<String> limitedRoles() { return readList("limitedRoles", JsonNode::asText); }
 
   /** The name of its key. */
   public String name() { return read("name", JsonNode::asText); }

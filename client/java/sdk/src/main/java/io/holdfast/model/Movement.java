@@ -94,7 +94,8 @@ public final class Movement extends JsonModel implements LedgerRecord {
 
   /** Why Holdfast booked the movement: <code>ALREADY_COUNTED</code>, <code>HAND_OVER</code>, <code>MATCHED</code>,
    * <code>VOIDED</code>, <code>WASTE</code>, <code>STOCKTAKE</code>, <code>LINES_REPLACED</code>, <code>REROUTED</code>,
-   * <code>REPAIR</code> or <code>MERGED</code>. Later releases can add codes. May be null. */
+   * <code>REPAIR</code> or <code>MERGED</code>. Otherwise the code of one of the store view's reasons, such as
+   * <code>SHORT_PICK</code> or <code>DAMAGED_ON_DELIVERY</code>. Later releases can add codes. May be null. */
   public String reasonCode() { return read("reasonCode", JsonNode::asText); }
 
   /** For <code>RECEIVED</code>: <code>DELIVERY</code> or <code>RETURN</code>. Absent on movements booked before model version
@@ -129,6 +130,10 @@ public final class Movement extends JsonModel implements LedgerRecord {
   /** The thresholds that the command took the row's sellable quantity across: <code>LOW_STOCK</code>,
    * <code>OUT_OF_STOCK</code>, <code>BACK_IN_STOCK</code> or <code>LOW_STOCK_CLEARED</code>. Absent if there are none. */
   public List<String> signals() { return readList("signals", JsonNode::asText); }
+
+  /** The name that the person at the actor's device gave, in the header <code>Holdfast-Staff</code>. It is not authenticated.
+   * May be null. */
+  public String staff() { return read("staff", JsonNode::asText); }
 
   /** The store of the row that changed. */
   public String storeId() { return read("storeId", JsonNode::asText); }

@@ -8,7 +8,7 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Creates a code with which one device gets an API key that has the <code>stock</code> role in one store. */
+/** Creates a code with which one device gets an API key for one store. */
 public final class NewEnrolment extends JsonModel {
   public NewEnrolment(JsonNode json) { super(json); }
 
@@ -17,6 +17,10 @@ public final class NewEnrolment extends JsonModel {
 
   /** The name of the device's key, which is recorded as the actor of its commands. */
   public String name() { return read("name", JsonNode::asText); }
+
+  /** The device's role: <code>stock</code>, which is the default, or from model version 8 on <code>floor</code>,
+   * <code>till</code> or <code>browse</code>. May be null. */
+  public String role() { return read("role", JsonNode::asText); }
 
   /** The device's store. */
   public String storeId() { return read("storeId", JsonNode::asText); }
@@ -28,6 +32,10 @@ public final class NewEnrolment extends JsonModel {
 
     /** The name of the device's key, which is recorded as the actor of its commands. */
     public Builder name(String value) { set("name", value, false); return this; }
+
+    /** The device's role: <code>stock</code>, which is the default, or from model version 8 on <code>floor</code>,
+     * <code>till</code> or <code>browse</code>. */
+    public Builder role(String value) { set("role", value, true); return this; }
 
     /** The device's store. */
     public Builder storeId(String value) { set("storeId", value, false); return this; }

@@ -16,6 +16,10 @@ public final class NewTally extends JsonModel {
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   private static NewTally fromPlain(Map<String, Object> fields) { return new NewTally(Json.tree(fields)); }
 
+  /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version
+   * 8. */
+  public boolean acceptLate() { return at("acceptLate").asBoolean(false); }
+
   /** A barcode of the item. May be null. */
   public String code() { return read("code", JsonNode::asText); }
 
@@ -47,6 +51,10 @@ public final class NewTally extends JsonModel {
 
   public static final class Builder extends JsonBuilder {
     private Builder() { }
+
+    /** Keeps the tally even if the stocktake is no longer open. All tallies of a request must agree on it. Needs model version
+     * 8. */
+    public Builder acceptLate(boolean value) { set("acceptLate", value, false); return this; }
 
     /** A barcode of the item. */
     public Builder code(String value) { set("code", value, true); return this; }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.holdfast.json.Json;
 import io.holdfast.json.JsonModel;
+import java.util.List;
 import java.util.Map;
 
 /** A stocktake, without its lines. */
@@ -20,11 +21,17 @@ public final class Stocktake extends JsonModel {
   /** The number of items that have such a tally. */
   public long countedItems() { return at("countedItems").asLong(); }
 
+  /** Who counts in it. Only reads of an open stocktake have it. */
+  public List<Counter> counters() { return readList("counters", Counter::new); }
+
   /** When it was cancelled or its posting was complete, in RFC 3339. May be null. */
   public String endedAt() { return read("endedAt", JsonNode::asText); }
 
   /** The number of counts that could not be booked. */
   public long failedItems() { return at("failedItems").asLong(); }
+
+  /** The number of items whose late tallies wait to be posted. Only reads have it, and only if there are any. May be null. */
+  public Long heldItems() { return read("heldItems", JsonNode::asLong); }
 
   /** Whether its lines were removed after it ended, to make space for other stocktakes. Absent if not. */
   public boolean linesRemoved() { return at("linesRemoved").asBoolean(false); }
@@ -56,6 +63,9 @@ public final class Stocktake extends JsonModel {
 
   /** The store that is counted. */
   public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** Whether it waits for a supervisor: a counter has submitted it, or it has held items. Only reads have it, and only if so. */
+  public boolean submitted() { return at("submitted").asBoolean(false); }
 
   /** The number of tallies that are not withdrawn. */
   public long tallies() { return at("tallies").asLong(); }

@@ -24,6 +24,9 @@ public final class StocktakeLine extends JsonModel {
   /** What the books had at the time of the count. Absent if the count is superseded or has failed. May be null. */
   public Long expected() { return read("expected", JsonNode::asLong); }
 
+  /** Whether it has late tallies that wait to be posted. Absent if not. */
+  public boolean held() { return at("held").asBoolean(false); }
+
   /** The item. */
   public String itemId() { return read("itemId", JsonNode::asText); }
 

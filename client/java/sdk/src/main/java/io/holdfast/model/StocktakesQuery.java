@@ -20,6 +20,9 @@ public final class StocktakesQuery extends JsonModel {
   /** Filter by status. May be null. */
   public String status() { return read("status", JsonNode::asText); }
 
+  /** Only those that wait for a supervisor, or only the others. */
+  public boolean submitted() { return at("submitted").asBoolean(false); }
+
   /** The <code>next</code> value of the previous page. May be null. */
   public String after() { return read("after", JsonNode::asText); }
 
@@ -38,6 +41,9 @@ public final class StocktakesQuery extends JsonModel {
 
     /** Filter by status. */
     public Builder status(Status value) { set("status", value, false); return this; }
+
+    /** Only those that wait for a supervisor, or only the others. */
+    public Builder submitted(boolean value) { set("submitted", value, false); return this; }
 
     /** The <code>next</code> value of the previous page. */
     public Builder after(String value) { set("after", value, false); return this; }

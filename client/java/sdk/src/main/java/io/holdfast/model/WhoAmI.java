@@ -18,10 +18,13 @@ public final class WhoAmI extends JsonModel {
   /** Milliseconds until the caller's token expires. Absent for an API key, which does not expire. May be null. */
   public Long expiresInMs() { return read("expiresInMs", JsonNode::asLong); }
 
+  /** The roles among <code>browse</code>, <code>till</code> and <code>floor</code>. Absent if there are none. */
+  public List<String> limitedRoles() { return readList("limitedRoles", JsonNode::asText); }
+
   /** The caller's name, or null if authentication is disabled. May be null. */
   public String name() { return read("name", JsonNode::asText); }
 
-  /** The caller's roles. */
+  /** The roles among <code>read</code>, <code>sell</code>, <code>stock</code> and <code>admin</code>. */
   public List<String> roles() { return readList("roles", JsonNode::asText); }
 
   /** The stores that the caller is restricted to, or null for all stores. */

@@ -1,0 +1,54 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Map;
+
+/** A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided. */
+public final class NoticeCommand extends JsonModel implements BatchCommand {
+  public NoticeCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static NoticeCommand fromPlain(Map<String, Object> fields) { return new NoticeCommand(Json.tree(fields)); }
+
+  /** Further members of the letter's body, such as <code>itemId</code> and <code>orderId</code>. Defaults to <code>{}</code>. */
+  public Map<String, String> details() { return readMap("details", JsonNode::asText); }
+
+  /** The event, which need not have been booked. It has at most one notice. */
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** An error code, a colon and a space, and then what to check. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "notice", false); }
+
+    /** Further members of the letter's body, such as <code>itemId</code> and <code>orderId</code>. Defaults to <code>{}</code>. */
+    public Builder details(Map<String, String> value) { set("details", value, false); return this; }
+
+    /** The event, which need not have been booked. It has at most one notice. */
+    public Builder eventId(String value) { set("eventId", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** An error code, a colon and a space, and then what to check. */
+    public Builder reason(String value) { set("reason", value, false); return this; }
+
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    public NoticeCommand build() { return new NoticeCommand(finish("NoticeCommand", "eventId", "reason", "op", "storeId")); }
+  }
+}

@@ -1,0 +1,188 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** An event reported by a store. */
+public final class StoreEventCommand extends JsonModel implements BatchCommand {
+  public StoreEventCommand(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static StoreEventCommand fromPlain(Map<String, Object> fields) { return new StoreEventCommand(Json.tree(fields)); }
+
+  /** May be null. */
+  public Long asOfSeq() { return read("asOfSeq", JsonNode::asLong); }
+
+  /** The block that has the units of a <code>WASTE</code>. May be null. */
+  public String blockId() { return read("blockId", JsonNode::asText); }
+
+  /** Whether a <code>COUNT</code> only restates the books. May be null. */
+  public Boolean bookEntry() { return read("bookEntry", JsonNode::asBoolean); }
+
+  /** A barcode from the catalog, in place of <code>itemId</code>. <code>qty</code> and <code>counted</code> are then
+   * multiplied by the code's quantity. May be null. */
+  public String code() { return read("code", JsonNode::asText); }
+
+  /** May be null. */
+  public Long counted() { return read("counted", JsonNode::asLong); }
+
+  public String eventId() { return read("eventId", JsonNode::asText); }
+
+  /** May be null. */
+  public String idempotencyKey() { return read("idempotencyKey", JsonNode::asText); }
+
+  /** The item. Every type but <code>FULFILLMENT</code> and <code>VOID</code> needs it or <code>code</code>. May be null. */
+  public String itemId() { return read("itemId", JsonNode::asText); }
+
+  /** In place of <code>asOfSeq</code>: how far the sender of a <code>COUNT</code> had read the ledger. The count also
+   * includes goods that moved after that record and before <code>occurredAt</code>, but not confirms and
+   * <code>IMMEDIATE</code> payments. May be null. */
+  public Long lastSeenSeq() { return read("lastSeenSeq", JsonNode::asLong); }
+
+  /** The units that left in a <code>FULFILLMENT</code>. */
+  public List<EventLine> lines() { return readList("lines", EventLine::new); }
+
+  public Instant occurredAt() { return read("occurredAt", node -> Instant.parse(node.asText())); }
+
+  public JsonNode op() { return read("op", JsonNode::deepCopy); }
+
+  /** The order of a <code>FULFILLMENT</code> or a <code>SUBSTITUTION</code>, or the order that the units of a
+   * <code>RETURN</code> left with. May be null. */
+  public String orderId() { return read("orderId", JsonNode::asText); }
+
+  /** In place of <code>orderId</code>: the reference or id of the order whose <code>RETURN</code> staff have taken. The units
+   * are booked once, even if a till and the shop report them too. May be null. */
+  public String orderReference() { return read("orderReference", JsonNode::asText); }
+
+  /** May be null. */
+  public Long qty() { return read("qty", JsonNode::asLong); }
+
+  /** May be null. */
+  public String reason() { return read("reason", JsonNode::asText); }
+
+  /** May be null. */
+  public String reference() { return read("reference", JsonNode::asText); }
+
+  /** The ordered item that a <code>SUBSTITUTION</code> replaces. If it is the packed item, <code>qty</code> is the real
+   * weight of its line. May be null. */
+  public String replacesItemId() { return read("replacesItemId", JsonNode::asText); }
+
+  /** The open units that a <code>SUBSTITUTION</code> replaces. May be null. */
+  public Long replacesQty() { return read("replacesQty", JsonNode::asLong); }
+
+  /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. May be null. */
+  public String runId() { return read("runId", JsonNode::asText); }
+
+  public String storeId() { return read("storeId", JsonNode::asText); }
+
+  /** The transfer or expected delivery that a <code>RECEIPT</code> settles. May be null. */
+  public String transferId() { return read("transferId", JsonNode::asText); }
+
+  public String type() { return read("type", JsonNode::asText); }
+
+  /** The event that a <code>VOID</code> takes back. It need not have arrived yet. May be null. */
+  public String voidsEventId() { return read("voidsEventId", JsonNode::asText); }
+
+  public enum Type { SALE, RECEIPT, RETURN, COUNT, FULFILLMENT, WASTE, VOID, SUBSTITUTION }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { set("op", "storeEvent", false); }
+
+    public Builder asOfSeq(long value) { set("asOfSeq", value, true); return this; }
+
+    public Builder asOfSeq(Long value) { set("asOfSeq", value, true); return this; }
+
+    /** The block that has the units of a <code>WASTE</code>. */
+    public Builder blockId(String value) { set("blockId", value, true); return this; }
+
+    /** Whether a <code>COUNT</code> only restates the books. */
+    public Builder bookEntry(boolean value) { set("bookEntry", value, true); return this; }
+
+    /** Whether a <code>COUNT</code> only restates the books. */
+    public Builder bookEntry(Boolean value) { set("bookEntry", value, true); return this; }
+
+    /** A barcode from the catalog, in place of <code>itemId</code>. <code>qty</code> and <code>counted</code> are then
+     * multiplied by the code's quantity. */
+    public Builder code(String value) { set("code", value, true); return this; }
+
+    public Builder counted(long value) { set("counted", value, true); return this; }
+
+    public Builder counted(Long value) { set("counted", value, true); return this; }
+
+    public Builder eventId(String value) { set("eventId", value, false); return this; }
+
+    public Builder idempotencyKey(String value) { set("idempotencyKey", value, true); return this; }
+
+    /** The item. Every type but <code>FULFILLMENT</code> and <code>VOID</code> needs it or <code>code</code>. */
+    public Builder itemId(String value) { set("itemId", value, true); return this; }
+
+    /** In place of <code>asOfSeq</code>: how far the sender of a <code>COUNT</code> had read the ledger. The count also
+     * includes goods that moved after that record and before <code>occurredAt</code>, but not confirms and
+     * <code>IMMEDIATE</code> payments. */
+    public Builder lastSeenSeq(long value) { set("lastSeenSeq", value, true); return this; }
+
+    /** In place of <code>asOfSeq</code>: how far the sender of a <code>COUNT</code> had read the ledger. The count also
+     * includes goods that moved after that record and before <code>occurredAt</code>, but not confirms and
+     * <code>IMMEDIATE</code> payments. */
+    public Builder lastSeenSeq(Long value) { set("lastSeenSeq", value, true); return this; }
+
+    /** The units that left in a <code>FULFILLMENT</code>. */
+    public Builder lines(List<EventLine> value) { set("lines", value, true); return this; }
+
+    /** The units that left in a <code>FULFILLMENT</code>. */
+    public Builder lines(EventLine... values) { return lines(Arrays.asList(values)); }
+
+    public Builder occurredAt(Instant value) { set("occurredAt", value, false); return this; }
+
+    /** The order of a <code>FULFILLMENT</code> or a <code>SUBSTITUTION</code>, or the order that the units of a
+     * <code>RETURN</code> left with. */
+    public Builder orderId(String value) { set("orderId", value, true); return this; }
+
+    /** In place of <code>orderId</code>: the reference or id of the order whose <code>RETURN</code> staff have taken. The units
+     * are booked once, even if a till and the shop report them too. */
+    public Builder orderReference(String value) { set("orderReference", value, true); return this; }
+
+    public Builder qty(long value) { set("qty", value, true); return this; }
+
+    public Builder qty(Long value) { set("qty", value, true); return this; }
+
+    public Builder reason(String value) { set("reason", value, true); return this; }
+
+    public Builder reference(String value) { set("reference", value, true); return this; }
+
+    /** The ordered item that a <code>SUBSTITUTION</code> replaces. If it is the packed item, <code>qty</code> is the real
+     * weight of its line. */
+    public Builder replacesItemId(String value) { set("replacesItemId", value, true); return this; }
+
+    /** The open units that a <code>SUBSTITUTION</code> replaces. */
+    public Builder replacesQty(long value) { set("replacesQty", value, true); return this; }
+
+    /** The open units that a <code>SUBSTITUTION</code> replaces. */
+    public Builder replacesQty(Long value) { set("replacesQty", value, true); return this; }
+
+    /** The import that a <code>COUNT</code> or a <code>RECEIPT</code> belongs to. */
+    public Builder runId(String value) { set("runId", value, true); return this; }
+
+    public Builder storeId(String value) { set("storeId", value, false); return this; }
+
+    /** The transfer or expected delivery that a <code>RECEIPT</code> settles. */
+    public Builder transferId(String value) { set("transferId", value, true); return this; }
+
+    public Builder type(Type value) { set("type", value, false); return this; }
+
+    /** The event that a <code>VOID</code> takes back. It need not have arrived yet. */
+    public Builder voidsEventId(String value) { set("voidsEventId", value, true); return this; }
+
+    public StoreEventCommand build() { return new StoreEventCommand(finish("StoreEventCommand", "eventId", "occurredAt", "type", "op", "storeId")); }
+  }
+}

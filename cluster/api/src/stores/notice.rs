@@ -1,0 +1,33 @@
+//! The body of the batch operation with which a store tells the centre that one of its events needs a decision.
+
+use std::collections::BTreeMap;
+
+use holdfast_model::{Command, Direction, EventId, LetterAction, LetterBody, Reason, StoreId, notice_id};
+use serde::Deserialize;
+use serde_json::json;
+
+/// A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NewNotice {
+    /// The event, which need not have been booked. It has at most one notice.
+    event_id: EventId,
+    /// An error code, a colon and a space, and then what to check.
+    reason: Reason,
+    /// Further members of the letter's body, such as `itemId` and `orderId`.
+    #[serde(default)]
+    details: BTreeMap<String, String>,
+}
+
+impl NewNotice {
+    pub fn into_command(self, store: StoreId) -> Command {
+        let Self { event_id, reason, mut details } = self;
+        details.insert("eventId".to_owned(), event_id.to_string());
+        let body = LetterBody::new(json!(details).to_string().into_bytes());
+        Command::DeadLetter {
+            letter: notice_id(store.as_str(), event_id.as_str()),
+            action: LetterAction::Keep { store, direction: Direction::FromStore, reason, body },
+        }
+    }
+}
