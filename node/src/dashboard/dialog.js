@@ -20,16 +20,16 @@ const isUnknown = (error) => error instanceof Failed && (error.status === 0 || e
  * more with what was given; `act` does it, with a name for the attempt, and returns the outcome in words, or nothing when the page
  * goes on by itself. `aside` is said beneath the question.
  */
-export function openDialog({ title, text, aside, fields = [], go, review, act }) {
+export function openDialog({ title, text, aside, fields = [], go, dismiss = "Cancel", waiting = "Asking the cluster …", review, act }) {
   if (document.querySelector("dialog[open]")) return;
   const opener = document.activeElement?.dataset.key;
   const inputs = fields.map(({ label, ...properties }) => [label, h("input", { autocomplete: "off", spellcheck: "false", required: true, ...properties })]);
   const said = h("p", { class: "said", role: "status" });
   const confirm = h("button", { type: "submit" }, go);
-  const cancel = h("button", { type: "button", class: "quiet", onclick: () => element.close() }, "Cancel");
+  const cancel = h("button", { type: "button", class: "quiet", onclick: () => element.close() }, dismiss);
   const form = h("form", {}, h("h2", { id: "dialog-title" }, title), h("p", { id: "dialog-text" }, text), aside ? h("p", { class: "aside" }, aside) : null, inputs.map(([label, input]) => h("label", {}, label, input)), said, h("div", { class: "buttons" }, cancel, confirm));
   const element = h("dialog", { "aria-labelledby": "dialog-title", "aria-describedby": "dialog-text" }, form);
-  const step = steps({ form, inputs: inputs.map(([, input]) => input), said, confirm, cancel, go, review, act });
+  const step = steps({ form, inputs: inputs.map(([, input]) => input), said, confirm, cancel, go, waiting, review, act });
   form.addEventListener("submit", step.next);
   element.addEventListener("cancel", (event) => step.isBusy() && event.preventDefault());
   once(form, confirm);
@@ -50,7 +50,7 @@ function once(form, button) {
 }
 
 /** What a press on the button that goes on does: it puts the question once more, does it, or does the same again. */
-function steps({ form, inputs, said, confirm, cancel, go, review, act }) {
+function steps({ form, inputs, said, confirm, cancel, go, waiting, review, act }) {
   let isBusy = false;
   let isReviewed = false;
   let isOpen = false;
@@ -90,7 +90,7 @@ function steps({ form, inputs, said, confirm, cancel, go, review, act }) {
     }
     wait(true);
     lock(true);
-    say("Asking the cluster …", "wait");
+    say(waiting, "wait");
     const outcome = await act(values, name).catch((error) => error);
     wait(false);
     if (outcome instanceof Error) return again(outcome);

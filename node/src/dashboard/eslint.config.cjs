@@ -6,7 +6,7 @@ module.exports = [
   { ignores: ["*.js", "vendor/"] },
   js.configs.recommended,
   {
-    files: ["store/**/*.js", "operator/*.js"],
+    files: ["store/**/*.js", "operator/*.js", "shared/*.js", "messages/*.js"],
     languageOptions: { globals: globals.browser },
     rules: { eqeqeq: "error", "no-shadow": "error", "no-var": "error", "prefer-const": "error" },
   },

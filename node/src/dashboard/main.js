@@ -5,6 +5,7 @@ import { byId } from "./dom.js";
 import { closeFeed, startFeed } from "./feed.js";
 import { forgotten, isRevoked, key } from "./key.js";
 import { startLists } from "./lists.js";
+import { text } from "./messages-session.js";
 import { startHeartbeats } from "./operator-heartbeats.js";
 import { startLookup } from "./operator-lookup.js";
 import { startRow } from "./row.js";
@@ -37,7 +38,7 @@ function start() {
 function startView(known) {
   if (isStoreView(known)) startStoreView(known);
   else if (key() === null && isInstalled()) showWelcome();
-  else if (key() === null) byId("health-text").textContent = "Sign in to see the store";
+  else if (key() === null) byId("health-text").textContent = text.signInFirst();
   else startClusterView(known);
 }
 

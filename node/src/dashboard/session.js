@@ -3,7 +3,9 @@
 import { Failed, ask } from "./api.js";
 import { openDialog } from "./dialog.js";
 import { byId } from "./dom.js";
+import { errorText } from "./errors.js";
 import { forget, forgotten, isDevice, keep, key, markRevoked } from "./key.js";
+import { text } from "./messages-session.js";
 import { enrolmentCode, openEnrolment } from "./store-enrolment.js";
 import { attemptInFlight } from "./store-outbox.js";
 
@@ -11,6 +13,7 @@ import { attemptInFlight } from "./store-outbox.js";
 const AGAIN_MS = 2000;
 /** What a header can carry as a key. */
 const PLAIN = /^[\x21-\x7e]+$/;
+const DIALOG_WORDS = { dismiss: text.cancel(), waiting: text.waiting() };
 
 let who = null;
 let isAsked = false;
@@ -20,8 +23,8 @@ export function startSession() {
   byId("sign").addEventListener("click", () => (key() === null ? signIn() : signOut()));
   document.addEventListener("unauthenticated", () => {
     if (isDevice()) return attemptInFlight().then(markRevoked);
-    if (key() !== null) return attemptInFlight().then(() => forget("The key is not good any more."));
-    show("", "Sign in");
+    if (key() !== null) return attemptInFlight().then(() => forget(text.keyExpired()));
+    show("", text.signIn());
     if (isAsked) return;
     isAsked = true;
     signIn();
@@ -30,10 +33,9 @@ export function startSession() {
 }
 
 function signOut() {
-  const act = async () => forget("You have signed out.");
+  const act = async () => forget(text.signedOut());
   if (!isDevice()) return act();
-  const text = "This device will need a new enrolment code. Changes that are still waiting stay on it, and are sent once it is enrolled again.";
-  openDialog({ title: "Sign this device out", text, go: "Sign out", act });
+  openDialog({ title: text.signDeviceOut(), text: text.needsEnrolment(), go: text.signOut(), ...DIALOG_WORDS, act });
 }
 
 async function learn(resolve) {
@@ -41,16 +43,16 @@ async function learn(resolve) {
     who = await ask("/whoami");
   } catch (error) {
     if (error.status === 401 || error.status === 403) resolve(null);
-    else if ("starting" in document.body.dataset) byId("health-text").textContent = "This node does not answer";
+    else if ("starting" in document.body.dataset) byId("health-text").textContent = text.noResponse();
     if (error.status !== 401) setTimeout(learn, AGAIN_MS, resolve);
     return;
   }
   resolve(who);
   // A link shows no key.
   byId("audit").hidden = who.name !== null;
-  if (who.name === null) return show("", key() === null ? "" : "Sign out");
-  const where = who.stores === null ? "" : ` in ${who.stores.join(", ")}`;
-  show(`${who.name}: ${who.roles.join(", ")}${where}`, "Sign out");
+  if (who.name === null) return show("", key() === null ? "" : text.signOut());
+  const caller = `${who.name}: ${[...who.roles, ...(who.limitedRoles ?? [])].join(", ")}`;
+  show(who.stores === null ? caller : text.scoped({ caller, stores: who.stores.join(", ") }), text.signOut());
 }
 
 function show(text, button) {
@@ -63,21 +65,22 @@ function show(text, button) {
 function signIn() {
   const why = forgotten();
   openDialog({
-    title: "Sign in",
-    text: `${why ? `${why} ` : ""}This cluster asks who its callers are. The key stays in this tab until you sign out or close it.`,
-    fields: [{ name: "key", label: "API key", type: "password" }],
-    go: "Sign in",
+    title: text.signIn(),
+    text: `${why ? `${why} ` : ""}${text.needsKey()}`,
+    fields: [{ name: "key", label: text.apiKey(), type: "password" }],
+    go: text.signIn(),
+    ...DIALOG_WORDS,
     async act({ key: given }) {
-      const text = given.trim();
-      if (enrolmentCode(text)) return openEnrolment(enrolmentCode(text));
-      if (!PLAIN.test(text)) throw new Failed("A key has printable ASCII characters alone, and no spaces.", "malformed", 400);
+      const secret = given.trim();
+      if (enrolmentCode(secret)) return openEnrolment(enrolmentCode(secret));
+      if (!PLAIN.test(secret)) throw new Failed(text.malformedKey(), "malformed", 400);
       try {
-        await ask("/whoami", { key: text });
+        await ask("/whoami", { key: secret });
       } catch (error) {
-        if (error.status !== 401) throw error;
-        throw new Failed("This key is not known, or not good any more.", error.code, error.status);
+        if (error.status !== 401) throw new Error(errorText(error));
+        throw new Failed(text.unknownKey(), error.code, error.status);
       }
-      keep(text);
+      keep(secret);
     },
   });
 }

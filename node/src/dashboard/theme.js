@@ -1,5 +1,7 @@
 // The theme: the system's, unless another one is chosen and remembered.
 
+import { themes } from "./messages-session.js";
+
 const CHOICES = ["system", "light", "dark"];
 const KEY = "holdfast-theme";
 
@@ -15,7 +17,7 @@ function remembered() {
 function apply(button, choice) {
   if (choice === "system") delete document.documentElement.dataset.theme;
   else document.documentElement.dataset.theme = choice;
-  button.textContent = `Theme: ${choice}`;
+  button.textContent = themes[choice]();
 }
 
 /** Lets a button go through the choices. */

@@ -11,9 +11,9 @@ import { PagedTable } from "./operator-table.js";
 import { time } from "./operator-time.js";
 import { mayAdminister, openWord } from "./session.js";
 
-/** @typedef {{ name: string, roles: string[], stores: string[] | null, at: string }} ApiKey */
+/** @typedef {{ name: string, roles: string[], limitedRoles?: string[], stores: string[] | null, at: string }} ApiKey */
 /** @typedef {{ name: string, storeId: string, expiresAt: string, expired: boolean }} Pending */
-/** @typedef {{ name: string, storeId: string, at: string, pending?: Pending }} Device */
+/** @typedef {{ name: string, storeId: string, role: string, at: string, pending?: Pending }} Device */
 
 const REFRESH_MS = 30_000;
 /** The interval while a code is shown, so that the admin sees the device arrive. */
@@ -22,6 +22,8 @@ const WAITING_REFRESH_MS = 2000;
 const WRITE_TIMEOUT_MS = 15_000;
 /** The characters of a key's name. */
 const NAME_RULE = { pattern: " *[\\w.:~@+=,\\-]+ *", title: "Use letters A to Z, digits and - _ . : ~ @ + = , without spaces." };
+/** The roles of devices, with the default first. */
+const ROLES = { floor: "floor: daily tasks", stock: "stock: a supervisor, who also posts stocktakes" };
 
 /** @type {Device[]} */
 let devices = [];
@@ -41,6 +43,7 @@ const input = (/** @type {string} */ id) => /** @type {HTMLInputElement} */ (byI
 const table = new PagedTable("Devices", [
   { title: "Name", cell: ({ name }) => h("bdi", {}, name) },
   { title: "Store", cell: ({ storeId }) => storeLink(storeId) },
+  { title: "Role", cell: ({ role }) => role },
   { title: "State", cell: stateCell },
   { title: "Since", cell: ({ at }) => time(at) },
   { title: "Action", cell: revokeButton, isNumber: true },
@@ -70,6 +73,7 @@ export function startDevices() {
       { class: "search", "aria-label": "Enrol a device", onsubmit: enrol },
       field("Store", { id: "device-store", required: true }),
       field("Device name, recorded with its changes", { id: "device-name", required: true, placeholder: "leeds-phone-1", ...NAME_RULE }),
+      h("label", {}, "Role", h("select", { id: "device-role" }, Object.entries(ROLES).map(([value, text]) => h("option", { value }, text)))),
       h("button", { type: "submit" }, "Enrol a device"),
     ),
     h("p", { id: "device-status", role: "status" }),
@@ -77,7 +81,7 @@ export function startDevices() {
     h(
       "div",
       { class: "controls" },
-      h("p", { class: "hint" }, "Every key that has only the stock role in one store is listed, also if it was not enrolled here."),
+      h("p", { class: "hint" }, "Every key that has only the floor or stock role in one store is listed, also if it was not enrolled here."),
       field("Filter by name or store", { id: "device-filter", type: "search", oninput }),
     ),
     table.element,
@@ -85,6 +89,13 @@ export function startDevices() {
   );
   document.addEventListener("visibilitychange", refresh);
   void refresh();
+  void offerSupportedRoles();
+}
+
+/** Below model version 8 every device has the stock role. */
+async function offerSupportedRoles() {
+  const status = await ask("/cluster").catch(() => null);
+  if (status?.modelVersion < 8) fill(byId("device-role"), h("option", { value: "stock" }, "stock (floor needs model version 8)"));
 }
 
 /**
@@ -105,9 +116,11 @@ async function enrol(event) {
   hideCode();
   say("Creating the code…", "wait");
   const [storeId, name] = [input("device-store").value.trim(), input("device-name").value.trim()];
+  // A request without a role means stock, also to an older release.
+  const role = input("device-role").value === "stock" ? undefined : input("device-role").value;
   try {
     // It needs no idempotency key, because a retry replaces an enrolment that was never redeemed.
-    const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name, storeId }) };
+    const request = { method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify({ name, storeId, role }) };
     /** @type {import("./operator-enrolment.js").Enrolment} */
     const enrolment = await ask("/enrolments", { ...request, patienceMs: WRITE_TIMEOUT_MS });
     const rows = await ask(`/inventory/${encodeURIComponent(storeId)}/items?limit=1`).catch(() => null);
@@ -115,6 +128,7 @@ async function enrol(event) {
     fill(byId("enrolment"), enrolmentCard(enrolment, rows?.rows.length === 0));
     byId("enrolment")?.scrollIntoView({ block: "nearest" });
     input("device-name").value = "";
+    /** @type {HTMLSelectElement} */ (byId("device-role")).selectedIndex = 0;
     say(`Waiting for ${enrolment.name} to scan the code.`, "wait");
   } catch (error) {
     say(/** @type {Error} */ (error).message, "bad");
@@ -166,10 +180,11 @@ async function readDevices() {
   const { keys } = await ask("/keys");
   const unredeemed = new Map(enrolments.map((enrolment) => [enrolment.name, enrolment]));
   return keys
-    .flatMap(({ name, roles, stores, at }) => {
+    .flatMap(({ name, roles, limitedRoles = [], stores, at }) => {
       const pending = unredeemed.get(name);
-      const storeId = pending?.storeId ?? (roles.join() === "stock" && stores?.length === 1 ? stores[0] : null);
-      return storeId === null ? [] : { name, storeId, at, pending };
+      const role = [...roles, ...limitedRoles].join();
+      const storeId = pending?.storeId ?? (role in ROLES && stores?.length === 1 ? stores[0] : null);
+      return storeId === null ? [] : { name, storeId, role, at, pending };
     })
     .sort((a, b) => Number(!a.pending) - Number(!b.pending) || a.storeId.localeCompare(b.storeId) || a.name.localeCompare(b.name));
 }

@@ -25,7 +25,7 @@ import { itemName } from "./operator-names.js";
  *   returned: number, excess?: number, fromBlockId?: string, blockId?: string, reference?: string }} Transfer
  */
 /**
- * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, reason?: string,
+ * @typedef {{ seq: number, at: string, kind: string, storeId: string, itemId: string, qty: number, actor?: string, staff?: string, reason?: string,
  *   holdId?: string, orderId?: string, transferId?: string, reversesSeq?: number, reversedKind?: string, alreadyCounted?: boolean,
  *   corrects?: number, runId?: string }} Movement
  */
@@ -89,7 +89,7 @@ export function recordCard(found, lookUp) {
     case "transfer":
       return card(found.record.kind === "DELIVERY" ? "Delivery" : "Transfer", id, found.record.status, transferFacts(found.record));
     case "movement": {
-      const { at, storeId, itemId, actor, reason, reversesSeq, corrects, runId } = found.record;
+      const { at, storeId, itemId, actor, staff, reason, reversesSeq, corrects, runId } = found.record;
       return card("Movement", id, kindLabel(found.record), [
         ["Row", rowButton(storeId, itemId)],
         ["Quantity", quantityLabel(found.record)],
@@ -98,6 +98,7 @@ export function recordCard(found, lookUp) {
         ["Run", runId],
         ["Time", dateTime(at)],
         ["Actor", actor],
+        ["Staff", staff],
         ["Reason", reason],
       ]);
     }

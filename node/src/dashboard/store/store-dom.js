@@ -2,6 +2,7 @@
 // The store view's shared elements, and the in-place update that keeps focus and touches intact during a refresh.
 
 import { h, s } from "./dom.js";
+import { text } from "./messages-view.js";
 import { nameOf } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
 import { PAGE_SIZE, address, navigate } from "./store-route.js";
@@ -26,15 +27,15 @@ export const icon = (name) => s("svg", { class: "s-icon", viewBox: "0 0 24 24", 
 
 /**
  * Text that users chose, isolated so that a right-to-left id cannot reorder the words around it.
- * @type {(text: string) => HTMLElement}
+ * @type {(label: string) => HTMLElement}
  */
-export const userText = (text) => h("bdi", {}, text);
+export const userText = (label) => h("bdi", {}, label);
 
-/** @type {(text: string, state?: "good" | "warn" | "bad") => HTMLElement} */
-export const badge = (text, state) => h("span", { class: "tag", "data-state": state }, text);
+/** @type {(label: string, state?: "good" | "warn" | "bad") => HTMLElement} */
+export const badge = (label, state) => h("span", { class: "tag", "data-state": state }, label);
 
-/** @type {(title: string, text: string) => HTMLElement} */
-export const emptyState = (title, text) => h("p", { class: "s-empty" }, h("strong", {}, title), text);
+/** @type {(title: string, label: string) => HTMLElement} */
+export const emptyState = (title, label) => h("p", { class: "s-empty" }, h("strong", {}, title), label);
 
 /** @type {(title: string | HTMLElement, detail?: string | HTMLElement) => HTMLElement} */
 export const heading = (title, detail) => h("div", { class: "s-heading" }, h("h2", { tabindex: -1 }, title), detail ? h("p", {}, detail) : null);
@@ -44,13 +45,13 @@ export const card = (key, title, ...children) => h("section", { class: "s-card",
 
 /**
  * The handler is a property and not a listener, so that `patch` can replace it.
- * @param {string} text
+ * @param {string} label
  * @param {() => void} onClick
  * @param {Record<string, string | undefined>} attributes
  * @returns {HTMLButtonElement}
  */
-export function button(text, onClick, attributes = {}) {
-  const element = h("button", { type: "button", ...attributes }, text);
+export function button(label, onClick, attributes = {}) {
+  const element = h("button", { type: "button", ...attributes }, label);
   element.onclick = onClick;
   return element;
 }
@@ -61,11 +62,11 @@ export const itemLink = (store, item) => h("a", { class: "s-item-link", href: ad
 /** @type {(item: string) => HTMLElement} */
 export const itemName = (item) => userText(nameOf(item));
 
-/** @type {(text: string, target: Partial<import("./store-route.js").Route>) => HTMLElement} */
-export const backLink = (text, target) => h("a", { class: "s-back", href: address(target) }, icon("back"), text);
+/** @type {(label: string, target: Partial<import("./store-route.js").Route>) => HTMLElement} */
+export const backLink = (label, target) => h("a", { class: "s-back", href: address(target) }, icon("back"), label);
 
-/** @type {(text: string, target: Partial<import("./store-route.js").Route>, attributes?: Record<string, string | undefined>) => HTMLElement} */
-export const linkButton = (text, target, attributes) => button(text, () => navigate(address(target)), attributes);
+/** @type {(label: string, target: Partial<import("./store-route.js").Route>, attributes?: Record<string, string | undefined>) => HTMLElement} */
+export const linkButton = (label, target, attributes) => button(label, () => navigate(address(target)), attributes);
 
 /** @type {(...buttons: Child[]) => HTMLElement | null} */
 export const actions = (...buttons) => (buttons.some(Boolean) ? h("div", { class: "s-actions" }, buttons) : null);
@@ -74,7 +75,7 @@ export const actions = (...buttons) => (buttons.some(Boolean) ? h("div", { class
 export const notice = (...content) => h("p", { class: "aside" }, content);
 
 /** Stands in for something that the copy does not have yet. */
-export const loading = () => (isOnline() ? h("p", { class: "s-loading" }, "Loading…") : emptyState("Not on this device", "This appears when the connection is back."));
+export const loading = () => (isOnline() ? h("p", { class: "s-loading" }, text.loading()) : emptyState(text.notOnDevice(), text.appearsOnline()));
 
 /**
  * @param {import("./store-route.js").Route} route
@@ -82,19 +83,7 @@ export const loading = () => (isOnline() ? h("p", { class: "s-loading" }, "Loadi
  */
 export function moreButton(route, { hasMore }) {
   const extend = () => navigate(address({ ...route, shown: route.shown + PAGE_SIZE }), { replace: true });
-  return hasMore ? button("Show more", extend, { class: "s-secondary s-more", "data-key": "more" }) : null;
-}
-
-/**
- * A time in the device's zone, with the date unless it is today.
- * @param {string | number} timestamp
- */
-export function dateTime(timestamp) {
-  const [date, now] = [new Date(timestamp), new Date()];
-  const time = date.toLocaleTimeString("en-GB", { hour: "2-digit", minute: "2-digit" });
-  if (date.toDateString() === now.toDateString()) return `today ${time}`;
-  const year = date.getFullYear() === now.getFullYear() ? undefined : "numeric";
-  return `${date.toLocaleDateString("en-GB", { day: "numeric", month: "short", year })} ${time}`;
+  return hasMore ? button(text.showMore(), extend, { class: "s-secondary s-more", "data-key": "more" }) : null;
 }
 
 /** @param {Node} node */

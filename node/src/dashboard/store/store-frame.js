@@ -2,6 +2,8 @@
 // The store view's header and menu, which replace the operator's page, and the screen on which an operator chooses a store.
 
 import { byId, h } from "./dom.js";
+import { LANGUAGES, chooseLanguage, language } from "./locale.js";
+import { text } from "./messages-view.js";
 import { emptyState, heading, icon, userText } from "./store-dom.js";
 import { address, currentRoute, navigate } from "./store-route.js";
 
@@ -11,31 +13,41 @@ import { address, currentRoute, navigate } from "./store-route.js";
 export function replacePage(header, ...content) {
   for (const element of document.querySelectorAll("body > :is(.skip, header, main, footer)")) element.setAttribute("hidden", "");
   byId("store")?.remove();
+  document.documentElement.lang = language;
   const logo = h("img", { src: "/dashboard/icon.svg", alt: "", width: 28, height: 28 });
   document.body.prepend(h("div", { id: "store" }, h("header", { class: "s-header" }, logo, header), ...content));
 }
 
+/** @returns {HTMLSelectElement} */
+export function languageSwitch() {
+  const options = Object.entries(LANGUAGES).map(([code, name]) => h("option", { value: code, lang: code, selected: code === language }, name));
+  const select = h("select", { id: "store-language", "aria-label": text.language() }, options);
+  select.addEventListener("change", () => chooseLanguage(select.value));
+  return select;
+}
+
 /**
  * The operator's account controls move into the menu.
- * @type {(caller: Caller, store: string, status: HTMLElement | null, ...content: HTMLElement[]) => void}
+ * @type {(caller: Caller, store: string, status: HTMLElement[], ...content: HTMLElement[]) => void}
  */
 export function mount(caller, store, status, ...content) {
-  const clusterLink = h("a", { href: caller.stores === null ? "#" : "#view=cluster", id: "store-to-cluster" }, "Cluster view");
-  const otherStore = caller.stores === null && store ? h("a", { href: address({}) }, "Another store") : null;
-  const pending = store ? h("a", { href: address({ store, tab: "pending" }) }, "Changes on this device") : null;
-  const licences = h("a", { href: "/dashboard/zxing_licence.txt", target: "_blank" }, "Licences");
-  const menu = h("div", { class: "s-menu", id: "store-menu", popover: "auto" }, byId("caller"), pending, otherStore, clusterLink, licences, byId("theme"), byId("sign"));
+  const clusterLink = h("a", { href: caller.stores === null ? "#" : "#view=cluster", id: "store-to-cluster" }, text.clusterView());
+  const otherStore = caller.stores === null && store ? h("a", { href: address({}) }, text.anotherStore()) : null;
+  const pending = store ? h("a", { href: address({ store, tab: "pending" }) }, text.deviceChanges()) : null;
+  const licences = h("a", { href: "/dashboard/zxing_licence.txt", target: "_blank" }, text.licences());
+  const credit = language !== "en" && h("small", {}, text.modelWritten());
+  const menu = h("div", { class: "s-menu", id: "store-menu", popover: "auto" }, byId("caller"), pending, otherStore, clusterLink, licences, languageSwitch(), credit, byId("theme"), byId("sign"));
   document.addEventListener("store-navigate", () => menu.matches(":popover-open") && menu.hidePopover());
-  const menuButton = h("button", { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": "Menu" }, icon("menu"));
+  const menuButton = h("button", { type: "button", class: "s-menu-button", popovertarget: "store-menu", "aria-label": text.menu() }, icon("menu"));
   const title = h("div", { class: "s-title" }, storeTitle(caller, store), h("small", { class: "s-as-of", id: "store-as-of" }));
-  replacePage([title, status, menuButton, menu], ...content);
+  replacePage([title, ...status, menuButton, menu], ...content);
 }
 
 /** @type {(caller: Caller, store: string) => HTMLElement} */
 function storeTitle({ stores }, store) {
   if (stores === null || stores.length < 2) return h("h1", { title: store }, userText(store || "Holdfast"));
   const options = stores.map((id) => h("option", { value: id, selected: id === store }, id));
-  const select = h("select", { id: "store-switch", "aria-label": "Store" }, options);
+  const select = h("select", { id: "store-switch", "aria-label": text.store() }, options);
   select.addEventListener("change", () => navigate(address({ store: select.value, tab: currentRoute().tab })));
   return h("h1", {}, select);
 }
@@ -43,12 +55,12 @@ function storeTitle({ stores }, store) {
 /** @param {Caller} caller */
 export function askForStore(caller) {
   const field = h("input", { id: "store-name", required: true, autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
-  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, h("label", { for: field.id }, "Store id"), field), h("button", {}, "Open"));
+  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, h("label", { for: field.id }, text.storeId()), field), h("button", {}, text.open()));
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     location.hash = address({ store: field.value.trim() });
   });
-  const content = caller.stores === null ? form : emptyState("This key has no store", "Ask an administrator for a key to your store.");
-  mount(caller, "", null, h("main", {}, heading("Open a store"), content));
+  const content = caller.stores === null ? form : emptyState(text.noStore(), text.askForKey());
+  mount(caller, "", [], h("main", {}, heading(text.openStore()), content));
   addEventListener("hashchange", () => location.reload());
 }

@@ -3,8 +3,8 @@
 
 /**
  * `q` is the search text, and `shown` the length to which the screen's list was extended.
- * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, stocktake: string,
- *   shown: number }} Route
+ * @typedef {{ store: string, tab: string, q: string, filter: string, item: string, order: string, delivery: string, sender: string,
+ *   stocktake: string, shown: number }} Route
  * @typedef {{ caller: import("./store-api.js").Caller, route: Route }} Context
  * @typedef {{ itemId: string, qty: number, at: string }} Scan
  */
@@ -23,7 +23,7 @@
  */
 
 export const PAGE_SIZE = 50;
-const DEFAULTS = { store: "", tab: "stock", q: "", filter: "", item: "", order: "", delivery: "", stocktake: "", shown: PAGE_SIZE };
+const DEFAULTS = { store: "", tab: "stock", q: "", filter: "", item: "", order: "", delivery: "", sender: "", stocktake: "", shown: PAGE_SIZE };
 
 /** The operator's page rewrites the address without `view`, so a store's key that chose that page is remembered for a reload. */
 const CHOSE_CLUSTER = "holdfast-cluster-view";
@@ -61,6 +61,7 @@ export function currentRoute() {
     order: text("order"),
     // A reference is free text, which the cluster does not normalize.
     delivery: given.get("delivery") ?? "",
+    sender: given.get("sender") ?? "",
     stocktake: text("stocktake"),
     shown: Number.isSafeInteger(shown) && shown > PAGE_SIZE ? shown : PAGE_SIZE,
   };

@@ -2,6 +2,7 @@
 // The message that tells the outcome of an action or a scan.
 
 import { h } from "./dom.js";
+import { text } from "./messages-view.js";
 import { button } from "./store-dom.js";
 
 const TOAST_MS = 6000;
@@ -21,16 +22,16 @@ export function hideToast() {
 
 /**
  * Returns the message's text element, which can be changed while it is shown.
- * @type {(text: string, state: "good" | "bad", undo?: (() => void) | null) => HTMLElement}
+ * @type {(words: string, state: "good" | "bad", undo?: (() => void) | null) => HTMLElement}
  */
-export function notify(text, state, undo) {
+export function notify(words, state, undo) {
   hideToast();
   function onUndo() {
     hideToast();
     undo?.();
   }
-  const message = h("p", {}, text);
-  toast.append(h("div", { "data-state": state }, message, undo ? button("Undo", onUndo, { "data-action": "undo-last" }) : null));
+  const message = h("p", {}, words);
+  toast.append(h("div", { "data-state": state }, message, undo ? button(text.undo(), onUndo, { "data-action": "undo-last" }) : null));
   timer = setTimeout(hideToast, undo ? ACTION_TOAST_MS : TOAST_MS);
   return message;
 }
@@ -49,8 +50,8 @@ export function beep(state) {
   tone.stop(audio.currentTime + (state === "good" ? 0.06 : 0.35));
 }
 
-/** @param {string} text Why a scan had no effect. */
-export function rejectScan(text) {
-  notify(text, "bad");
+/** @param {string} words Why a scan had no effect. */
+export function rejectScan(words) {
+  notify(words, "bad");
   beep("bad");
 }

@@ -1,18 +1,22 @@
 // @ts-check
 // Runs the store view: draws the screen that the address names, refreshes it, and passes it the user's scans. `main.js` starts it.
 
-import { byId, count, h, number } from "./dom.js";
+import { byId, h } from "./dom.js";
+import { errorText } from "./errors.js";
+import { around, dateTime, isToday, timeOfDay } from "./locale.js";
+import { text } from "./messages-view.js";
 import { Camera } from "./store-camera.js";
 import { now } from "./store-clock.js";
 import { Backoff, isOnline, isOutage, isTransient } from "./store-connection.js";
 import { copy, openCopy } from "./store-copy.js";
 import { countingScreen } from "./store-counting.js";
 import { deliveryScreen, receiveScreen } from "./store-deliveries.js";
-import { button, dateTime, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
+import { deviceBanners, staffButton } from "./store-device.js";
+import { button, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
 import { askForStore, mount } from "./store-frame.js";
 import { hasNewVersion, install } from "./store-install.js";
 import { itemScreen } from "./store-item.js";
-import { blockedScreen, searchRows, stockScreen } from "./store-lists.js";
+import { blockedScreen, noMatches, searchRows, stockScreen } from "./store-lists.js";
 import { activityScreen } from "./store-movements.js";
 import { foreign, openOutbox, refused, waiting } from "./store-outbox.js";
 import { pendingScreen } from "./store-pending.js";
@@ -38,12 +42,12 @@ const SLOW_REFRESH_DELAY_MS = 10_000;
 const MAX_SUGGESTIONS = 8;
 
 const TABS = /** @type {const} */ ([
-  { tab: "stock", label: "Stock", screen: stockScreen },
-  { tab: "pick", label: "Pick", screen: pickScreen },
-  { tab: "receive", label: "Receive", screen: receiveScreen },
-  { tab: "count", label: "Count", screen: stocktakesScreen },
-  { tab: "blocked", label: "Blocked", screen: blockedScreen },
-  { tab: "activity", label: "Activity", screen: activityScreen },
+  { tab: "stock", label: text.stockTab(), screen: stockScreen },
+  { tab: "pick", label: text.pickTab(), screen: pickScreen },
+  { tab: "receive", label: text.receiveTab(), screen: receiveScreen },
+  { tab: "count", label: text.countTab(), screen: stocktakesScreen },
+  { tab: "blocked", label: text.blockedTab(), screen: blockedScreen },
+  { tab: "activity", label: text.activityTab(), screen: activityScreen },
 ]);
 
 /** @type {(route: Route) => Screen} */
@@ -56,16 +60,17 @@ function screenOf(route) {
 }
 
 /** @param {Route} route */
-const subjectOf = ({ item, order, delivery, stocktake }) => JSON.stringify([item, order, delivery, stocktake]);
+const subjectOf = ({ item, order, delivery, sender, stocktake }) => JSON.stringify([item, order, delivery, sender, stocktake]);
 
 /**
  * A load brings the rows first, and then at most one name for each.
  * @param {NonNullable<typeof syncState.progress>} progress
  */
 function progressBanner({ rows, names, totalRows }) {
-  const text = `Loading ${names > 0 ? "names" : "stock"}: ${number(names || rows)}${totalRows ? ` of ${number(totalRows)}` : ""} items`;
-  const bar = h("progress", { "aria-label": "Loading the store", ...(totalRows ? { max: 2 * totalRows, value: rows + names } : {}) });
-  return h("div", { class: "s-banner", "data-key": "progress", "aria-live": "off" }, h("p", {}, text), bar);
+  const done = names || rows;
+  const message = (names > 0 ? text.loadingNames : text.loadingStock)({ progress: totalRows ? text.progress({ done, total: totalRows }) : done });
+  const bar = h("progress", { "aria-label": text.loadingStore(), ...(totalRows ? { max: 2 * totalRows, value: rows + names } : {}) });
+  return h("div", { class: "s-banner", "data-key": "progress", "aria-live": "off" }, h("p", {}, message), bar);
 }
 
 /** @param {Caller} caller */
@@ -81,7 +86,7 @@ export async function startStoreView(caller) {
   await openOutbox(caller);
   new StoreView(caller, store);
   install(caller);
-  if (asked.store && !isAllowed) notify(`This key is not for ${asked.store}, so ${store} is shown.`, "bad");
+  if (asked.store && !isAllowed) notify(text.wrongStore({ asked: asked.store, store }), "bad");
 }
 
 class StoreView {
@@ -90,7 +95,7 @@ class StoreView {
   /** @type {HTMLElement} */
   #banners = h("div", { class: "s-banners", role: "status" });
   /** @type {HTMLElement} */
-  #tabs = h("nav", { class: "s-tabs", "aria-label": "Tasks" });
+  #tabs = h("nav", { class: "s-tabs", "aria-label": text.tasks() });
   /** @type {HTMLElement} */
   #live = h("a", { class: "s-live", id: "store-live" });
   #route = currentRoute();
@@ -115,12 +120,12 @@ class StoreView {
   constructor(caller, store) {
     this.caller = caller;
     this.store = store;
-    this.scans = new Scans({ current: () => this.#current(), showMatches: (text) => this.#showMatches(text) });
-    this.search = searchForm({ onCode: (code, isScan) => this.#onCode(code, isScan), onText: (text) => this.#showMatches(text) });
-    this.camera = new Camera((code) => this.#onCode(code.normalize("NFC"), true), (text) => notify(text, "bad"));
+    this.scans = new Scans({ current: () => this.#current(), showMatches: (query) => this.#showMatches(query) });
+    this.search = searchForm({ onInterrupted: (typed) => this.#enter(typed), onCode: (code, isScan) => this.#onCode(code, isScan), onText: (query) => this.#showMatches(query) });
+    this.camera = new Camera((code) => this.#onCode(code.normalize("NFC"), true), (message) => notify(message, "bad"));
     this.search.form.append(this.camera.button, this.camera.element);
     this.#live.setAttribute("href", address({ store, tab: "pending" }));
-    mount(caller, store, this.#live, this.#tabs, h("main", {}, this.search.form, this.#banners, this.#screen, toast));
+    mount(caller, store, [this.#live, staffButton()], this.#tabs, h("main", {}, this.search.form, this.#banners, this.#screen, toast));
     this.#listen();
     this.#arrive({});
     startSync();
@@ -160,21 +165,26 @@ class StoreView {
   #onCode(code, isScan) {
     this.#suggestFor = "";
     if (screenOf(this.#route).scan) this.search.reset("");
-    const { screen, context } = this.#current();
-    if (!isScan && this.scans.lookingUp === null && screen.enter?.(context, code)) return this.#drawSoon();
+    if (!isScan && this.#enter(code)) return this.#drawSoon();
     this.scans.add(code, isScan);
     if (!screenOf(this.#route).scan) this.camera.close();
   }
 
-  /** @param {string} text */
-  #showMatches(text) {
+  /** @param {string} typed */
+  #enter(typed) {
+    const { screen, context } = this.#current();
+    return this.scans.lookingUp === null && screen.enter?.(context, typed);
+  }
+
+  /** @param {string} query */
+  #showMatches(query) {
     const screen = screenOf(this.#route);
     if (screen.scan) {
-      this.#suggestFor = text;
+      this.#suggestFor = query;
       return this.#draw();
     }
     const isListing = screen === stockScreen;
-    navigate(address({ store: this.store, q: text, filter: isListing ? this.#route.filter : "" }), { replace: isListing, byTyping: true });
+    navigate(address({ store: this.store, q: query, filter: isListing ? this.#route.filter : "" }), { replace: isListing, byTyping: true });
   }
 
   /** @param {{ byTyping?: boolean }} how */
@@ -211,14 +221,14 @@ class StoreView {
     trackShifts(() => {
       if (subject !== this.#drawnFor) this.#screen.replaceChildren();
       this.#drawnFor = subject;
-      patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, "Looking up ", userText(code), "…")]);
+      patch(this.#screen, code === null ? this.#content() : [h("p", { class: "s-loading", id: "store-lookup" }, around((slot) => text.lookingUp({ code: slot }), userText(code)))]);
       this.#drawStatus();
     });
   }
 
   #content() {
     // Nothing can be dated before the node's clock has been read once.
-    if (copy.status.seenAt === 0) return [syncState.failure ? emptyState("This store cannot be opened", syncState.failure) : loading()];
+    if (copy.status.seenAt === 0) return [syncState.failure ? emptyState(text.cannotOpen(), syncState.failure) : loading()];
     const { screen, context } = this.#current();
     return this.#suggestFor ? this.#suggestions() : screen.render(context);
   }
@@ -244,28 +254,30 @@ class StoreView {
       choice.append(h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, userText(itemId))));
       return h("li", { "data-key": itemId }, choice);
     });
-    const found = entries.length > 0 ? h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-suggestions" }, entries)) : emptyState("Nothing found", `No item has a name or code like “${this.#suggestFor}”.`);
-    return [found, button("Back to the task", cancel, { class: "s-secondary s-more" })];
+    const found = entries.length > 0 ? h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-suggestions" }, entries)) : noMatches(this.#suggestFor);
+    return [found, button(text.backToTask(), cancel, { class: "s-secondary s-more" })];
   }
 
   #drawStatus() {
     const [unsent, failed] = [waiting().length, refused().length];
-    const [text, state] = !isOnline() ? ["Offline", "warn"] : syncState.isLive ? ["Live", "good"] : ["Connecting", ""];
-    patch(this.#live, [h("span", { role: "status" }, text), unsent > 0 && h("span", {}, ` · ${number(unsent)} waiting`)]);
+    const [status, state] = !isOnline() ? [text.offline(), "warn"] : syncState.isLive ? [text.live(), "good"] : [text.connecting(), ""];
+    patch(this.#live, [h("span", { role: "status" }, status), unsent > 0 && h("span", { class: "s-unsent" }, h("span", {}, " · "), text.waiting({ count: unsent }))]);
     this.#live.dataset.state = state;
-    patch(/** @type {HTMLElement} */ (byId("store-as-of")), [!isOnline() && copy.status.seenAt > 0 && `As of ${dateTime(copy.status.seenAt).replace("today ", "")}`]);
+    const { seenAt } = copy.status;
+    patch(/** @type {HTMLElement} */ (byId("store-as-of")), [!isOnline() && seenAt > 0 && text.asOf({ time: isToday(seenAt) ? timeOfDay(seenAt) : dateTime(seenAt) })]);
     /** @type {(key: string, message: string, action: HTMLElement | null) => HTMLElement} */
     const banner = (key, message, action) => h("div", { class: "s-banner", "data-key": key }, h("p", {}, message), action);
-    const look = () => linkButton("Look", { store: this.store, tab: "pending" }, { class: "s-secondary" });
+    const look = () => linkButton(text.look(), { store: this.store, tab: "pending" }, { class: "s-secondary" });
     const isElsewhere = screenOf(this.#route) !== pendingScreen;
     const hasForeign = foreign().some(({ store }) => store === this.store);
     patch(this.#banners, [
       syncState.progress && progressBanner(syncState.progress),
-      syncState.failure !== "" && copy.status.seenAt > 0 && banner("sync", `This may be out of date. ${syncState.failure}`, null),
-      isElsewhere && failed > 0 && !document.querySelector("dialog[open]") && banner("refused", `${count(failed, "change was", "changes were")} refused.`, look()),
-      isElsewhere && hasForeign && banner("foreign", "Changes that were entered with another key are not sent yet.", look()),
-      this.#refreshError !== "" && banner("error", this.#refreshError, button("Retry", () => this.#refresh(), { class: "s-secondary" })),
-      hasNewVersion() && banner("version", "This page has a new version.", button("Reload", () => location.reload(), { class: "s-secondary" })),
+      syncState.failure !== "" && copy.status.seenAt > 0 && banner("sync", text.outOfDate({ cause: syncState.failure }), null),
+      isElsewhere && failed > 0 && !document.querySelector("dialog[open]") && banner("refused", text.refused({ count: failed }), look()),
+      isElsewhere && hasForeign && banner("foreign", text.foreignChanges(), look()),
+      this.#refreshError !== "" && banner("error", this.#refreshError, button(text.retry(), () => this.#refresh(), { class: "s-secondary" })),
+      ...deviceBanners(this.#route),
+      hasNewVersion() && banner("version", text.newVersion(), button(text.reload(), () => location.reload(), { class: "s-secondary" })),
     ]);
   }
 
@@ -277,7 +289,7 @@ class StoreView {
     const failure = isOnline() ? await screen.refresh?.(context).then(() => null, (/** @type {Error} */ error) => error) : null;
     if (generation !== this.#generation) return;
     this.#isRefreshing = false;
-    this.#refreshError = failure && !isOutage(failure) ? `This may be out of date. ${failure.message}` : "";
+    this.#refreshError = failure && !isOutage(failure) ? text.outOfDate({ cause: errorText(failure) }) : "";
     this.#drawSoon();
     if (isTransient(failure)) this.#refreshSoon(this.#refreshBackoff.nextMs());
     else this.#refreshBackoff.reset();

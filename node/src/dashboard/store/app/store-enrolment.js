@@ -2,12 +2,15 @@
 // Enrols this device with the code from an administrator's QR code, and tells a revoked device what to do. `main.js` calls it.
 
 import { Failed, ask } from "./api.js";
-import { count, h } from "./dom.js";
+import { h } from "./dom.js";
+import { errorText } from "./errors.js";
 import { device, setDevice, useDevice } from "./key.js";
+import { around } from "./locale.js";
+import { text } from "./messages-device.js";
 import { Camera } from "./store-camera.js";
 import { isTransient, sleep } from "./store-connection.js";
 import { button, heading, notice, userText } from "./store-dom.js";
-import { replacePage } from "./store-frame.js";
+import { languageSwitch, replacePage } from "./store-frame.js";
 import { storedEntries } from "./store-outbox.js";
 import { address } from "./store-route.js";
 import { randomHex } from "./store-write.js";
@@ -21,8 +24,8 @@ const RECHECKS_MS = [0, 2000, 10_000];
 /** Null unless the address is an enrolment link. */
 export const codeInAddress = () => new URLSearchParams(location.hash.slice(1)).get("enrol");
 
-/** @type {(text: string) => string | null} The code in an enrolment link, or the code itself. */
-export const enrolmentCode = (text) => /^(?:\S*#enrol=)?(hfe_[\w-]+)$/.exec(text.trim())?.[1] ?? null;
+/** @type {(typed: string) => string | null} The code in an enrolment link, or the code itself. */
+export const enrolmentCode = (typed) => /^(?:\S*#enrol=)?(hfe_[\w-]+)$/.exec(typed.trim())?.[1] ?? null;
 
 /** @param {string} fragment */
 function restartAt(fragment) {
@@ -34,26 +37,26 @@ function restartAt(fragment) {
 export const openEnrolment = (code) => restartAt(`#${new URLSearchParams({ enrol: code })}`);
 
 /** @type {(title: string, ...content: import("./store-dom.js").Child[]) => void} */
-const show = (title, ...content) => replacePage([h("h1", {}, "Holdfast")], h("main", {}, h("div", { class: "s-enrolment", id: "store-enrolment" }, heading(title), content)));
+const show = (title, ...content) => replacePage([h("h1", {}, "Holdfast"), languageSwitch()], h("main", {}, h("div", { class: "s-enrolment", id: "store-enrolment" }, heading(title), content)));
 
 /** @param {string} code */
 export async function enrol(code) {
   const enrolled = device();
   if (enrolled?.code === code) return openStore();
-  show("Enrolling this device", h("p", { role: "status" }, "One moment…"));
+  show(text.enrolling(), h("p", { role: "status" }, text.moment()));
   try {
     const earlier = JSON.parse(localStorage.getItem(ATTEMPT) ?? "null");
     const attempt = earlier?.code === code ? earlier : { code, secret: `hfk_${randomHex(32)}` };
     localStorage.setItem(ATTEMPT, JSON.stringify(attempt));
-    const { name, storeId } = await redeem(attempt);
-    setDevice({ ...attempt, caller: { name, roles: ["stock"], stores: [storeId] } });
+    const { name, storeId, limitedRoles } = await redeem(attempt);
+    setDevice({ ...attempt, caller: { name, roles: limitedRoles ? [] : ["stock"], limitedRoles, stores: [storeId] } });
     localStorage.removeItem(ATTEMPT);
     openStore();
   } catch (error) {
     const isRefused = error instanceof Failed;
-    const why = isRefused && [400, 403].includes(error.status) ? "This code has been used, has expired or is incomplete. A code works once, for 15 minutes." : isRefused ? error.message : "This browser does not let the page store anything. Allow site data, and leave private browsing.";
-    const back = enrolled && !enrolled.isRevoked && button("Back to the store", openStore, { class: "s-secondary" });
-    show("This device was not enrolled", h("p", {}, why, " Ask an administrator for a new one."), codeForm(), back ?? null);
+    const why = isRefused && [400, 403].includes(error.status) ? text.badCode() : isRefused ? errorText(error) : text.noStorage();
+    const back = enrolled && !enrolled.isRevoked && button(text.backToStore(), openStore, { class: "s-secondary" });
+    show(text.notEnrolled(), h("p", {}, why, " ", text.askForNewCode()), codeForm(), back ?? null);
   }
 }
 
@@ -62,14 +65,14 @@ function openStore() {
   restartAt(address({}));
 }
 
-/** @type {(attempt: { code: string, secret: string }) => Promise<{ name: string, storeId: string }>} */
+/** @type {(attempt: { code: string, secret: string }) => Promise<{ name: string, storeId: string, limitedRoles?: string[] }>} */
 async function redeem(attempt) {
   for (;;) {
     try {
       return await ask("/enrolments/redeem", /** @type {any} */ ({ key: null, method: "POST", headers: { "content-type": "application/json" }, body: JSON.stringify(attempt) }));
     } catch (error) {
       if (!isTransient(error)) throw error;
-      show("Enrolling this device", h("p", { role: "status" }, "There is no connection yet. This page keeps trying."));
+      show(text.enrolling(), h("p", { role: "status" }, text.keepsTrying()));
       await sleep(RETRY_MS);
     }
   }
@@ -80,15 +83,15 @@ function codeForm() {
   /** @type {HTMLInputElement} */
   const field = h("input", { id: "store-code", autocomplete: "off", autocapitalize: "off", spellcheck: "false" });
   const problem = h("p", { class: "s-refusal", role: "status" });
-  /** @param {string} text */
-  function use(text) {
-    const code = enrolmentCode(text);
+  /** @param {string} typed */
+  function use(typed) {
+    const code = enrolmentCode(typed);
     if (code) openEnrolment(code);
-    else problem.textContent = "That is not an enrolment code. It starts with hfe_.";
+    else problem.textContent = text.notACode();
   }
-  const camera = new Camera(use, (text) => (problem.textContent = text));
-  const label = h("label", { for: field.id }, "Scan the QR code, or paste its link");
-  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, label, h("div", { class: "s-code" }, field, camera.button)), camera.element, problem, h("button", {}, "Enrol"));
+  const camera = new Camera(use, (why) => (problem.textContent = why));
+  const label = h("label", { for: field.id }, text.scanCode());
+  const form = h("form", { class: "s-card s-choose" }, h("div", { class: "s-field" }, label, h("div", { class: "s-code" }, field, camera.button)), camera.element, problem, h("button", {}, text.enrol()));
   form.addEventListener("submit", (/** @type {Event} */ event) => {
     event.preventDefault();
     use(field.value);
@@ -104,7 +107,7 @@ export function showWelcome() {
   reloadOnceEnrolled();
   const signIn = /** @type {HTMLElement} */ (document.getElementById("sign"));
   document.querySelector("dialog")?.close();
-  show("Enrol this device", h("p", {}, "Ask an administrator for this device's QR code."), codeForm(), button("Sign in with a key", () => signIn.click(), { class: "s-secondary" }));
+  show(text.enrolTitle(), h("p", {}, text.askForCode()), codeForm(), button(text.signIn(), () => signIn.click(), { class: "s-secondary" }));
 }
 
 export async function showRevoked() {
@@ -116,11 +119,11 @@ export async function showRevoked() {
     restartAt(address({}));
   }
   show(
-    "This device is no longer enrolled",
-    h("p", {}, "The key of ", userText(enrolled.caller.name ?? ""), " was revoked, and the store's data has been removed from this device. Ask an administrator for a new QR code."),
-    unsent > 0 && notice(`${count(unsent, "change is", "changes are")} not sent yet, and will be once this device is enrolled again for the same store.`),
+    text.revokedTitle(),
+    h("p", {}, around((name) => text.revoked({ name }), userText(enrolled.caller.name ?? ""))),
+    unsent > 0 && notice(text.unsent({ count: unsent })),
     codeForm(),
-    button("Sign in with a key", signIn, { class: "s-secondary" }),
+    button(text.signIn(), signIn, { class: "s-secondary" }),
   );
   for (const delayMs of RECHECKS_MS) {
     await sleep(delayMs);

@@ -14,6 +14,10 @@ const CALLER_WAIT_MS = 3000;
 const UPDATE_CHECK_MS = 3600_000;
 
 let isOutdated = false;
+let isEvictable = false;
+
+/** Whether a browser that is short of space may erase the outbox. */
+export const mayBeEvicted = () => isEvictable;
 
 export const hasNewVersion = () => isOutdated;
 
@@ -48,12 +52,21 @@ export async function callerOrLastKnown(asked) {
   return last ? Promise.race([asked, new Promise((resolve) => setTimeout(resolve, navigator.onLine ? CALLER_WAIT_MS : 0, last))]) : asked;
 }
 
+/** Plain HTTP has no `navigator.storage`. A browser may prompt for `persist`, so the warning shows until the user has agreed. */
+async function requestPersistence() {
+  for (const method of /** @type {const} */ (["persisted", "persist"])) {
+    isEvictable = !(await navigator.storage?.[method]().catch(() => false));
+    redraw();
+    if (!isEvictable) return;
+  }
+}
+
 /** @param {Caller} caller */
 export async function install(caller) {
+  requestPersistence();
+  addEventListener("appinstalled", requestPersistence);
   try {
     if (!isDevice()) callerStorage().setItem(LAST_CALLER, JSON.stringify({ caller, key: checksum(key() ?? "") }));
-    // Without this, a browser that is short of space may evict the outbox.
-    else navigator.storage?.persist();
     const workers = navigator.serviceWorker;
     const hadWorker = workers.controller !== null;
     workers.addEventListener("controllerchange", () => {

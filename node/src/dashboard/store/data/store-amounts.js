@@ -1,7 +1,8 @@
 // @ts-check
 // Quantities as people read and type them: 350 of an item in kg with 3 decimals is 0.350 kg.
 
-import { count, number } from "./dom.js";
+import { number, parseNumber } from "./locale.js";
+import { text } from "./messages-view.js";
 import { copy } from "./store-copy.js";
 import { isMeasure } from "./store-measures.js";
 
@@ -18,32 +19,25 @@ export function unitOf(item) {
 export const decimalsOf = (item) => unitOf(item)?.decimals ?? 0;
 
 /** @type {(qty: number, item: string) => string} The text of a field, for a quantity that is not negative. */
-export function toDecimal(qty, item) {
-  const decimals = decimalsOf(item);
-  const digits = String(qty).padStart(decimals + 1, "0");
-  return decimals === 0 ? digits : `${digits.slice(0, -decimals)}.${digits.slice(-decimals)}`;
-}
+export const toDecimal = (qty, item) => number(qty, decimalsOf(item), { isGrouped: false });
 
-/** @type {(text: string, item: string) => number | null} A phone's keypad may have a comma in place of the point. */
-export function toWhole(text, item) {
-  const [isNumber, whole, fraction = ""] = /^(\d*)(?:[.,](\d+))?$/.exec(text) ?? [];
-  return isNumber && fraction.length <= decimalsOf(item) ? Number(whole + fraction.padEnd(decimalsOf(item), "0")) : null;
-}
+/** @type {(typed: string, item: string) => number | null} */
+export const toWhole = (typed, item) => parseNumber(typed, decimalsOf(item));
 
 /** @type {(qty: number, item: string) => string} */
 export function amount(qty, item) {
   const unit = unitOf(item);
-  return unit ? `${qty < 0 ? "−" : ""}${toDecimal(Math.abs(qty), item)} ${unit.name}` : number(qty);
+  return unit ? `${number(qty, decimalsOf(item))} ${unit.name}` : number(qty);
 }
 
 /** @type {(qty: number, item: string) => string} */
 export const signed = (qty, item) => `${qty > 0 ? "+" : ""}${amount(qty, item)}`;
 
 /** @type {(qty: number, item: string) => string} What stands before an item's name. */
-export const times = (qty, item) => `${amount(qty, item)}${unitOf(item) ? "" : " ×"}`;
+export const times = (qty, item) => (unitOf(item) ? text.measureOf({ amount: amount(qty, item) }) : `${number(qty)} ×`);
 
 /** @type {(qty: number, item: string) => string} */
-export const unitsOf = (qty, item) => (unitOf(item) ? amount(qty, item) : count(qty, "unit", "units"));
+export const unitsOf = (qty, item) => (unitOf(item) ? amount(qty, item) : text.units({ count: qty }));
 
 /**
  * Adds up each unit on its own, as in "3 units + 0.350 kg".

@@ -5,15 +5,16 @@ import { Failed, rowPath } from "./api.js";
 import { request } from "./store-connection.js";
 
 /**
- * @typedef {{ name: string | null, roles: string[], stores: string[] | null }} Caller
+ * @typedef {{ name: string | null, roles: string[], limitedRoles?: string[], stores: string[] | null }} Caller
  * @typedef {{ storeId: string, itemId: string, onHand: number, reserved: number, committed: number, blocked: number,
  *   available: number, sellable: number, incoming: number, safetyStock: number, backorderLimit: number, lowStockAt?: number,
  *   preordered?: number, signalBasis?: string, oversold: boolean, retired: boolean, lastSeq: number }} Row
- * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], unit?: import("./store-measures.js").Unit }} CatalogItem
+ * @typedef {{ itemId: string, name?: string | null, codes: { code: string, qty: number }[], components: object[], mergedInto?: string, unit?: import("./store-measures.js").Unit }} CatalogItem
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
- *   ready?: { storeId: string, readyAt: string }[], version?: number, refunds?: { refundId: string, lines?: object[] }[],
+ *   ready?: { storeId: string, readyAt: string }[], version?: number,
+ *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[], refunds?: { refundId: string, lines?: object[] }[],
  *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block
  * @typedef {{ transferId: string, itemId: string, fromStoreId: string, supplier?: string, expectedAt?: string, qty: number,
@@ -21,13 +22,15 @@ import { request } from "./store-connection.js";
  * @typedef {{ seq: number, at: string, occurredAt?: string, kind: string, storeId: string, itemId: string, qty: number, onHand: number,
  *   available: number, reserved: number, committed?: number, blocked?: number, preordered?: number, actor?: string, reason?: string,
  *   reference?: string, orderId?: string, transferId?: string, receiptKind?: string, reversesSeq?: number, reversedKind?: string,
- *   alreadyCounted?: boolean, holdId?: string, reasonCode?: string, bookEntry?: boolean, superseded?: boolean }} Movement
+ *   alreadyCounted?: boolean, holdId?: string, reasonCode?: string, bookEntry?: boolean, superseded?: boolean, staff?: string,
+ *   eventId?: string }} Movement
  * @typedef {{ storeId: string, sellable: number }} StoreStock
  * @typedef {{ stocktakeId: string, status: string, reference?: string, prefix?: string, scopeItems?: number, openedAt: string,
- *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number }} Stocktake
+ *   openedBy?: string, countedItems: number, bookedItems: number, failedItems: number, submitted?: boolean, heldItems?: number,
+ *   uncounted?: string, counters?: { counterId: string, name?: string, by?: string, status: string, at: string }[] }} Stocktake
  * @typedef {{ tallyId: string, qty: number, place?: string, occurredAt: string, revision: number, by?: string, withdrawn?: boolean }} Tally
  * @typedef {{ itemId: string, name?: string, counted?: number | null, expected?: number, variance?: number, moved?: number, result?: string,
- *   tallies: Tally[] }} StocktakeLine
+ *   held?: boolean, tallies: Tally[] }} StocktakeLine
  * @typedef {{ cursor: string, resume: string, now: string, loading?: boolean, totalRows?: number, current?: boolean, catalogDigest?: string,
  *   scaleLabels?: import("./store-labels.js").ScaleLabel[],
  *   rows?: (Partial<Row> & Pick<Row, "itemId" | "lastSeq">)[], removedRows?: string[], items?: CatalogItem[], removedItems?: string[],
@@ -130,8 +133,9 @@ export async function stockElsewhere(caller, store, item) {
   return (await request("/availability", { method: "POST", body: { itemIds: [item], storeIds } })).items[0].stores;
 }
 
-/** @type {(caller: Caller, role: "stock" | "sell") => boolean} */
-export const hasRole = (caller, role) => caller.roles.includes("admin") || caller.roles.includes(role);
+/** @type {(caller: Caller, role: "floor" | "stock" | "sell") => boolean} */
+export const hasRole = ({ roles, limitedRoles = [] }, role) =>
+  [...roles, ...limitedRoles].some((held) => held === role || held === "admin" || (held === "stock" && role === "floor"));
 
 /**
  * The lines of an order or block that still reserve stock in this store. A key with several stores also gets the others' lines.

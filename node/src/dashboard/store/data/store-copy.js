@@ -110,6 +110,9 @@ export async function openCopy(caller, store) {
   document.addEventListener("visibilitychange", flush);
 }
 
+/** Tabs with the same scope show the same store to the same caller. */
+export const copyScope = () => checkpoint.scope;
+
 /** Removes every store's copy from the device, after a sign-out or a revocation. */
 export const eraseCopies = () => clear("copy").catch(() => {});
 

@@ -1,5 +1,5 @@
 // @ts-check
-// Keeps a decision about an order, such as a substitution, from being applied to an order that has changed since the picker saw it.
+// Keeps a decision about an order, such as a cancellation, from being applied to an order that has changed since the picker saw it.
 //
 // The version that the picker saw is too strict for `ifVersion`, because this device's own queued picks raise it. So a write keeps what
 // the decision rests on, and before its first attempt takes the order's current version if all of that is unchanged.
@@ -15,10 +15,9 @@ import { listOrdersToPick } from "./store-api.js";
  * The open units, the store's picks, and the money that has gone back without a change of the lines.
  * @type {(order: Order, store: string) => string}
  */
-function outlineOf({ orderId, holdId, lines, refunds = [], payments = [] }, store) {
+function outlineOf({ orderId, lines, refunds = [], payments = [] }, store) {
   const open = lines.filter(({ reserved }) => reserved > 0);
   return JSON.stringify([
-    holdId,
     open.map(({ storeId, itemId, reserved, picked = 0 }) => JSON.stringify([storeId, itemId, reserved, storeId === store ? picked : 0])).sort(),
     // The cluster derives such an id for another payment's share of a refund, which may be that of this device's short pick.
     refunds.filter((refund) => !refund.lines?.length && !refund.refundId.startsWith(`R-${orderId.slice(2)}-`)).map(({ refundId }) => refundId),

@@ -8,6 +8,7 @@ import { nodeTimeMs } from "./store-clock.js";
 import { Backoff, connectionChange, isOnline, readLines, setOnline } from "./store-connection.js";
 import { changed, copy, isStreamed, putRows } from "./store-copy.js";
 import { setSyncState, syncState } from "./store-status.js";
+import { isLeader, nextTurn } from "./store-tabs.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
 
@@ -19,6 +20,9 @@ const MAX_SNAPSHOT_AGE_MS = 3600_000;
 const MAX_ROW_READS = 20;
 /** These movements change a row in ways that their fields do not show. */
 const INCOMPLETE_KINDS = ["CREATED", "POLICY", "RETIRED", "REACTIVATED"];
+/** How long a tab that is not the leader reads the feed, which does not say when it has caught up. */
+const TURN_MS = 300;
+const TURN_OVER = "turn over";
 
 let isFollowing = false;
 
@@ -33,10 +37,15 @@ export async function followStore(onMovements, onSnapshot) {
   const backoff = new Backoff();
   if (nodeTimeMs() - copy.status.snapshotAt > MAX_SNAPSHOT_AGE_MS) copy.status.cursor = "";
   while (!isStreamed()) {
+    const connection = new AbortController();
     try {
       if (!copy.status.cursor) await readSnapshot().then(onSnapshot);
-      await readFeed(onMovements);
+      await readFeed(onMovements, connection);
     } catch (error) {
+      if (connection.signal.reason === TURN_OVER) {
+        await nextTurn();
+        continue;
+      }
       const status = error instanceof Failed ? error.status : 0;
       if (status === 401) return;
       if (isStreamed()) break;
@@ -77,9 +86,10 @@ async function readSnapshot() {
   changed("rows", "status");
 }
 
-/** @param {(movements: Movement[]) => void} onMovements */
-async function readFeed(onMovements) {
-  for await (const lines of readLines(`/feed?${new URLSearchParams({ storeId: copy.store, after: copy.status.cursor })}`, SILENCE_MS)) {
+/** @type {(onMovements: (movements: Movement[]) => void, connection: AbortController) => Promise<void>} */
+async function readFeed(onMovements, connection) {
+  for await (const lines of readLines(`/feed?${new URLSearchParams({ storeId: copy.store, after: copy.status.cursor })}`, SILENCE_MS, connection)) {
+    if (!isLeader()) setTimeout(() => connection.abort(TURN_OVER), TURN_MS);
     if (isStreamed()) throw new Error("the stream has taken over");
     /** @type {Movement[]} */
     const movements = lines.flatMap((line) => line.record ?? []);

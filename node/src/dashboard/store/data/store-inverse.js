@@ -1,14 +1,16 @@
 // @ts-check
 // The write that takes back another. It needs no reads, so the outbox can store it in the transaction that settles the original.
 
-import { batch } from "./store-write.js";
+import { text } from "./messages-outbox.js";
+import { REASONS } from "./store-reasons.js";
+import { batch, fact } from "./store-write.js";
 
 /**
  * @typedef {import("./store-write.js").Write} Write
  * @typedef {import("./store-write.js").Units} Units
  */
 
-const REASON = "entered by mistake";
+const REASON = REASONS.MISTAKE;
 
 /**
  * Records units as picked again, after the reversal of their fulfillment.
@@ -40,6 +42,11 @@ const INVERSES = {
     const fulfillment = body.fulfillments.find((/** @type {any} */ part) => part.fulfillmentId === command.fulfillmentId);
     return [...reverse(command, fulfillment), ...(isPacked ? [repickCommand(body, command.lines)] : [])];
   },
+  storeEvent({ storeId, eventId, lines }, { body }, { isPacked, effects }) {
+    const order = isPacked && lines && !body.conflict && effects?.orders?.[0];
+    const repicks = order ? [repickCommand(order, lines.map((/** @type {Units} */ line) => ({ ...line, storeId })))] : [];
+    return [fact("VOID", { storeId, voidsEventId: eventId, reason: REASON }), ...repicks];
+  },
   block: ({ holdId, lines }) => [{ op: "releaseBlock", holdId, lines, reason: REASON }],
   count: (_, { seq }) => [{ op: "reverse", seq, reason: REASON, withdrawCount: true }],
   pickOrder: (command) => [{ ...command, lines: command.lines.map((/** @type {any} */ line) => ({ ...line, qty: line.ifPicked, ifPicked: line.qty })) }],
@@ -47,12 +54,12 @@ const INVERSES = {
 };
 
 /** @type {(write: Write) => boolean} */
-export const hasInverse = ({ body }) => body.commands?.every((/** @type {{ op: string }} */ { op }) => op in INVERSES) ?? false;
+export const hasInverse = ({ body }) => body.commands?.every((/** @type {{ op: string, type?: string }} */ { op, type }) => op in INVERSES && type !== "SUBSTITUTION") ?? false;
 
 /** @type {(write: Write, response: any) => Write} */
 export function inverseOf(write, { outcomes }) {
   /** @type {{ op: string }[]} */
   const commands = write.body.commands;
-  const inverses = commands.map((command, at) => INVERSES[command.op](command, outcomes[at], write));
-  return { ...batch(...inverses.reverse().flat()), summary: `undo of “${write.summary}”`, items: write.items };
+  const inverses = commands.map((command, at) => (outcomes[at].status < 400 ? INVERSES[command.op](command, outcomes[at], write) : []));
+  return { ...batch(...inverses.reverse().flat()), summary: text.undoOf(write), items: write.items };
 }

@@ -30,7 +30,7 @@ export function recheckVersion() {
   mayVersionFall = true;
 }
 
-async function readVersion() {
+export async function readVersion() {
   if (!mayVersionFall && (isStreamed() || (hasShopFloorFeatures() && performance.now() < versionDueAt))) return;
   const { modelVersion = 0 } = await request("/cluster");
   copy.status.modelVersion = Math.max(mayVersionFall ? 0 : copy.status.modelVersion, modelVersion);

@@ -8,6 +8,7 @@ import { agreesWithClock, sampleClock } from "./store-clock.js";
 import { isOnline, readLines, setOnline, unreachable } from "./store-connection.js";
 import { copy, forgetPosition, refreshScreen } from "./store-copy.js";
 import { readStatus, recheckVersion, setSyncState, syncState } from "./store-status.js";
+import { isLeader, isRelayed, relay } from "./store-tabs.js";
 
 /** @typedef {import("./store-api.js").StoreChanges} StoreChanges */
 
@@ -29,16 +30,21 @@ export function restartStream() {
 }
 
 /**
- * Follows the stream until it breaks, and rejects with the reason.
+ * Follows the stream until it breaks, and rejects with the reason. A tab that is not the leader only catches up, and then resolves.
  * @param {(isCurrent: boolean) => void} onProgress Called for each line that has moved the copy on, or shows that it is current.
  */
 export async function followStream(onProgress) {
   // Another request may notice an outage long before the stream's silence does.
   const closeIfOffline = () => isOnline() || connection.abort();
   document.addEventListener("store-connection", closeIfOffline);
-  setSyncState({ isLive: false, progress: loadProgress() });
+  const giveWay = () => (isRelayed() || (!isLeader() && syncState.isLive)) && connection.abort(RESTART);
+  document.addEventListener("store-role", giveWay);
+  setSyncState({ progress: loadProgress() });
   try {
-    for (;;) await readStream(onProgress).catch((error) => connection.signal.reason === RESTART || Promise.reject(error));
+    while (!isRelayed()) {
+      await readStream(onProgress).catch((error) => connection.signal.reason === RESTART || Promise.reject(error));
+      if (!isLeader()) break;
+    }
   } catch (error) {
     if (!(error instanceof Failed)) throw error;
     if (error.code === "model_version") recheckVersion();
@@ -53,7 +59,7 @@ export async function followStream(onProgress) {
     throw error;
   } finally {
     document.removeEventListener("store-connection", closeIfOffline);
-    setSyncState({ isLive: false });
+    document.removeEventListener("store-role", giveWay);
   }
 }
 
@@ -69,10 +75,13 @@ async function readStream(onProgress) {
       if (isFirst) sampleClock(changes.now, sentAt, Date.now());
       else if (changes.current) checkClock(changes.now);
       setOnline(true);
+      const after = copy.position.resume;
       applyChanges(changes);
       if (changes.current && !syncState.isLive) refreshScreen();
       setSyncState({ isLive: syncState.isLive || Boolean(changes.current), failure: "", progress: loadProgress() });
       if (!isFirst || changes.current) onProgress(Boolean(changes.current));
+      relay({ after, line: changes });
+      if (changes.current && !isLeader()) return;
       isFirst = false;
     }
   }

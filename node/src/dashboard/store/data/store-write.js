@@ -1,9 +1,11 @@
 // @ts-check
 // What a write consists of, and how its refusal is worded. Tasks build writes, and `store-outbox` sends them.
 
+import { errorText } from "./errors.js";
+import { text } from "./messages-outbox.js";
 import { nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
-import { hasShopFloorFeatures } from "./store-copy.js";
+import { copy, hasShopFloorFeatures } from "./store-copy.js";
 
 /**
  * @typedef {object} Write
@@ -18,15 +20,19 @@ import { hasShopFloorFeatures } from "./store-copy.js";
  * @property {string} [slot] A write replaces the one before it if that has the same slot and was never sent.
  * @property {boolean} [isPacked] Whether the units that it hands over were picked, as they are again after an undo.
  * @property {boolean} [isByLine] Whether it has one command for each of `items`, so that a refusal can name its lines.
+ * @property {string} [order] The order that it prepares. Its refusal no longer matters if a later write `handsOver` that order.
+ * @property {string} [handsOver]
+ * @property {boolean} [isNotice] Whether it tells the centre about another write.
  */
 
 /** @typedef {{ storeId: string, itemId: string, qty: number }} Units */
-/** @typedef {{ code: string, detail: string, index?: number, tallyId?: string, lines?: { itemId: string }[], failures?: Refusal[] }} Refusal */
+/** @typedef {{ code: string, detail: string, retryable?: boolean, index?: number, tallyId?: string, lines?: { itemId: string }[], failures?: Refusal[] }} Refusal */
 
-export const CHANGED = "Somebody has changed this in the meantime. Look at it again.";
-export const FEWER_IN_RECORDS = "The records have fewer units in the store. Write off fewer, or release the units if they were already gone at the last count.";
+export const CHANGED = text.changed();
 /** @type {Record<string, string>} */
 const REFUSALS = {
+  outcome_unknown: text.unknown(),
+  reported_twice: text.reportedTwice(),
   record_changed: CHANGED,
   version_conflict: CHANGED,
   exceeds_order: CHANGED,
@@ -37,13 +43,13 @@ const REFUSALS = {
   hold_released: CHANGED,
   hold_confirmed: CHANGED,
   // A list hides other stores' lines from a store's key, so the page cannot tell beforehand that a block or an order spans stores.
-  forbidden: "This also concerns another store. Ask somebody whose key covers all of them.",
-  cursor_compacted: "The count was made too long ago. Count again.",
-  below_zero: FEWER_IN_RECORDS,
-  sku_exists: "Somebody has added this item to the store in the meantime. Enter this again.",
-  already_reversed: "Somebody has already undone this.",
-  stocktake_closed: "The stocktake has already been posted or cancelled.",
-  stocktake_limit: "The store has too many open stocktakes, or this one is full. Post or cancel one first.",
+  forbidden: text.forbidden(),
+  cursor_compacted: text.countTooOld(),
+  below_zero: text.fewerInRecords(),
+  sku_exists: text.itemAdded(),
+  already_reversed: text.alreadyUndone(),
+  stocktake_closed: text.stocktakeClosed(),
+  stocktake_limit: text.stocktakeLimit(),
 };
 
 /** @param {number} bytes */
@@ -62,9 +68,10 @@ export function recordId(prefix) {
 
 /**
  * Changes of stock are atomic batches, even of one command, because only a batch's response has the `seq` that an undo needs.
+ * An atomic batch takes no store event.
  * @param {(object | false | null | undefined)[]} commands
  */
-export const batch = (...commands) => ({ path: "/batch", body: { atomic: true, commands: commands.filter(Boolean) } });
+export const batch = (...commands) => ({ path: "/batch", body: { atomic: !commands.some((command) => command && "op" in command && command.op === "storeEvent"), commands: commands.filter(Boolean) } });
 
 /**
  * The members of a command that make the cluster refuse it if its record has changed. An older cluster gets none.
@@ -74,6 +81,12 @@ export const conditions = (expected) => (hasShopFloorFeatures() ? expected : {})
 
 /** Makes a command a fact of this moment, which is booked correctly however late it arrives. An older cluster cannot date commands. */
 export const dated = () => (hasShopFloorFeatures() ? { occurredAt: now() } : {});
+
+/**
+ * A store event of this moment, for a batch from model version 8 on.
+ * @type {(type: string, members: object) => object}
+ */
+export const fact = (type, members) => ({ op: "storeEvent", storeId: copy.store, eventId: randomId(), occurredAt: now(), type, ...members });
 
 /**
  * The body of a write that replaces an unsent one in its slot. The cluster never sees the earlier pick, so its conditions carry over.
@@ -88,16 +101,19 @@ export function replacingBody(earlier, { body }) {
 }
 
 /** @param {string[]} items */
-export const takesBlockedUnits = (items) =>
-  `This would take blocked units of ${items.map(nameOf).join(", ") || "an item"}, which must not be sold. If they are fine, release them first. If you have others, count the shelf.`;
+export const takesBlockedUnits = (items) => text.takesBlocked({ names: items.map(nameOf).join(", ") || text.anItem() });
 
-/** @type {(error: import("./api.js").Failed & { problem?: Refusal }, write: Write) => string} */
-export function refusalText({ code, message, problem }, { refusals, isByLine, items = [] }) {
-  const cause = problem?.failures?.[0];
-  const refusal = cause ?? problem;
-  if (refusal?.code === "stock_blocked") return takesBlockedUnits(refusal.lines?.map((line) => line.itemId) ?? []);
-  const text = { ...REFUSALS, ...refusals }[cause?.code ?? code] ?? cause?.detail ?? message;
-  const names = isByLine ? (problem?.failures ?? []).map(({ index = 0 }) => nameOf(items[index])) : [];
-  if (names.length === 0) return text;
-  return `${text} This concerns ${names.join("; ")}.${names.length < items.length ? " The other lines were not booked either: open the delivery and enter them again." : ""}`;
+/** @type {(failures: Refusal[], write: Write) => string} */
+export function refusalText(failures, { body, refusals, isByLine, items = [] }) {
+  const [cause] = failures;
+  if (cause.code === "stock_blocked") return takesBlockedUnits(cause.lines?.map((line) => line.itemId) ?? []);
+  const names = isByLine ? failures.flatMap(({ index }) => (index === undefined ? [] : nameOf(items[index]))) : [];
+  const lines = names.length > 0 ? [text.concerns({ names: names.join("; ") }), body.atomic && names.length < items.length && text.otherLines()] : [];
+  return [{ ...REFUSALS, ...refusals }[cause.code] ?? errorText(cause), ...lines].filter(Boolean).join(" ");
 }
+
+/** @type {Record<string, string>} */
+const CONFLICTS = { reported_twice: text.partlyReportedTwice(), order_conflict: text.orderEnded(), exceeds_order: text.orderReduced() };
+
+/** @type {(conflict: Refusal, write: Write) => string} */
+export const conflictText = ({ code }, { refusals }) => refusals?.[code] ?? CONFLICTS[code] ?? text.conflict();

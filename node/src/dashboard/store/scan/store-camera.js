@@ -2,6 +2,8 @@
 // Scans with the device's camera. The decoder is zxing-wasm, in ../../vendor, and is loaded when the camera is first used.
 
 import { h } from "./dom.js";
+import { text } from "./messages-device.js";
+import { codeKey } from "./store-barcode.js";
 import { button, icon } from "./store-dom.js";
 
 /** @typedef {{ readBarcodes: (image: ImageData, options: object) => Promise<{ text: string }[]> }} Decoder */
@@ -9,6 +11,8 @@ import { button, icon } from "./store-dom.js";
 const FRAME_MS = 120;
 /** A code counts again only after it was out of view for this long and this many frames, so that one product is one scan. */
 const ABSENCE = { ms: 700, frames: 4 };
+/** Enough to notice a second product beside one that has several codes. */
+const MAX_SYMBOLS = 4;
 
 /** @type {Promise<Decoder> | null} */
 let decoder = null;
@@ -24,16 +28,22 @@ async function loadDecoder() {
 
 /** @param {unknown} error */
 function failureText(error) {
-  if (!isSecureContext) return "The camera needs an address that starts with https. Ask your administrator.";
+  if (!isSecureContext) return text.cameraNeedsHttps();
   const name = error instanceof DOMException ? error.name : "";
-  if (name === "NotAllowedError") return "The camera is not allowed. Allow it in the browser's settings for this site.";
-  if (name === "NotFoundError") return "This device has no camera.";
-  return name ? "The camera cannot be started. Close other apps that use it." : "The barcode reader cannot be loaded. Check the connection.";
+  if (name === "NotAllowedError") return text.cameraNotAllowed();
+  if (name === "NotFoundError") return text.noCamera();
+  return name ? text.cameraBusy() : text.noDecoder();
 }
+
+/**
+ * The code to scan, unless several products are in view. Of an EAN and a QR code with one GTIN, the longer one may also have the weight.
+ * @param {string[]} codes
+ */
+const soleProduct = (codes) => (new Set(codes.map(codeKey)).size === 1 ? codes.reduce((best, code) => (code.length > best.length ? code : best)) : null);
 
 export class Camera {
   /** @type {HTMLVideoElement} */
-  #video = h("video", { playsinline: true, "aria-label": "Camera picture" });
+  #video = h("video", { playsinline: true, "aria-label": text.cameraPicture() });
   #canvas = /** @type {CanvasRenderingContext2D} */ (document.createElement("canvas").getContext("2d", { willReadFrequently: true }));
   /** @type {AbortController | null} */
   #session = null;
@@ -49,7 +59,7 @@ export class Camera {
     /** @type {HTMLElement} */
     this.element = h("div", { class: "s-camera", hidden: true }, this.#video);
     const toggle = () => (this.#session ? this.close() : this.#open());
-    this.button = button("", toggle, { class: "s-secondary s-camera-button", "aria-label": "Scan with the camera", "aria-pressed": "false" });
+    this.button = button("", toggle, { class: "s-secondary s-camera-button", "aria-label": text.scanWithCamera(), "aria-pressed": "false" });
     this.button.append(icon("camera"));
     document.addEventListener("visibilitychange", () => document.hidden && this.close());
   }
@@ -87,16 +97,12 @@ export class Camera {
     const seen = new Map();
     for (let frame = 0; !signal.aborted; frame += 1) {
       const image = this.#visiblePart();
-      const codes = image ? (await reader.readBarcodes(image, { maxNumberOfSymbols: 2 })).map(({ text }) => text) : [];
-      const [at, last] = [performance.now(), seen.get(codes[0])];
-      // With two codes in view, it is not known which one the user means.
-      if (new Set(codes).size === 1) {
-        const isNew = !last || (at - last.at > ABSENCE.ms && frame - last.frame > ABSENCE.frames);
-        seen.set(codes[0], { at, frame });
-        if (isNew && !signal.aborted && !document.querySelector("dialog[open]")) this.onCode(codes[0]);
-      } else {
-        for (const code of codes.filter((known) => seen.has(known))) seen.set(code, { at, frame });
-      }
+      const codes = image ? (await reader.readBarcodes(image, { maxNumberOfSymbols: MAX_SYMBOLS })).map((symbol) => symbol.text) : [];
+      const [at, keys, code] = [performance.now(), codes.map(codeKey), soleProduct(codes)];
+      const last = seen.get(keys[0]);
+      const isNew = !last || (at - last.at > ABSENCE.ms && frame - last.frame > ABSENCE.frames);
+      for (const key of keys) if (code || seen.has(key)) seen.set(key, { at, frame });
+      if (code && isNew && !signal.aborted) this.onCode(code);
       await new Promise((resolve) => setTimeout(resolve, FRAME_MS));
     }
   }

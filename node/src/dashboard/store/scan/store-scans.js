@@ -1,14 +1,16 @@
 // @ts-check
 // Decides what a code stands for, and passes it to the screen on which it was scanned or opens its own.
 
+import { text } from "./messages-sheet.js";
 import { unitOf } from "./store-amounts.js";
 import { matchInCluster, matchInCopy } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { isOnline } from "./store-connection.js";
 import { copy, redraw } from "./store-copy.js";
-import { deliveryLines } from "./store-deliveries.js";
+import { deliveryWithCode } from "./store-deliveries.js";
 import { ordersWithCode } from "./store-pick.js";
 import { address, navigate } from "./store-route.js";
+import { scanIntoSheet } from "./store-sheet.js";
 import { catchUp } from "./store-sync.js";
 import { rejectScan } from "./store-toast.js";
 
@@ -26,7 +28,7 @@ import { rejectScan } from "./store-toast.js";
 function recordWith(code) {
   const [store, orders] = [copy.store, ordersWithCode(code)];
   if (orders.length > 0) return orders.length === 1 ? { store, tab: "pick", order: orders[0].orderId } : { store, tab: "pick", q: code };
-  return deliveryLines(code).length > 0 ? { store, tab: "receive", delivery: code } : null;
+  return deliveryWithCode(code);
 }
 
 export class Scans {
@@ -45,6 +47,7 @@ export class Scans {
 
   /** @type {(code: string, isScan: boolean) => void} */
   add(code, isScan) {
+    if (scanIntoSheet(code)) return;
     // Where a scan only opens something, the latest one wins. In a task, each one counts.
     if (!this.host.current().screen.scan) this.#queue = [];
     this.#queue.push({ code, isScan, at: now() });
@@ -54,7 +57,7 @@ export class Scans {
   /** Called when the user goes elsewhere. */
   abandon() {
     const lost = this.host.current().screen.scan ? this.#queue.filter(({ isScan }) => isScan) : [];
-    if (lost.length > 0) rejectScan(`Not recorded: ${lost.map(({ code }) => code).join(", ")}. You left the screen before it was looked up.`);
+    if (lost.length > 0) rejectScan(text.scansAbandoned({ codes: lost.map(({ code }) => code).join(", ") }));
     this.#queue = [];
   }
 
@@ -85,7 +88,8 @@ export class Scans {
   /** @type {(input: Input, found: import("./store-catalog.js").Match | null, isChecked: boolean) => void} */
   #deliver({ code, isScan, at }, found, isChecked) {
     const { screen, context } = this.host.current();
-    if (document.querySelector("dialog[open]")) return rejectScan(`${code} was ignored, because a dialog is open.`);
+    if (scanIntoSheet(code)) return;
+    if (document.querySelector("dialog[open]")) return rejectScan(text.scanIgnored());
     // The plain code of a weighed item does not mean one gram.
     const match = found?.qty === 1 && unitOf(found.itemId) ? { ...found, qty: 0 } : found;
     if (match && screen.scan) return screen.scan(context, { ...match, at });
@@ -95,6 +99,6 @@ export class Scans {
     // A number that is entered next must not go to the item that was scanned before.
     if (isScan && screen.scan) screen.deselect?.();
     else this.host.showMatches(code);
-    if (isScan) rejectScan(isChecked ? `No item, open order or open delivery has the code ${code}.` : `${code} is not known on this device, and there is no connection to look it up.`);
+    if (isScan) rejectScan(isChecked ? text.unknownCode({ code }) : text.unknownOffline({ code }));
   }
 }

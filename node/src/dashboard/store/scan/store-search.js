@@ -2,6 +2,7 @@
 // The search field, which also receives every scan that is made outside a dialog.
 
 import { h } from "./dom.js";
+import { text } from "./messages-view.js";
 import { matchInCopy } from "./store-catalog.js";
 import { icon } from "./store-dom.js";
 import { Burst, isCharacter } from "./store-scanner.js";
@@ -10,17 +11,18 @@ import { Burst, isCharacter } from "./store-scanner.js";
 const DEBOUNCE_MS = 180;
 
 /**
- * `onCode` gets a scan, or text that was ended with Enter. `onText` gets text while it is being typed.
- * @param {{ onCode: (code: string, isScan: boolean) => void, onText: (text: string) => void }} handlers
- * @returns {{ form: HTMLFormElement, reset: (text: string) => void }}
+ * `onCode` gets a scan, or text that was ended with Enter. `onText` gets text while it is being typed, and `onInterrupted` text that
+ * a scan ended, such as a quantity that was keyed without Enter.
+ * @param {{ onCode: (code: string, isScan: boolean) => void, onText: (query: string) => void, onInterrupted: (typed: string) => void }} handlers
+ * @returns {{ form: HTMLFormElement, reset: (query: string) => void }}
  */
-export function searchForm({ onCode, onText }) {
+export function searchForm({ onCode, onText, onInterrupted }) {
   /** @type {HTMLInputElement} */
   const field = h("input", {
     id: "store-search",
     type: "search",
-    placeholder: "Scan, or type a name",
-    "aria-label": "Name, barcode, or number of an order or delivery",
+    placeholder: text.searchHint(),
+    "aria-label": text.searchLabel(),
     autocomplete: "off",
     autocapitalize: "off",
     autocorrect: "off",
@@ -34,10 +36,10 @@ export function searchForm({ onCode, onText }) {
 
   const typed = () => field.value.trim().normalize("NFC");
 
-  /** @param {string} text */
-  function reset(text) {
+  /** @param {string} query */
+  function reset(query) {
     clearTimeout(timer);
-    field.value = text;
+    field.value = query;
     if (document.activeElement === field) field.select();
   }
 
@@ -52,6 +54,7 @@ export function searchForm({ onCode, onText }) {
     scanned = "";
     // A scan can land behind text that was already in the field.
     const code = scan && whole.endsWith(scan) && !matchInCopy(whole) ? scan : whole;
+    if (code !== whole) onInterrupted(whole.slice(0, -code.length).trim());
     reset(code);
     // Puts the on-screen keyboard away, which would cover the result.
     if (matchMedia("(pointer: coarse)").matches) field.blur();

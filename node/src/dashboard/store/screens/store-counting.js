@@ -1,28 +1,29 @@
 // @ts-check
-// Counting in a stocktake: each scan adds its units, and the keypad replaces them with a number. Both are saved at once.
+// Counting in a stocktake. What is scanned and keyed for an item in one go is one tally, which is saved at every change.
 
-import { h, number } from "./dom.js";
-import { amount, decimalsOf, times, toWhole } from "./store-amounts.js";
+import { h } from "./dom.js";
+import { text } from "./messages-counting.js";
+import { NOTHING, totalOf } from "./quantity.js";
+import { amount } from "./store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "./store-api.js";
-import { isKit, matchInCopy, nameOf } from "./store-catalog.js";
+import { isKit, nameOf } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { changed, copy, putStocktakeLines, redraw, refreshScreen } from "./store-copy.js";
-import { backLink, badge, button, card, emptyState, heading, itemName, linkButton, loading, moreButton, userText } from "./store-dom.js";
+import { ownStatus, reportStatus } from "./store-counters.js";
+import { backLink, badge, button, card, emptyState, heading, linkButton, loading, moreButton, userText } from "./store-dom.js";
 import { pollList } from "./store-poll.js";
+import { quantityPad, withScan, withText } from "./store-quantity.js";
 import { stocktakeLines } from "./store-records.js";
 import { address, navigate } from "./store-route.js";
-import { countedText, findStocktake, reviewScreen } from "./store-stocktakes.js";
-import { PLACES, difference, placeName, saveTally, stocktakeName, total } from "./store-stocktaking.js";
+import { countedText, finishButton, reviewScreen } from "./store-stocktakes.js";
+import { PLACES, difference, findStocktake, placeName, saveTally, stocktakeName, total } from "./store-stocktaking.js";
 import { beep, hideToast, notify, rejectScan } from "./store-toast.js";
 import { randomId } from "./store-write.js";
 
 /** @typedef {import("./store-copy.js").ItemTally} ItemTally */
 /** @typedef {import("./store-api.js").Stocktake} Stocktake */
+/** @typedef {import("./quantity.js").Quantity} Quantity */
 
-/** No shelf holds a million units, and the cluster refuses a tally that is far larger. */
-const MAX_DIGITS = 6;
-/** A longer number from a keyboard is more likely an item's code than a quantity. */
-const TYPED_QUANTITY = /^\d{1,4}([.,]\d+)?$/;
 /** Bounds what a counting phone reads of other phones' tallies, unless the stocktake has a list of items. */
 const MAX_PREFETCHED_LINES = 1000;
 /** Every scan refreshes the screen, so after reading the lines a phone pauses this long for each of them. */
@@ -33,35 +34,53 @@ const linesDueAt = new Map();
 
 /** @type {ItemTally | null} The tally of the item that was scanned last. Coming back to an item later starts another, which adds up. */
 let current = null;
-/** The digits entered since that scan. */
-let typed = "";
+/** How the units of that tally add up. */
+let quantity = NOTHING;
 
 function deselect() {
-  [current, typed] = [null, ""];
+  current = null;
   redraw();
+}
+
+/** @type {(stocktakeId: string, itemId: string, occurredAt: string) => void} Begins a tally, which its first revision saves. */
+function select(stocktakeId, itemId, occurredAt) {
+  current = { stocktakeId, itemId, tallyId: randomId(), qty: 0, place: copy.notes.place, occurredAt, revision: -1 };
+  quantity = NOTHING;
 }
 
 /** @param {Partial<ItemTally>} change */
 function revise(change) {
   if (!current) return;
   current = { ...current, ...change, revision: current.revision + 1 };
+  const stocktake = findStocktake(current.stocktakeId);
+  if (stocktake) reportStatus(stocktake, "COUNTING");
   saveTally(current);
 }
 
 /**
  * A new number says what is on the shelf now, so it dates the tally anew. A correction of its digits keeps the time.
- * @type {(digits: string, isNew?: boolean) => void}
+ * @type {(next: Quantity, isNewNumber?: boolean) => void}
  */
-function type(digits, isNew = false) {
-  typed = String(Number(digits.slice(0, MAX_DIGITS + decimalsOf(current?.itemId ?? ""))));
-  revise({ qty: Number(typed), ...(isNew ? { occurredAt: now() } : {}) });
+function setQuantity(next, isNewNumber = false) {
+  quantity = next;
+  revise({ qty: totalOf(next), ...(isNewNumber ? { occurredAt: now() } : {}) });
 }
 
 function remove() {
   if (!current) return;
-  notify(`Removed ${times(current.qty, current.itemId)} ${nameOf(current.itemId)}.`, "good");
+  const removed = current;
+  const undo = removed.revision < 0 ? undefined : () => saveTally({ ...removed, tallyId: randomId(), revision: 0 });
+  notify(text.removed({ tally: amount(removed.qty, removed.itemId), name: nameOf(removed.itemId) }), "good", undo);
   revise({ withdrawn: true });
   deselect();
+}
+
+function showTally() {
+  redraw();
+  hideToast();
+  // Below the camera's picture, the keypad may not fit on the screen.
+  requestAnimationFrame(() => document.getElementById("store-tally")?.scrollIntoView({ block: "nearest" }));
+  beep("good");
 }
 
 /** @param {string} place */
@@ -80,21 +99,17 @@ function tallyCard(tally) {
   const others = line.tallies.filter(({ tallyId }) => tallyId !== tally.tallyId);
   const { expected, change, isLarge } = difference(line);
   const earlier = others.map(({ qty, place, by }) => `${amount(qty, tally.itemId)} (${[place && placeName(place).toLowerCase(), by].filter(Boolean).join(", ")})`).join(" + ");
-  const digit = (/** @type {string} */ key) => button(key, () => type(typed + key, typed === ""), { class: "s-secondary", "data-digit": key });
-  const keys = [
-    ..."123456789".split("").map(digit),
-    button("Remove", remove, { class: "s-secondary s-key-word", "data-action": "withdraw" }),
-    digit("0"),
-    button("⌫", () => type(String(tally.qty).slice(0, -1)), { class: "s-secondary", "aria-label": "Delete the last digit" }),
-  ];
   // While units are scanned one by one, the count is always short at first.
-  const isSuspect = isLarge && (change > 0 || typed !== "");
+  const isSuspect = isLarge && (change > 0 || quantity.source === "stated");
+  const note = [
+    others.length > 0 ? userText(text.alreadyCounted({ earlier, total: amount(total(line), tally.itemId) })) : text.scanAgain(),
+    " ",
+    isSuspect && badge(text.recordsHave({ amount: amount(expected, tally.itemId) }), "bad"),
+  ];
   return h(
     "section",
-    { class: "s-card s-tally", id: "store-tally", "data-key": tally.tallyId, "aria-label": "Item being counted" },
-    h("div", { class: "s-tally-top", role: "status" }, h("h3", {}, itemName(tally.itemId)), h("b", {}, amount(tally.qty, tally.itemId))),
-    h("small", {}, others.length > 0 ? userText(`Already counted: ${earlier}. Together ${amount(total(line), tally.itemId)}. `) : "Scan again to add, or enter the number. ", isSuspect && badge(`The records have ${amount(expected, tally.itemId)}`, "bad")),
-    h("div", { class: "s-keypad" }, keys),
+    { class: "s-card s-tally", id: "store-tally", "data-key": tally.tallyId, "aria-label": text.beingCounted() },
+    quantityPad(tally.itemId, quantity, { onChange: setQuantity, onRemove: remove, note }),
   );
 }
 
@@ -129,23 +144,27 @@ function isOutOfScope({ stocktakeId, prefix = "", scopeItems = 0 }, itemId) {
 }
 
 /** @param {import("./store-route.js").Context} context */
-function stillToCount(context) {
-  const { route } = context;
+function stillToCount({ route }) {
   const [scope, lines] = [copy.scopes[route.stocktake], stocktakeLines(route.stocktake)];
-  if (!scope) return card("uncounted", "Still to count", loading());
+  if (!scope) return card("uncounted", text.stillToCount(), loading());
   const left = [...scope].filter(([itemId]) => !lines.get(itemId)?.tallies.length).sort(([, a], [, b]) => a.localeCompare(b));
-  if (left.length === 0) return card("uncounted", "Every item is counted");
+  if (left.length === 0) return card("uncounted", text.allCounted());
   const entries = left.slice(0, route.shown).map(([itemId, name]) => {
-    const choice = button("", () => countingScreen.scan?.(context, { itemId, qty: 0, at: now() }), { class: "s-row s-choice" });
-    choice.append(h("div", {}, h("span", { class: "s-label" }, userText(name)), h("small", {}, userText(itemId))), badge("Count as 0"));
+    function countAsZero() {
+      select(route.stocktake, itemId, now());
+      setQuantity(NOTHING);
+      showTally();
+    }
+    const choice = button("", countAsZero, { class: "s-row s-choice" });
+    choice.append(h("div", {}, h("span", { class: "s-label" }, userText(name)), h("small", {}, userText(itemId))), badge(text.countAsZero()));
     return h("li", { "data-key": itemId }, choice);
   });
-  const hint = h("small", {}, "Tap an item to count it as 0. If there are some, enter their number next.");
-  return card("uncounted", `Still to count: ${number(left.length)}`, hint, h("ul", { class: "s-rows", id: "store-uncounted" }, entries), moreButton(route, { hasMore: left.length > route.shown }));
+  const hint = h("small", {}, text.countAsZeroHint());
+  return card("uncounted", text.leftToCount({ count: left.length }), hint, h("ul", { class: "s-rows", id: "store-uncounted" }, entries), moreButton(route, { hasMore: left.length > route.shown }));
 }
 
 /** @param {import("./store-route.js").Context} context */
-const mayCount = ({ caller, route }) => findStocktake(route.stocktake)?.status === "OPEN" && hasRole(caller, "stock");
+const mayCount = ({ caller, route }) => findStocktake(route.stocktake)?.status === "OPEN" && hasRole(caller, "floor");
 
 /** @type {import("./store-route.js").Screen} */
 export const countingScreen = {
@@ -159,16 +178,18 @@ export const countingScreen = {
     if (!mayCount(context)) await reviewScreen.refresh?.(context);
     const stocktake = findStocktake(stocktakeId);
     if (!stocktake || !mayCount(context)) return;
+    // Colleagues must know of this phone before it goes out of range.
+    if (!ownStatus(stocktake)) reportStatus(stocktake, "COUNTING");
     const line = itemId && listStocktakeLines(stocktakeId, { itemId }, 1).catch(recover([400, 404], null));
     const [read] = await Promise.all([line, pollList("stocktakes"), prefetchLines(stocktake)]);
     if (itemId && read) putStocktakeLines(stocktakeId, read.items, [itemId], startedAt);
   },
 
-  enter(context, text) {
-    if (!current || !mayCount(context) || !TYPED_QUANTITY.test(text) || matchInCopy(text)) return false;
-    const qty = toWhole(text, current.itemId);
-    if (qty === null) return false;
-    type(String(qty), true);
+  enter(context, typed) {
+    const next = current && mayCount(context) && withText(quantity, current.itemId, typed);
+    // A number that cannot be read has been rejected, and leaves the quantity as it is.
+    if (!next || next === quantity) return Boolean(next);
+    setQuantity(next, true);
     beep("good");
     return true;
   },
@@ -178,25 +199,22 @@ export const countingScreen = {
     const stocktake = findStocktake(stocktakeId);
     if (!stocktake || !mayCount(context)) {
       // Whoever is still counting must notice that a colleague has posted the stocktake.
-      if (current) rejectScan(`${nameOf(itemId)} was not counted: the stocktake has ended.`);
+      if (current) rejectScan(text.hasEnded({ name: nameOf(itemId) }));
       return navigate(address({ store, item: itemId }), { scannedUnits: qty });
     }
-    const problem = isKit(itemId) ? "is a kit. Scan its parts" : isOutOfScope(stocktake, itemId) && "is not part of this stocktake";
+    const problem = isKit(itemId) ? text.isKit : isOutOfScope(stocktake, itemId) && text.outOfScope;
     if (problem) {
       deselect();
-      return rejectScan(`${nameOf(itemId)} ${problem}.`);
+      return rejectScan(problem({ name: nameOf(itemId) }));
     }
-    typed = "";
-    if (current?.itemId === itemId && qty > 0) revise({ qty: current.qty + qty });
-    else {
-      current = { stocktakeId, itemId, tallyId: randomId(), qty, place: copy.notes.place, occurredAt: at, revision: 0 };
-      // Goods that have to be weighed are not counted until their weight is entered.
-      if (qty > 0) saveTally(current);
-    }
-    hideToast();
-    // Below the camera's picture, the keypad may not fit on the screen.
-    requestAnimationFrame(() => document.getElementById("store-tally")?.scrollIntoView({ block: "nearest" }));
-    beep("good");
+    const skipped = current && current.itemId !== itemId && current.revision < 0 && current.itemId;
+    if (current?.itemId !== itemId) select(stocktakeId, itemId, at);
+    const isNextShelf = quantity.source === "stated";
+    quantity = withScan(quantity, { itemId, qty });
+    // Goods that have to be weighed are not counted until their weight is entered.
+    if (totalOf(quantity) > 0) setQuantity(quantity, isNextShelf);
+    showTally();
+    if (skipped) rejectScan(text.notWeighed({ name: nameOf(skipped) }));
   },
 
   render(context) {
@@ -204,13 +222,14 @@ export const countingScreen = {
     const stocktake = findStocktake(stocktakeId);
     if (!stocktake || !mayCount(context)) return reviewScreen.render(context);
     const places = Object.entries(PLACES).map(([place, name]) => button(name, () => moveTo(place), { "data-place": place, "aria-pressed": String(place === copy.notes.place) }));
-    const review = linkButton("Review", { store, tab: "count", stocktake: stocktakeId, filter: "review" }, { class: "s-secondary", "data-open": "review" });
+    const review = linkButton(text.review(), { store, tab: "count", stocktake: stocktakeId, filter: "review" }, { class: "s-secondary", "data-open": "review" });
     return [
-      backLink("Stocktakes", { store, tab: "count" }),
+      backLink(text.stocktakes(), { store, tab: "count" }),
       heading(userText(stocktakeName(stocktake)), countedText(stocktake)),
-      h("div", { class: "s-toolbar" }, h("div", { class: "s-switch", role: "group", "aria-label": "Where you are counting" }, places), review),
-      current ? tallyCard(current) : emptyState("Scan an item", "Scan every unit, or scan one and enter the number. Include blocked and picked units."),
+      h("div", { class: "s-toolbar" }, h("div", { class: "s-switch", role: "group", "aria-label": text.where() }, places), review),
+      current ? tallyCard(current) : emptyState(text.scanItem(), text.scanHint()),
       stocktake.scopeItems ? stillToCount(context) : null,
+      finishButton(stocktake),
     ];
   },
 };

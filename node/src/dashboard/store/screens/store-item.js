@@ -1,14 +1,16 @@
 // @ts-check
 // One item: what can be done with it, its balance as a sum, its blocks and incoming goods, other stores' stock, and its history.
 
-import { h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { around } from "./locale.js";
+import { text } from "./messages-stock.js";
 import { amount } from "./store-amounts.js";
 import { fitsInPath, hasRole, listHistory, stockElsewhere } from "./store-api.js";
 import { isKit, nameOf, readItem } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
 import { copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
 import { transferCard } from "./store-deliveries.js";
-import { actions, button, card, emptyState, icon, itemName, loading, moreButton, notice, userText } from "./store-dom.js";
+import { actions, button, card, emptyState, icon, itemLink, itemName, loading, moreButton, notice, userText } from "./store-dom.js";
 import { blockCards, stockBadge } from "./store-lists.js";
 import { movementList } from "./store-movements.js";
 import { waiting } from "./store-outbox.js";
@@ -16,6 +18,7 @@ import { recordWaste, sendGoods } from "./store-outgoing.js";
 import { pollList } from "./store-poll.js";
 import { receiveUnannounced } from "./store-receipts.js";
 import { blocks, transfers } from "./store-records.js";
+import { takeBack } from "./store-returns.js";
 import { address } from "./store-route.js";
 import { blockGoods, countShelf } from "./store-tasks.js";
 
@@ -54,70 +57,73 @@ export const itemScreen = {
     const { store, item: itemId } = route;
     const row = copy.rows.get(itemId);
     const { history, elsewhere } = details.itemId === itemId ? details : {};
-    const back = h("a", { class: "s-back", "data-back": true, href: address({ store, q: route.q, filter: route.filter }) }, icon("back"), "Back");
+    const back = h("a", { class: "s-back", "data-back": true, href: address({ store, q: route.q, filter: route.filter }) }, icon("back"), text.back());
     const id = nameOf(itemId) === itemId ? null : h("p", {}, userText(itemId));
     const title = h("div", { class: "s-heading", id: row && "store-item" }, h("h2", { tabindex: -1 }, itemName(itemId)), id, row && stockBadge(row));
     const unsent = waiting().filter((entry) => entry.store === store && entry.items?.includes(itemId));
-    const unsentNote = unsent.length > 0 && notice("Not in these numbers yet: ", userText(unsent.map(({ summary }) => summary).join("; ")), ".");
+    const unsentNote = unsent.length > 0 && notice(...around((changes) => text.unsent({ changes }), userText(unsent.map(({ summary }) => summary).join("; "))));
     if (!row) return [back, title, unsentNote, ...(history || !isOnline() ? notCarried(context) : [loading()])];
 
     const blocked = blocks().flatMap((block) => blockCards(context, block));
     const incoming = transfers().filter((transfer) => transfer.itemId === itemId);
-    /** @type {(key: string, text: string, cards: HTMLElement[]) => HTMLElement | null} */
-    const group = (key, text, cards) => (cards.length > 0 ? h("section", { class: "s-section", "data-key": key }, h("h3", {}, text), h("ul", { class: "s-cards" }, cards)) : null);
-    const mayUndo = hasRole(caller, "stock") && hasShopFloorFeatures() && unsent.length === 0;
-    const movements = history?.items.length ? movementList(history.items, { mayUndo }) : h("small", {}, "Older history is no longer kept.");
+    /** @type {(key: string, label: string, cards: HTMLElement[]) => HTMLElement | null} */
+    const group = (key, label, cards) => (cards.length > 0 ? h("section", { class: "s-section", "data-key": key }, h("h3", {}, label), h("ul", { class: "s-cards" }, cards)) : null);
+    /** @param {import("./store-api.js").Movement} movement */
+    const mayUndo = ({ actor }) => hasRole(caller, actor === caller.name ? "floor" : "stock") && hasShopFloorFeatures() && unsent.length === 0;
+    const movements = history?.items.length ? movementList(history.items, { mayUndo }) : h("small", {}, text.historyTrimmed());
     const left = [
-      h("section", { class: "s-card", "data-key": "balance", "aria-label": "Balance" }, headline(row), hasRole(caller, "stock") && tasks(context, row), unsentNote, balance(row)),
-      group("blocks", "Blocked", blocked),
-      group("incoming", "On its way", incoming.map((transfer) => transferCard(context, transfer))),
+      h("section", { class: "s-card", "data-key": "balance", "aria-label": text.balance() }, headline(row), hasRole(caller, "floor") && tasks(context, row), unsentNote, balance(row)),
+      group("blocks", text.blocked(), blocked),
+      group("incoming", text.onItsWay(), incoming.map((transfer) => transferCard(context, transfer))),
       elsewhere && caller.stores?.length !== 1 ? otherStores(elsewhere, route.item) : null,
     ];
-    const right = card("history", "History", history ? movements : loading(), history ? moreButton(route, history) : null);
+    const right = card("history", text.history(), history ? movements : loading(), history ? moreButton(route, history) : null);
     return [back, title, h("div", { class: "s-columns" }, h("div", {}, left), h("div", {}, right))];
   },
 };
 
-/** @type {(text: string, action: string, onClick: () => void) => HTMLElement} */
-const task = (text, action, onClick) => button(text, onClick, { class: "s-secondary", "data-action": action, "data-key": action });
+/** @type {(label: string, action: string, onClick: () => void) => HTMLElement} */
+const task = (label, action, onClick) => button(label, onClick, { class: "s-secondary", "data-action": action, "data-key": action });
 
 /**
  * A case's barcode stands for several units.
- * @param {import("./store-route.js").Route} route
+ * @returns {number | undefined} Undefined if the item was opened without a scan.
  */
-const scannedUnits = (route) => ({ itemId: route.item, qty: history.state?.scannedUnits ?? 1 });
+const scannedUnits = () => history.state?.scannedUnits;
 
 /** @param {import("./store-route.js").Route} route */
 const arrivals = (route) => [
-  task("Delivery", "delivery", () => receiveUnannounced(scannedUnits(route), "DELIVERY")),
-  task("Return", "return", () => receiveUnannounced(scannedUnits(route), "RETURN")),
+  task(text.delivery(), "delivery", () => receiveUnannounced(route.item, scannedUnits())),
+  task(text.takeBack(), "return", () => takeBack(route.item, scannedUnits())),
 ];
 
 /** @type {(context: Context, row: Row) => HTMLElement} */
 function tasks({ caller, route }, row) {
-  const { qty } = scannedUnits(route);
+  const qty = scannedUnits();
   return h(
     "div",
     { class: "s-tasks" },
-    button("Count shelf", () => countShelf(row), { "data-action": "count" }),
+    button(text.countShelf(), () => countShelf(row, qty), { "data-action": "count" }),
     arrivals(route),
-    task("Waste", "waste", () => recordWaste(row, qty)),
-    task("Send away", "transfer", () => sendGoods(caller, row, qty)),
-    task("Block", "block", () => blockGoods(row)),
+    task(text.waste(), "waste", () => recordWaste(row, qty)),
+    task(text.sendAway(), "transfer", () => sendGoods(caller, row, qty)),
+    task(text.block(), "block", () => blockGoods(row, qty)),
   );
 }
 
 /** @param {Context} context */
 function notCarried({ caller, route }) {
-  if (isKit(route.item)) return [emptyState("This is a kit", "A kit has no stock of its own. Scan its parts.")];
-  if (!copy.catalog.items.has(route.item)) return [emptyState("Not in this store", "This store does not carry an item with this code.")];
-  return [emptyState("Not in this store yet", "A delivery or a return adds it."), hasRole(caller, "stock") && actions(...arrivals(route))];
+  const successor = copy.catalog.items.get(route.item)?.mergedInto;
+  if (successor) return [notice(...around((name) => text.merged({ name }), itemLink(route.store, successor)))];
+  if (isKit(route.item)) return [emptyState(text.kit(), text.scanParts())];
+  if (!copy.catalog.items.has(route.item)) return [emptyState(text.notHere(), text.notCarried())];
+  return [emptyState(text.notHereYet(), text.howToAdd()), hasRole(caller, "floor") && actions(...arrivals(route))];
 }
 
 /** @param {Row} row */
 function headline(row) {
-  if (!row.oversold) return h("p", { class: "s-headline" }, h("b", {}, amount(Math.max(0, row.sellable), row.itemId)), " can be sold now");
-  return h("p", { class: "s-headline", "data-state": "bad" }, h("b", {}, amount(-(row.available + row.backorderLimit), row.itemId)), " more needed than the store has");
+  const [message, qty] = row.oversold ? [text.moreNeeded, -(row.available + row.backorderLimit)] : [text.canBeSold, Math.max(0, row.sellable)];
+  return h("p", { class: "s-headline", "data-state": row.oversold && "bad" }, around((figure) => message({ figure }), h("b", {}, amount(qty, row.itemId))));
 }
 
 /** @param {Row} row */
@@ -134,16 +140,16 @@ function balance(row) {
   return h(
     "dl",
     { class: "s-sum", id: "store-balance" },
-    term("onHand", "", "On hand", row.onHand, "in the store"),
-    term("held", "−", "Held", row.reserved - row.committed - row.blocked, "in baskets, not yet paid"),
-    term("committed", "−", "Committed", row.committed, "ordered, to be picked"),
-    term("blocked", "−", "Blocked", row.blocked, "damaged or recalled"),
-    term("available", "=", "Available", row.available),
-    term("safetyStock", "−", "Safety stock", row.safetyStock, "kept in reserve"),
-    row.backorderLimit > 0 ? term("backorderLimit", "+", "Backorders", row.backorderLimit, "may be sold ahead") : null,
-    row.retired ? term("retired", ifOnSale < 0 ? "+" : "−", "Off sale", Math.abs(ifOnSale), "the item is retired") : null,
-    term("sellable", "=", "Sellable", row.sellable),
-    term("incoming", "", "Incoming", row.incoming, "not here yet"),
+    term("onHand", "", text.onHand(), row.onHand, text.onHandHint()),
+    term("held", "−", text.held(), row.reserved - row.committed - row.blocked, text.heldHint()),
+    term("committed", "−", text.committed(), row.committed, text.committedHint()),
+    term("blocked", "−", text.blocked(), row.blocked, text.blockedHint()),
+    term("available", "=", text.available(), row.available),
+    term("safetyStock", "−", text.safetyStock(), row.safetyStock, text.safetyStockHint()),
+    row.backorderLimit > 0 ? term("backorderLimit", "+", text.backorders(), row.backorderLimit, text.backordersHint()) : null,
+    row.retired ? term("retired", ifOnSale < 0 ? "+" : "−", text.offSale(), Math.abs(ifOnSale), text.offSaleHint()) : null,
+    term("sellable", "=", text.sellable(), row.sellable),
+    term("incoming", "", text.incoming(), row.incoming, text.incomingHint()),
   );
 }
 
@@ -156,7 +162,7 @@ function otherStores(stores, item) {
       "li",
       { class: "s-row", "data-key": storeId },
       h("span", { class: "s-label" }, userText(storeId)),
-      h("div", { class: "s-figure" }, h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, amount(Math.max(0, sellable), item)), h("small", {}, "to sell")),
+      h("div", { class: "s-figure" }, h("b", { "data-state": sellable > 0 ? undefined : "quiet" }, amount(Math.max(0, sellable), item)), h("small", {}, text.toSell())),
     );
   function showAll() {
     showsAllStores = true;
@@ -165,8 +171,8 @@ function otherStores(stores, item) {
   const shown = showsAllStores ? sorted : sorted.slice(0, TOP_STORES);
   return card(
     "elsewhere",
-    "Other stores",
-    sorted.length === 0 ? h("small", {}, "No other store that you can see carries this item.") : h("ul", { class: "s-rows" }, shown.map(entry)),
-    shown.length < sorted.length && button(`Show all ${number(sorted.length)} stores`, showAll, { class: "s-secondary s-more" }),
+    text.otherStores(),
+    sorted.length === 0 ? h("small", {}, text.noOtherStore()) : h("ul", { class: "s-rows" }, shown.map(entry)),
+    shown.length < sorted.length && button(text.showAllStores({ count: sorted.length }), showAll, { class: "s-secondary s-more" }),
   );
 }

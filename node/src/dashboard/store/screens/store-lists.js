@@ -1,7 +1,8 @@
 // @ts-check
 // The lists of stock and of blocked goods.
 
-import { h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { text } from "./messages-stock.js";
 import { amount, times } from "./store-amounts.js";
 import { hasRole, openLines } from "./store-api.js";
 import { matcher, nameOf } from "./store-catalog.js";
@@ -9,6 +10,7 @@ import { copy, hasShopFloorFeatures } from "./store-copy.js";
 import { actions, badge, button, emptyState, heading, itemLink, itemName, loading, moreButton, userText } from "./store-dom.js";
 import { sendBlock } from "./store-outgoing.js";
 import { pollList } from "./store-poll.js";
+import { reasonText } from "./store-reasons.js";
 import { blocks, transfers } from "./store-records.js";
 import { address } from "./store-route.js";
 import { endBlock } from "./store-tasks.js";
@@ -23,22 +25,22 @@ const isLow = (row) => !row.retired && row.lowStockAt !== undefined && row.sella
 
 /** @type {{ filter: string, label: string, keeps: (row: Row) => boolean, none: string }[]} */
 const FILTERS = [
-  { filter: "", label: "All", keeps: () => true, none: "This store has no items yet." },
-  { filter: "low", label: "Low stock", keeps: isLow, none: "No item is at or below its low-stock level." },
-  { filter: "oversold", label: "Oversold", keeps: (row) => row.oversold, none: "No item has more promised than the store can supply." },
+  { filter: "", label: text.all(), keeps: () => true, none: text.noItems() },
+  { filter: "low", label: text.lowStock(), keeps: isLow, none: text.noneLow() },
+  { filter: "oversold", label: text.oversold(), keeps: (row) => row.oversold, none: text.noneOversold() },
 ];
 
 /** @param {Row} row */
 export function stockBadge(row) {
-  if (row.oversold) return badge("Oversold", "bad");
-  if (row.retired) return badge("Off sale");
-  if (row.sellable <= 0) return badge("Sold out", "warn");
-  return isLow(row) ? badge("Low stock", "warn") : null;
+  if (row.oversold) return badge(text.oversold(), "bad");
+  if (row.retired) return badge(text.offSale());
+  if (row.sellable <= 0) return badge(text.soldOut(), "warn");
+  return isLow(row) ? badge(text.lowStock(), "warn") : null;
 }
 
-/** @type {(text: string, wanted: number, keeps?: (row: Row) => boolean) => import("./store-api.js").Listing<Row>} */
-export function searchRows(text, wanted, keeps = () => true) {
-  const matches = text ? matcher(text) : () => true;
+/** @type {(query: string, wanted: number, keeps?: (row: Row) => boolean) => import("./store-api.js").Listing<Row>} */
+export function searchRows(query, wanted, keeps = () => true) {
+  const matches = query ? matcher(query) : () => true;
   const items = [];
   for (const row of copy.rows.values()) {
     if (!keeps(row) || !matches(row.itemId)) continue;
@@ -48,11 +50,14 @@ export function searchRows(text, wanted, keeps = () => true) {
   return { items, hasMore: false };
 }
 
+/** @param {string} query */
+export const noMatches = (query, isFiltered = false) => emptyState(text.nothingFound(), (isFiltered ? text.noFilteredMatch : text.noMatch)({ query }));
+
 /** @type {import("./store-route.js").Screen} */
 export const stockScreen = {
   render({ route }) {
     const { store, q } = route;
-    if (copy.status.snapshotAt === 0) return [heading("Stock"), loading()];
+    if (copy.status.snapshotAt === 0) return [heading(text.stock()), loading()];
     const active = FILTERS.find(({ filter }) => filter === route.filter) ?? FILTERS[0];
     const rows = searchRows(q, route.shown, active.keeps);
     const chips = FILTERS.map(({ filter, label }) =>
@@ -63,17 +68,17 @@ export const stockScreen = {
     /** @param {Row} row */
     function entry(row) {
       const { itemId } = row;
-      const details = [nameOf(itemId) !== itemId && [userText(itemId), " · "], `${amount(row.onHand, itemId)} on hand`, incoming.has(itemId) && ` · ${amount(incoming.get(itemId), itemId)} incoming`].flat();
+      const details = [nameOf(itemId) !== itemId && [userText(itemId), " · "], text.amountOnHand({ amount: amount(row.onHand, itemId) }), incoming.has(itemId) && ` · ${text.amountIncoming({ amount: amount(incoming.get(itemId), itemId) })}`].flat();
       const label = h("div", {}, h("span", { class: "s-label" }, itemName(itemId)), h("small", {}, details, " ", stockBadge(row)));
-      const figure = h("div", { class: "s-figure" }, h("b", { "data-state": row.oversold ? "bad" : undefined }, amount(row.sellable, itemId)), h("small", {}, "to sell"));
+      const figure = h("div", { class: "s-figure" }, h("b", { "data-state": row.oversold ? "bad" : undefined }, amount(row.sellable, itemId)), h("small", {}, text.toSell()));
       return h("li", { "data-key": itemId }, h("a", { class: "s-row", href: address({ store, q, filter: active.filter, item: itemId }) }, label, figure));
     }
-    const noMatch = `No item${active.filter ? " under this filter" : ""} has a name or code like “${q}”.`;
-    const total = `${number(rows.items.length)}${rows.hasMore ? "+" : ""} ${rows.items.length === 1 ? "item" : "items"}`;
+    const empty = q ? noMatches(q, active.filter !== "") : emptyState(text.nothingFound(), active.none);
+    const total = (rows.hasMore ? text.moreItems : text.items)({ count: rows.items.length });
     return [
-      heading("Stock", total),
-      h("nav", { class: "s-chips", "aria-label": "Filter" }, chips),
-      rows.items.length === 0 ? emptyState("Nothing found", q ? noMatch : active.none) : h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-rows" }, rows.items.map(entry))),
+      heading(text.stock(), total),
+      h("nav", { class: "s-chips", "aria-label": text.filter() }, chips),
+      rows.items.length === 0 ? empty : h("div", { class: "s-card s-flush" }, h("ul", { class: "s-rows", id: "store-rows" }, rows.items.map(entry))),
       moreButton(route, rows),
     ];
   },
@@ -87,15 +92,15 @@ export function blockCards({ caller, route }, block) {
   const lines = openLines(block, route.store).filter((line) => !route.item || line.itemId === route.item);
   return lines.map((line) => {
     const name = nameOf(line.itemId);
-    /** @type {(text: string, ending: "release" | "write-off") => HTMLElement} */
-    const action = (text, ending) => button(text, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${text} ${name}` });
-    const send = button("Send", () => sendBlock(caller, block, line), { class: "s-secondary", "data-action": "send", "aria-label": `Send ${name} to another store` });
+    /** @type {(label: string, ending: "release" | "write-off") => HTMLElement} */
+    const action = (label, ending) => button(label, () => endBlock(block, line, ending), { class: "s-secondary", "data-action": ending, "aria-label": `${label} ${name}` });
+    const send = button(text.send(), () => sendBlock(caller, block, line), { class: "s-secondary", "data-action": "send", "aria-label": text.sendItem({ name }) });
     return h(
       "li",
       { class: "s-card", "data-key": `${block.holdId}/${line.itemId}` },
       h("div", { class: "s-line" }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(route.store, line.itemId)),
-      h("small", {}, userText(block.reason)),
-      hasRole(caller, "stock") && actions(action("Release", "release"), action("Write off", "write-off"), hasShopFloorFeatures() && send),
+      h("small", {}, userText(reasonText(block.reason))),
+      hasRole(caller, "floor") && actions(action(text.release(), "release"), action(text.writeOff(), "write-off"), hasShopFloorFeatures() && send),
     );
   });
 }
@@ -104,9 +109,9 @@ export function blockCards({ caller, route }, block) {
 export const blockedScreen = {
   refresh: () => pollList("blocks"),
   render(context) {
-    const title = heading("Blocked goods", "In the store, but not for sale");
+    const title = heading(text.blockedGoods(), text.notForSale());
     const [all, { shown }] = [blocks(), context.route];
-    if (all.length === 0) return [title, copy.lists.blocks ? emptyState("Nothing is blocked", "To block damaged goods, scan or open the item.") : loading()];
+    if (all.length === 0) return [title, copy.lists.blocks ? emptyState(text.nothingBlocked(), text.howToBlock()) : loading()];
     return [title, h("ul", { class: "s-cards" }, all.slice(0, shown).flatMap((block) => blockCards(context, block))), moreButton(context.route, { hasMore: all.length > shown })];
   },
 };

@@ -2,10 +2,12 @@
 // Movements in plain words, for an item's history and the store's activity.
 
 import { h } from "./dom.js";
+import { dateTime } from "./locale.js";
+import { text } from "./messages-movements.js";
 import { readBacklog, recentMovements } from "./store-activity.js";
 import { amount, signed } from "./store-amounts.js";
-import { badge, button, dateTime, emptyState, heading, itemLink, loading, userText } from "./store-dom.js";
-import { WASTE } from "./store-outgoing.js";
+import { badge, button, emptyState, heading, itemLink, loading, userText } from "./store-dom.js";
+import { reasonText } from "./store-reasons.js";
 import { undoMovement } from "./store-reversal.js";
 
 /** @typedef {import("./store-api.js").Movement} Movement */
@@ -15,27 +17,27 @@ import { undoMovement } from "./store-reversal.js";
  * @type {Record<string, [string, number]>}
  */
 const KINDS = {
-  CREATED: ["Added to the store", 1],
-  RESERVED: ["Held for a customer", 0],
-  CONFIRMED: ["Sold", -1],
-  RELEASED: ["Released", 0],
-  EXPIRED: ["Hold expired", 0],
-  EXTENDED: ["Hold extended", 0],
-  SOLD: ["Sold at the till", -1],
-  RECEIVED: ["Delivery received", 1],
-  ADJUSTED: ["Corrected", 1],
-  COUNTED: ["Counted", 1],
-  TRANSFER_OUT: ["Sent to another store", -1],
-  TRANSFER_IN: ["Transfer received", 1],
-  SHORTFALL: ["Did not arrive", 0],
-  POLICY: ["Settings changed", 0],
-  RETIRED: ["Taken off sale", 0],
-  REACTIVATED: ["Put back on sale", 0],
-  COMMITTED: ["Ordered, to be picked", 0],
-  BLOCKED: ["Blocked", 0],
-  WRITTEN_OFF: ["Written off", -1],
-  EXPECTED: ["Delivery announced", 0],
-  REVERSED: ["Undone", 1],
+  CREATED: [text.created(), 1],
+  RESERVED: [text.held(), 0],
+  CONFIRMED: [text.sold(), -1],
+  RELEASED: [text.released(), 0],
+  EXPIRED: [text.expired(), 0],
+  EXTENDED: [text.extended(), 0],
+  SOLD: [text.soldAtTill(), -1],
+  RECEIVED: [text.received(), 1],
+  ADJUSTED: [text.corrected(), 1],
+  COUNTED: [text.counted(), 1],
+  TRANSFER_OUT: [text.sent(), -1],
+  TRANSFER_IN: [text.transferReceived(), 1],
+  SHORTFALL: [text.shortfall(), 0],
+  POLICY: [text.policy(), 0],
+  RETIRED: [text.retired(), 0],
+  REACTIVATED: [text.reactivated(), 0],
+  COMMITTED: [text.committed(), 0],
+  BLOCKED: [text.blocked(), 0],
+  WRITTEN_OFF: [text.writtenOff(), -1],
+  EXPECTED: [text.announced(), 0],
+  REVERSED: [text.undone(), 1],
 };
 
 /**
@@ -43,34 +45,53 @@ const KINDS = {
  * @type {Record<string, string>}
  */
 const REVERSALS = {
-  CONFIRMED: "Sale undone",
-  SOLD: "Till sale undone",
-  RECEIVED: "Receipt undone",
-  ADJUSTED: "Correction undone",
-  TRANSFER_OUT: "Shipment undone",
-  TRANSFER_IN: "Transfer receipt undone",
-  WRITTEN_OFF: "Write-off undone",
+  CONFIRMED: text.saleUndone(),
+  SOLD: text.tillSaleUndone(),
+  RECEIVED: text.receiptUndone(),
+  ADJUSTED: text.correctionUndone(),
+  TRANSFER_OUT: text.shipmentUndone(),
+  TRANSFER_IN: text.transferReceiptUndone(),
+  WRITTEN_OFF: text.writeOffUndone(),
 };
 
 /** @param {Movement} movement */
-function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reason, reasonCode, bookEntry, superseded }) {
+function describe({ kind, qty, receiptKind, orderId, reversedKind, alreadyCounted, reasonCode, bookEntry, superseded }) {
   const [label, factor] = KINDS[kind] ?? [kind.toLowerCase().replaceAll("_", " "), 0];
-  if (alreadyCounted) return { label: "Already in the last count", factor };
-  if (reasonCode === "MATCHED") return { label: reversedKind ? "Earlier entry replaced" : "Order's sale redated", factor };
-  if (reasonCode === "MERGED" && kind === "ADJUSTED") return { label: "Items merged", factor };
-  if (bookEntry) return { label: "Set from the books", factor };
-  if (superseded) return { label: "Counted before a later count", factor };
-  if (kind === "ADJUSTED" && (reasonCode === "WASTE" || reason?.startsWith(WASTE))) return { label: "Waste", factor };
-  if (reversedKind === "COUNTED") return { label: "Count undone", factor };
-  if (reversedKind === "RECEIVED" && orderId) return { label: "Return undone", factor };
+  if (alreadyCounted) return { label: text.alreadyCounted(), factor };
+  if (reasonCode === "MATCHED") return { label: reversedKind ? text.replaced() : text.redated(), factor };
+  if (reasonCode === "MERGED" && kind === "ADJUSTED") return { label: text.merged(), factor };
+  if (bookEntry) return { label: text.bookEntry(), factor };
+  if (superseded) return { label: text.superseded(), factor };
+  if (kind === "ADJUSTED" && reasonCode === "WASTE") return { label: text.waste(), factor };
+  if (reversedKind === "COUNTED") return { label: text.countUndone(), factor };
+  if (reversedKind === "RECEIVED" && orderId) return { label: text.returnUndone(), factor };
   if (reversedKind) return { label: REVERSALS[reversedKind] ?? label, factor };
-  if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: "Returned by a customer", factor };
-  return { label: kind === "EXPECTED" && qty < 0 ? "Delivery withdrawn" : label, factor };
+  if (kind === "RECEIVED" && (receiptKind === "RETURN" || orderId)) return { label: text.returned(), factor };
+  return { label: kind === "EXPECTED" && qty < 0 ? text.withdrawn() : label, factor };
+}
+
+/** A longer delay is shown, because the list and its balances are in the order of booking. */
+const LATE_MS = 60_000;
+
+/**
+ * When a movement occurred, who made it, and why.
+ * @param {Movement} movement
+ */
+function byline({ at, occurredAt = at, actor, staff, reason, reasonCode, alreadyCounted, reference }) {
+  const name = staff ?? actor;
+  const isExplainedByLabel = alreadyCounted || reasonCode === "MATCHED";
+  const details = [
+    staff && actor ? text.byStaff({ staff, device: actor }) : name && text.by({ name }),
+    reason && !isExplainedByLabel && reasonText(reason),
+    reference,
+    Date.parse(at) - Date.parse(occurredAt) > LATE_MS && text.booked({ time: dateTime(at) }),
+  ];
+  return h("small", {}, h("time", { datetime: occurredAt }, dateTime(occurredAt)), details.flatMap((detail) => (detail ? [" · ", userText(detail)] : [])));
 }
 
 /**
  * @param {Movement[]} movements Newest first, so that a reversal is listed whenever its original is.
- * @param {{ store?: string, mayUndo?: boolean }} options With `store`, each entry links to its item in that store.
+ * @param {{ store?: string, mayUndo?: (movement: Movement) => boolean }} options With `store`, each entry links to its item in that store.
  */
 export function movementList(movements, { store, mayUndo }) {
   const reversed = new Set(movements.map((movement) => movement.reversesSeq));
@@ -86,19 +107,18 @@ export function movementList(movements, { store, mayUndo }) {
     const { label, factor } = describe(movement);
     const change = factor * movement.qty;
     const moved = factor === 0 ? (movement.qty === 0 ? "" : amount(Math.abs(movement.qty), movement.itemId)) : signed(change || 0, movement.itemId);
-    const details = [movement.actor && `by ${movement.actor}`, movement.reason?.replace(WASTE, ""), movement.reference].flatMap((text) => (text ? [" · ", userText(text)] : []));
     const isReversed = reversed.has(movement.seq);
-    const description = `${label}, ${amount}, ${dateTime(movement.at)}`;
+    const description = `${label}, ${moved}, ${dateTime(takenAt(movement))}`;
     const undo =
-      mayUndo && !isReversed && movement.reasonCode !== "MATCHED" && movement.reasonCode !== "MERGED" && (movement.kind in REVERSALS || movement === lastCount)
-        ? button("Undo", () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": `Undo: ${description}` })
+      mayUndo?.(movement) && !isReversed && movement.reasonCode !== "MATCHED" && movement.reasonCode !== "MERGED" && (movement.kind in REVERSALS || movement === lastCount)
+        ? button(text.undo(), () => undoMovement(movement, description, movements), { class: "s-secondary s-undo", "data-action": "undo", "aria-label": text.undoEntry({ description }) })
         : null;
     return h(
       "li",
       { class: "s-row", "data-key": movement.seq },
-      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? "Matched" : "Undone") : null), h("small", {}, h("time", { datetime: movement.at }, dateTime(movement.at)), details)),
+      h("div", {}, store ? itemLink(store, movement.itemId) : null, h("span", { class: "s-label" }, label, isReversed ? badge(matched.has(movement.seq) ? text.matched() : text.undone()) : null), byline(movement)),
       undo,
-      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, moved), h("small", {}, `${amount(movement.onHand, movement.itemId)} on hand`)),
+      h("div", { class: "s-figure" }, h("b", { "data-state": change > 0 ? "good" : factor === 0 ? "quiet" : undefined }, moved), h("small", {}, text.onHand({ amount: amount(movement.onHand, movement.itemId) }))),
     );
   }
   return h("ul", { class: "s-rows s-movements" }, movements.map(entry));
@@ -110,9 +130,9 @@ export const activityScreen = {
   refresh: readBacklog,
   render({ route: { store } }) {
     const movements = recentMovements();
-    const title = heading("Activity", "The latest changes, as they happen");
+    const title = heading(text.activity(), text.activityHint());
     if (!movements) return [title, loading()];
-    if (movements.length === 0) return [title, emptyState("No recent activity", "Sales, deliveries and counts appear here as they happen.")];
+    if (movements.length === 0) return [title, emptyState(text.noActivity(), text.noActivityHint())];
     return [title, h("div", { class: "s-card s-flush" }, movementList(movements, { store }))];
   },
 };

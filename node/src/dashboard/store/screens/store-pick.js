@@ -2,31 +2,37 @@
 // Orders to pick: the list, and one order, whose lines are checked by scanning them. Backordered units are shown, and never picked.
 
 import { h } from "./dom.js";
+import { dateTime } from "./locale.js";
+import { text } from "./messages-orders.js";
+import { NOTHING, totalOf, withCount } from "./quantity.js";
 import { amount, times, totalAmount, unitOf } from "./store-amounts.js";
 import { openLines, unitsInStore } from "./store-api.js";
-import { isKit, nameOf } from "./store-catalog.js";
+import { isKit, nameOf, units } from "./store-catalog.js";
 import { copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
-import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
-import { handOver, isUnpaid, markReady, mayPick, openUnits, orderName, picked, readySince, setPicked, shortPick, substitute, unitsToHandOver } from "./store-picking.js";
+import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
+import { findOrder, handOver, isUnpaid, markReady, mayPick, openUnits, orderName, picked, readySince, shortPick, unitsToHandOver, withCurrentLine } from "./store-picking.js";
 import { pollList } from "./store-poll.js";
+import { quantityPad, withScan, withText } from "./store-quantity.js";
 import { orders } from "./store-records.js";
 import { address, navigate } from "./store-route.js";
+import { isTooHeavy, ordered, pickTotal, substitute, weigh } from "./store-substitutes.js";
 import { beep, notify, rejectScan } from "./store-toast.js";
 
 /**
  * @typedef {import("./store-api.js").Order} Order
  * @typedef {import("./store-api.js").Line} Line
  * @typedef {import("./store-route.js").Context} Context
+ * @typedef {import("./store-api.js").Caller} Caller
+ * @typedef {import("./quantity.js").Quantity} Quantity
  */
 
 /** The item of the open order for which the next scan is a substitute. */
 let replaced = "";
+/** @type {{ orderId: string, itemId: string, quantity: Quantity } | null} The line that was scanned last, which a keyed number goes to. */
+let selected = null;
 
 /** @param {string} code */
 export const ordersWithCode = (code) => orders().filter(({ orderId, reference }) => reference === code || orderId === code);
-
-/** @param {string} orderId */
-const findOrder = (orderId) => orders().find((order) => order.orderId === orderId);
 
 /**
  * Any movement of an ordered item can change who gets the goods.
@@ -37,26 +43,26 @@ const follows = ({ items }) => orders().some(({ lines }) => lines.some((line) =>
 /** @param {Order} order */
 function badges(order) {
   const [lines, readyAt] = [openLines(order, copy.store), readySince(order)];
-  let progress = lines.some((line) => picked(order, line) > 0) ? badge("Partly picked") : null;
-  if (lines.every((line) => picked(order, line) === line.reserved)) progress = badge("Picked, not marked ready");
-  if (readyAt) progress = badge(`Ready since ${dateTime(readyAt)}`, "good");
-  if (lines.some((line) => line.backordered)) progress = badge("Waiting for goods", "bad");
-  return (progress || isUnpaid(order)) && h("p", { class: "s-badges" }, progress, isUnpaid(order) && badge("Unpaid", "warn"));
+  let progress = lines.some((line) => picked(order, line) > 0) ? badge(text.partlyPicked()) : null;
+  if (lines.every((line) => picked(order, line) === line.reserved)) progress = badge(text.notMarkedReady());
+  if (readyAt) progress = badge(text.readySince({ time: dateTime(readyAt) }), "good");
+  if (lines.some((line) => line.backordered)) progress = badge(text.waitingForGoods(), "bad");
+  return (progress || isUnpaid(order)) && h("p", { class: "s-badges" }, progress, isUnpaid(order) && badge(text.unpaid(), "warn"));
 }
 
 /** @param {Line} line */
 const lineNotes = ({ itemId, confirmed, backordered, expectedAt }) => [
-  confirmed > 0 && badge(`${amount(confirmed, itemId)} handed over`),
-  copy.rows.get(itemId)?.oversold && badge("Short", "bad"),
-  backordered ? h("p", { class: "s-waiting" }, `Waiting for ${amount(backordered, itemId)}, ${expectedAt ? `expected ${dateTime(expectedAt)}` : "no delivery date"}`) : null,
+  confirmed > 0 && badge(text.qtyHandedOver({ qty: amount(confirmed, itemId) })),
+  copy.rows.get(itemId)?.oversold && badge(text.short(), "bad"),
+  backordered ? h("p", { class: "s-waiting" }, expectedAt ? text.waitingUntil({ qty: amount(backordered, itemId), time: dateTime(expectedAt) }) : text.waitingUndated({ qty: amount(backordered, itemId) })) : null,
 ];
 
 /** @param {Order} order */
 function handOverButton(order) {
   const { parts, isPart } = unitsToHandOver(order);
-  const text = isPart ? "Hand over part" : "Hand over";
-  const attributes = { class: readySince(order) ? undefined : "s-secondary", "data-action": "fulfil", "data-key": "fulfil", "aria-label": `${text} ${orderName(order)}` };
-  return parts.length > 0 && button(text, () => handOver(order), attributes);
+  const label = isPart ? text.handOverPart() : text.handOver();
+  const attributes = { class: readySince(order) ? undefined : "s-secondary", "data-action": "fulfil", "data-key": "fulfil", "aria-label": `${label} ${orderName(order)}` };
+  return parts.length > 0 && button(label, () => handOver(order), attributes);
 }
 
 /** @type {(context: Context, order: Order) => HTMLElement} */
@@ -64,8 +70,8 @@ function orderCard({ caller, route: { store } }, order) {
   const [lines, name] = [openLines(order, store), orderName(order)];
   /** @param {Line} line */
   const entry = (line) =>
-    h("li", { "data-key": line.itemId }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(store, line.itemId), line.picked ? badge(`${amount(line.picked, line.itemId)} picked`, "good") : null, lineNotes(line));
-  const verb = readySince(order) ? "Open" : "Pick";
+    h("li", { "data-key": line.itemId }, h("b", { class: "s-qty" }, times(line.reserved, line.itemId)), itemLink(store, line.itemId), line.picked ? badge(text.qtyPicked({ qty: amount(picked(order, line), line.itemId) }), "good") : null, lineNotes(line));
+  const verb = readySince(order) ? text.open() : text.pick();
   const open = linkButton(verb, { store, tab: "pick", order: order.orderId }, { class: readySince(order) ? "s-secondary" : undefined, "data-action": "pick", "data-key": "pick", "aria-label": `${verb} ${name}` });
   return h(
     "li",
@@ -85,10 +91,10 @@ export const pickScreen = {
     const { store, q, shown } = context.route;
     // Orders that only wait for their customer must not bury those that still need work.
     const all = (q ? ordersWithCode(q) : orders()).toSorted((a, b) => Number(Boolean(readySince(a))) - Number(Boolean(readySince(b))));
-    const none = copy.lists.orders ? emptyState("Nothing to pick", q ? `No open order has the number ${q}.` : "Orders appear here as soon as they are paid or committed.") : loading();
+    const none = copy.lists.orders ? emptyState(text.nothingToPick(), q ? text.noSuchOrder({ code: q }) : text.ordersAppear()) : loading();
     return [
-      heading("Orders to pick", "Oldest first, ready ones last"),
-      q ? backLink("All orders", { store, tab: "pick" }) : null,
+      heading(text.ordersToPick(), text.oldestFirst()),
+      q ? backLink(text.allOrders(), { store, tab: "pick" }) : null,
       all.length === 0 ? none : h("ul", { class: "s-cards" }, all.slice(0, shown).map((order) => orderCard(context, order))),
       moreButton(context.route, { hasMore: all.length > shown }),
     ];
@@ -97,29 +103,74 @@ export const pickScreen = {
 
 /** @param {string} item Empty to leave the substitution. */
 function replace(item) {
-  replaced = item;
+  [replaced, selected] = [item, null];
   redraw();
 }
 
-/** @type {(order: Order, line: Line, mayChange: boolean) => HTMLElement} */
-function checkedLine(order, line, mayChange) {
+/**
+ * How the picks of the selected line were entered, unless something else has changed them since.
+ * @type {(order: Order, line: Line) => Quantity | null}
+ */
+const entered = (order, line) => (selected?.orderId === order.orderId && selected.itemId === line.itemId && totalOf(selected.quantity) === picked(order, line) ? selected.quantity : null);
+
+/** @type {(caller: Caller, order: Order, line: Line, quantity: Quantity) => void} */
+function pick(caller, order, line, quantity) {
+  const [{ itemId }, total] = [line, totalOf(quantity)];
+  const [name, wanted] = [nameOf(itemId), amount(ordered(order, line), itemId)];
+  if (!unitOf(itemId) && total > line.reserved) return rejectScan(text.tooMany({ goods: units(total, itemId), qty: wanted }));
+  if (line.backordered && total > unitsInStore(line)) return rejectScan(text.noMoreInRecords({ name }));
+  if (isTooHeavy(order, line, total)) return weigh(caller, order, line, total);
+  selected = { orderId: order.orderId, itemId, quantity };
+  pickTotal(caller, order, line, total);
+  notify(text.picked({ have: amount(total, itemId), wanted, name }), "good");
+  beep("good");
+  redraw();
+}
+
+/**
+ * The keypad of the selected line. A weight has none, because each digit would change the order.
+ * @type {(caller: Caller, order: Order, line: Line) => HTMLElement | null}
+ */
+function keypad(caller, order, line) {
+  const quantity = entered(order, line);
+  if (!quantity || unitOf(line.itemId) || line.reserved === 1) return null;
+  /** @param {Quantity} next */
+  const onChange = (next) => withCurrentLine(order.orderId, line.itemId, (latest, own) => pick(caller, latest, own, next));
+  return h("div", { class: "s-tally", "data-key": "keypad" }, quantityPad(line.itemId, quantity, { onChange, onRemove: () => onChange(NOTHING) }));
+}
+
+/** @type {(caller: Caller, order: Order, line: Line, mayChange: boolean) => HTMLElement} */
+function checkedLine(caller, order, line, mayChange) {
   const [have, name] = [picked(order, line), nameOf(line.itemId)];
-  /** @type {(text: string, action: string, label: string, isPossible: boolean, onClick: () => void) => HTMLElement} */
-  const control = (text, action, label, isPossible, onClick) => button(text, onClick, { class: "s-secondary", "data-action": action, "aria-label": `${label} ${name}`, disabled: isPossible ? undefined : "" });
+  /** @type {(face: string, action: string, label: string, isPossible: boolean, onClick: () => void) => HTMLElement} */
+  const control = (face, action, label, isPossible, onClick) => button(face, onClick, { class: "s-secondary", "data-action": action, "aria-label": `${label} ${name}`, disabled: isPossible ? undefined : "" });
   const isWeighed = unitOf(line.itemId) !== undefined;
   const controls = [
-    control("Substitute", "substitute", "Substitute", have < line.reserved, () => replace(line.itemId)),
-    control("−", "unpick", isWeighed ? "Put back all" : "Put back one", have > 0, () => setPicked(order, line, isWeighed ? 0 : have - 1)),
-    control("+", "pick-one", isWeighed ? "Pick all" : "Pick one", have < unitsInStore(line), () => setPicked(order, line, isWeighed ? unitsInStore(line) : have + 1)),
+    control(text.substitute(), "substitute", text.substitute(), have < line.reserved, () => replace(line.itemId)),
+    control("−", "unpick", isWeighed ? text.putBackAll() : text.putBackOne(), have > 0, () => pickTotal(caller, order, line, isWeighed ? 0 : have - 1)),
+    isWeighed
+      ? control(text.weigh(), "weigh", text.weigh(), unitsInStore(line) > 0, () => weigh(caller, order, line, have))
+      : control("+", "pick-one", text.pickOne(), have < unitsInStore(line), () => pickTotal(caller, order, line, have + 1)),
   ];
-  const progress = h("b", { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" }, `${amount(have, line.itemId)} of ${amount(line.reserved, line.itemId)}`);
-  const prompt = [h("p", { role: "status" }, "Scan the substitute, or type its name above."), button("Cancel", () => replace(""), { class: "s-secondary" })];
+  const progress = h("b", { class: "s-qty", "data-state": have === line.reserved ? "done" : "open" }, text.progress({ have: amount(have, line.itemId), wanted: amount(ordered(order, line), line.itemId) }));
+  const prompt = [h("p", { role: "status" }, text.scanSubstitute()), button(text.cancel(), () => replace(""), { class: "s-secondary" })];
   return h(
     "li",
     { class: "s-card", "data-key": line.itemId },
     h("div", { class: "s-line" }, progress, itemLink(line.storeId, line.itemId), lineNotes(line)),
     replaced === line.itemId ? h("div", { class: "s-banner", "data-key": "prompt" }, prompt) : mayChange && h("div", { class: "s-pick-controls" }, controls),
+    keypad(caller, order, line),
   );
+}
+
+/**
+ * Pieces and weights do not add up, so a mixed order counts its complete lines.
+ * @type {(order: Order, lines: Line[]) => string}
+ */
+function progressText(order, lines) {
+  const isMixed = new Set(lines.map(({ itemId }) => amount(1, itemId))).size > 1;
+  if (isMixed) return text.linesPicked({ have: lines.filter((line) => picked(order, line) === line.reserved).length, wanted: lines.length });
+  return text.totalProgress({ have: totalAmount(lines, (line) => picked(order, line), amount), wanted: totalAmount(lines, (line) => ordered(order, line)) });
 }
 
 /** @type {import("./store-route.js").Screen} */
@@ -132,40 +183,48 @@ export const orderScreen = {
     const order = findOrder(route.order);
     if (!order || !mayPick(caller) || !hasShopFloorFeatures()) return navigate(address({ store: route.store, item: itemId }), { scannedUnits: qty });
     const [lines, name] = [openLines(order, route.store), nameOf(itemId)];
-    if (isKit(itemId)) return rejectScan(`${name} is a kit. Scan its parts.`);
     const original = lines.find((line) => line.itemId === replaced && line.itemId !== itemId && picked(order, line) < line.reserved);
-    replace("");
-    if (original) return copy.rows.has(itemId) ? substitute(caller, order, original, itemId) : rejectScan(`This store does not carry ${name}.`);
     const line = lines.find((other) => other.itemId === itemId);
-    if (!line) return rejectScan(`${name} is not on this order.`);
-    const [have, total] = [picked(order, line), picked(order, line) + qty];
-    if (have === line.reserved) return rejectScan(`All ${amount(have, itemId)} of ${name} are already picked.`);
-    if (qty === 0) return rejectScan(`This code has no weight. Weigh ${name}, and tap + if it is all there.`);
-    if (total > line.reserved) return rejectScan(`That is a pack of ${times(qty, itemId)} ${name}, and only ${amount(line.reserved - have, itemId)} more are needed.`);
-    if (total > unitsInStore(line)) return rejectScan(`The records have no more ${name} for this order. Receive its delivery or count it first.`);
-    setPicked(order, line, total);
-    notify(`Picked ${amount(total, itemId)} of ${amount(line.reserved, itemId)}: ${name}.`, "good");
-    beep("good");
-    document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" });
+    const before = line && entered(order, line);
+    replace("");
+    if (isKit(itemId)) return rejectScan(text.isKit({ name }));
+    if (original) return copy.rows.has(itemId) ? substitute(caller, order, original, { itemId, qty }) : rejectScan(text.notCarried({ name }));
+    if (!line) return rejectScan(text.notOnOrder({ name }));
+    const have = picked(order, line);
+    const isTooMuch = unitOf(itemId) ? isTooHeavy(order, line, have + qty) : have + qty > line.reserved;
+    if (isTooMuch && have === line.reserved) return rejectScan(text.allPicked({ qty: amount(have, itemId), name }));
+    if (isTooMuch && !unitOf(itemId)) return rejectScan(text.packTooLarge({ goods: units(qty, itemId), qty: amount(line.reserved - have, itemId) }));
+    if (qty === 0) return unitsInStore(line) > 0 ? weigh(caller, order, line, have) : rejectScan(text.noMoreInRecords({ name }));
+    pick(caller, order, line, withScan(before ?? withCount(NOTHING, have), { itemId, qty }));
+    requestAnimationFrame(() => document.querySelector(`#store-lines [data-key="${CSS.escape(itemId)}"]`)?.scrollIntoView({ block: "center" }));
+  },
+
+  enter({ caller, route }, typed) {
+    const order = findOrder(route.order);
+    const line = order && openLines(order, route.store).find((other) => entered(order, other));
+    const quantity = line && selected && withText(selected.quantity, line.itemId, typed);
+    if (!order || !line || !quantity) return false;
+    if (quantity !== selected?.quantity) pick(caller, order, line, quantity);
+    return true;
   },
 
   render({ caller, route }) {
     const order = findOrder(route.order);
-    const back = backLink("Orders to pick", { store: route.store, tab: "pick" });
-    if (!order) return [back, heading("Order"), copy.lists.orders ? emptyState("Nothing left to pick", "This order has been handed over, moved or cancelled.") : loading()];
+    const back = backLink(text.ordersToPick(), { store: route.store, tab: "pick" });
+    if (!order) return [back, heading(text.order()), copy.lists.orders ? emptyState(text.nothingLeft(), text.orderIsGone()) : loading()];
     const lines = openLines(order, route.store);
     const have = lines.reduce((sum, line) => sum + picked(order, line), 0);
     const isComplete = have === openUnits(lines);
     const mayScan = mayPick(caller) && hasShopFloorFeatures();
-    const short = button("Short pick", () => shortPick(caller, order), { class: "s-secondary", "data-action": "short-pick", "data-key": "short-pick" });
-    const ready = button("Mark ready", () => markReady(order), { "data-action": "ready", "data-key": "ready" });
+    const short = button(text.shortPick(), () => shortPick(caller, order), { class: "s-secondary", "data-action": "short-pick", "data-key": "short-pick" });
+    const ready = button(text.markReady(), () => markReady(order), { "data-action": "ready", "data-key": "ready" });
     const first = isComplete ? !readySince(order) && ready : lines.some((line) => unitsInStore(line) > 0) && short;
     return [
       back,
-      heading(userText(orderName(order)), `${totalAmount(lines, (line) => picked(order, line), amount)} of ${totalAmount(lines, (line) => line.reserved)} picked`),
-      h("div", { class: "s-progress", "data-key": "progress" }, badges(order), mayScan && have === 0 && h("p", { class: "s-hint" }, "Scan each unit as you pick it.")),
-      h("ul", { class: "s-cards", id: "store-lines" }, lines.map((line) => checkedLine(order, line, mayScan))),
-      mayScan && isComplete && !readySince(order) && notice("Press Mark ready. Until then, other phones show the last unit as not picked."),
+      heading(userText(orderName(order)), progressText(order, lines)),
+      h("div", { class: "s-progress", "data-key": "progress" }, badges(order), mayScan && have === 0 && h("p", { class: "s-hint" }, text.scanEach())),
+      h("ul", { class: "s-cards", id: "store-lines" }, lines.map((line) => checkedLine(caller, order, line, mayScan))),
+      mayScan && isComplete && !readySince(order) && notice(text.pressReady()),
       mayPick(caller) && h("div", { class: "s-dock", "data-key": "dock" }, actions(handOverButton(order), first)),
     ];
   },

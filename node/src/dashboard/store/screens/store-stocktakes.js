@@ -1,16 +1,21 @@
 // @ts-check
 // Stocktakes: the list, and the review of one.
 
-import { count, h, number } from "./dom.js";
+import { h } from "./dom.js";
+import { around, dateTime } from "./locale.js";
+import { text } from "./messages-counting.js";
 import { amount, signed } from "./store-amounts.js";
 import { hasRole, listStocktakeLines, recover } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
 import { isOnline } from "./store-connection.js";
 import { copy, hasShopFloorFeatures, putStocktakeLines } from "./store-copy.js";
-import { actions, backLink, badge, button, dateTime, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
+import { countersCard, ownStatus, reportStatus } from "./store-counters.js";
+import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
 import { pollList } from "./store-poll.js";
+import { cancelStocktake, postLateTallies, postStocktake, submitStocktake } from "./store-posting.js";
 import { stocktakeLines, stocktakes } from "./store-records.js";
-import { cancelStocktake, difference, placeName, postStocktake, saveTally, startStocktake, stocktakeName, total } from "./store-stocktaking.js";
+import { address, navigate } from "./store-route.js";
+import { difference, findStocktake, placeName, saveTally, startStocktake, stocktakeName, total } from "./store-stocktaking.js";
 import { notify } from "./store-toast.js";
 import { randomId } from "./store-write.js";
 
@@ -20,44 +25,63 @@ import { randomId } from "./store-write.js";
  */
 
 /** @type {Record<string, [string, "good" | "warn" | undefined]>} */
-const STATUSES = { OPEN: ["Open", "warn"], POSTING: ["Being posted", "warn"], POSTED: ["Posted", "good"], CANCELLED: ["Discarded", undefined] };
-
-/** @param {string} stocktakeId */
-export const findStocktake = (stocktakeId) => stocktakes().find((stocktake) => stocktake.stocktakeId === stocktakeId);
+const STATUSES = { OPEN: [text.open(), "warn"], POSTING: [text.posting(), "warn"], POSTED: [text.posted(), "good"], CANCELLED: [text.discarded(), undefined] };
 
 /** @param {Stocktake} stocktake */
-const statusBadge = ({ status }) => badge(...(STATUSES[status] ?? [status]));
+function statusBadge(stocktake) {
+  const { status, submitted, heldItems } = stocktake;
+  if (heldItems) return badge(text.lateTallies(), "bad");
+  return status === "OPEN" && (submitted || ownStatus(stocktake) === "SUBMITTED") ? badge(text.submitted(), "warn") : badge(...(STATUSES[status] ?? [status]));
+}
+
+/** @type {(stocktake: Stocktake) => number} Those that wait for a supervisor come first, and then the open ones. */
+const urgency = ({ status, submitted }) => (submitted ? 2 : Number(status === "OPEN"));
+
+/** @param {Stocktake} stocktake */
+function join(stocktake) {
+  reportStatus(stocktake, "COUNTING");
+  navigate(address({ store: copy.store, tab: "count", stocktake: stocktake.stocktakeId }));
+}
+
+/** @param {Stocktake} stocktake */
+export function finishButton(stocktake) {
+  function finish() {
+    reportStatus(stocktake, "FINISHED");
+    navigate(address({ store: copy.store, tab: "count", stocktake: stocktake.stocktakeId, filter: "review" }));
+  }
+  return ownStatus(stocktake) === "COUNTING" && button(text.finish(), finish, { class: "s-secondary s-more", "data-action": "finish", "data-key": "finish" });
+}
 
 /** @param {Stocktake} stocktake */
 export const countedText = ({ stocktakeId, countedItems }) =>
-  `${count(Math.max(countedItems, [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).length), "item", "items")} counted`;
+  text.itemsCounted({ count: Math.max(countedItems, [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).length) });
 
 /** @type {import("./store-route.js").Screen} */
 export const stocktakesScreen = {
   refresh: () => pollList("stocktakes"),
   render({ caller, route: { store, shown }, route }) {
-    if (!hasShopFloorFeatures()) return [heading("Stocktakes"), emptyState("Not available yet", "Stocktakes need an upgrade of the cluster. Until then, count each item on its own screen.")];
-    const mayCount = hasRole(caller, "stock");
+    if (!hasShopFloorFeatures()) return [heading(text.stocktakes()), emptyState(text.unavailable(), text.unavailableHint())];
+    const mayCount = hasRole(caller, "floor");
     /** @param {Stocktake} stocktake */
     function entry(stocktake) {
       const { stocktakeId, status, openedAt, openedBy } = stocktake;
-      const [target, name] = [{ store, tab: "count", stocktake: stocktakeId }, stocktakeName(stocktake)];
+      const [target, name, time] = [{ store, tab: "count", stocktake: stocktakeId }, stocktakeName(stocktake), dateTime(openedAt)];
       return h(
         "li",
         { class: "s-card", "data-key": stocktakeId },
         h("div", { class: "s-card-top" }, h("h3", {}, userText(name)), statusBadge(stocktake)),
-        h("small", {}, `${countedText(stocktake)} · started ${dateTime(openedAt)}`, openedBy ? [" by ", userText(openedBy)] : null),
+        h("small", {}, countedText(stocktake), " · ", openedBy ? around((who) => text.startedBy({ time, who }), userText(openedBy)) : text.startedAt({ time })),
         actions(
-          linkButton("Review", { ...target, filter: "review" }, { class: "s-secondary", "data-open": "review", "aria-label": `Review ${name}` }),
-          mayCount && status === "OPEN" && linkButton("Count", target, { "data-action": "join", "aria-label": `Count ${name}` }),
+          linkButton(text.review(), { ...target, filter: "review" }, { class: "s-secondary", "data-open": "review", "aria-label": text.reviewNamed({ name }) }),
+          mayCount && status === "OPEN" && button(text.count(), () => join(stocktake), { "data-action": "join", "aria-label": text.countNamed({ name }) }),
         ),
       );
     }
-    const all = stocktakes().toSorted((a, b) => Number(b.status === "OPEN") - Number(a.status === "OPEN") || b.openedAt.localeCompare(a.openedAt));
-    const none = copy.lists.stocktakes ? emptyState("No stocktakes", "A stocktake counts an aisle or the whole store, with as many phones as you like.") : loading();
+    const all = stocktakes().toSorted((a, b) => urgency(b) - urgency(a) || b.openedAt.localeCompare(a.openedAt));
+    const none = copy.lists.stocktakes ? emptyState(text.none(), text.noneHint()) : loading();
     return [
-      heading("Stocktakes"),
-      mayCount && actions(button("Start a stocktake", startStocktake, { class: all[0]?.status === "OPEN" ? "s-secondary" : undefined, "data-action": "start" })),
+      heading(text.stocktakes()),
+      mayCount && actions(button(text.startTitle(), startStocktake, { class: all[0]?.status === "OPEN" ? "s-secondary" : undefined, "data-action": "start" })),
       all.length === 0 ? none : h("ul", { class: "s-cards" }, all.slice(0, shown).map(entry)),
       moreButton(route, { hasMore: all.length > shown }),
     ];
@@ -70,25 +94,26 @@ function reviewEntry(store, stocktakeId, line, mayChange) {
   const { expected, change, isLarge } = difference(line);
   /** @param {import("./store-api.js").Tally} tally */
   function tallyEntry(tally) {
-    const text = `${amount(tally.qty, itemId)}${tally.place ? ` · ${placeName(tally.place)}` : ""}`;
+    const label = `${amount(tally.qty, itemId)}${tally.place ? ` · ${placeName(tally.place)}` : ""}`;
     function remove() {
       saveTally({ ...tally, stocktakeId, itemId, revision: tally.revision + 1, withdrawn: true });
-      notify(`Removed ${text} of ${nameOf(itemId)}.`, "good", () => saveTally({ ...tally, stocktakeId, itemId, tallyId: randomId(), revision: 0 }));
+      notify(text.removed({ tally: label, name: nameOf(itemId) }), "good", () => saveTally({ ...tally, stocktakeId, itemId, tallyId: randomId(), revision: 0 }));
     }
-    const attributes = { class: "s-secondary s-undo", "data-action": "withdraw", "aria-label": `Remove ${text} of ${nameOf(itemId)}` };
-    return h("li", { "data-key": tally.tallyId }, h("small", {}, userText(text), tally.by ? [" · ", userText(tally.by)] : null), mayChange && button("Remove", remove, attributes));
+    const attributes = { class: "s-secondary s-undo", "data-action": "withdraw", "aria-label": text.removeTally({ tally: label, name: nameOf(itemId) }) };
+    return h("li", { "data-key": tally.tallyId }, h("small", {}, userText(label), tally.by ? [" · ", userText(tally.by)] : null), mayChange && button(text.remove(), remove, attributes));
   }
   const marks = [
-    isLarge && (mayChange && change < 0 && !isOnline() ? badge("May be incomplete", "warn") : badge("Large difference", "bad")),
-    moved ? badge(`${signed(moved, itemId)} moved while counting`, "warn") : null,
-    result === "SUPERSEDED" && badge("Counted again since"),
-    result === "FAILED" && badge("Not booked: count it again", "bad"),
+    isLarge && (mayChange && change < 0 && !isOnline() ? badge(text.incomplete(), "warn") : badge(text.large(), "bad")),
+    moved ? badge(text.moved({ amount: signed(moved, itemId) }), "warn") : null,
+    line.held && badge(text.held(), "bad"),
+    result === "SUPERSEDED" && badge(text.superseded()),
+    result === "FAILED" && badge(text.failed(), "bad"),
   ];
   const figure = h("div", { class: "s-figure" }, h("b", { "data-state": change === 0 ? "quiet" : change < 0 ? "bad" : "good" }, change === 0 ? "0" : signed(change, itemId)));
   return h(
     "li",
     { "data-key": itemId },
-    h("div", { class: "s-row" }, h("div", {}, itemLink(store, itemId), h("small", {}, `Counted ${amount(total(line), itemId)} · records ${amount(expected, itemId)} `, marks)), figure),
+    h("div", { class: "s-row" }, h("div", {}, itemLink(store, itemId), h("small", {}, text.line({ counted: amount(total(line), itemId), expected: amount(expected, itemId) }), " ", marks)), figure),
     h("ul", { class: "s-tallies" }, line.tallies.map(tallyEntry)),
   );
 }
@@ -120,26 +145,32 @@ export const reviewScreen = {
   render({ caller, route }) {
     const { store, stocktake: stocktakeId, shown } = route;
     const stocktake = findStocktake(stocktakeId);
-    const back = backLink("Stocktakes", { store, tab: "count" });
-    if (!stocktake) return [back, heading("Stocktake"), copy.lists.stocktakes ? emptyState("Not found", "An ended stocktake is kept for seven days.") : loading()];
-    const mayChange = stocktake.status === "OPEN" && hasRole(caller, "stock");
-    const weight = (/** @type {StocktakeLine} */ line) => (line.result === "FAILED" ? Number.MAX_SAFE_INTEGER : Math.abs(difference(line).change) + (line.moved ? 0.5 : 0));
+    const back = backLink(text.stocktakes(), { store, tab: "count" });
+    if (!stocktake) return [back, heading(text.stocktake()), copy.lists.stocktakes ? emptyState(text.notFound(), text.notFoundHint()) : loading()];
+    const mayChange = stocktake.status === "OPEN" && hasRole(caller, "floor");
+    const [isSupervisor, { heldItems = 0 }] = [hasRole(caller, "stock"), stocktake];
+    const weight = (/** @type {StocktakeLine} */ line) => (line.result === "FAILED" || line.held ? Number.MAX_SAFE_INTEGER : Math.abs(difference(line).change) + (line.moved ? 0.5 : 0));
     const lines = [...stocktakeLines(stocktakeId).values()].filter(({ tallies }) => tallies.length > 0).sort((a, b) => weight(b) - weight(a) || a.itemId.localeCompare(b.itemId));
     const differing = lines.filter((line) => difference(line).change !== 0).length;
-    const none = stocktake.countedItems > 0 && stocktake.status === "OPEN" ? loading() : emptyState("No counts to show", mayChange ? "Go on counting, and scan the first item." : "");
+    const none = stocktake.countedItems > 0 && stocktake.status === "OPEN" ? loading() : emptyState(text.noCounts(), mayChange ? text.noCountsHint() : "");
     return [
       back,
       heading(userText(stocktakeName(stocktake)), statusBadge(stocktake)),
-      h("p", { class: "s-hint", id: "store-totals" }, `${countedText(stocktake)}, of which ${number(differing)} ${differing === 1 ? "differs" : "differ"} from the records. The largest differences come first.`),
-      stocktake.status === "OPEN" && !isOnline() && notice("Without a connection, tallies from other phones may be missing. Do not count an item again because it looks short: tallies add up."),
+      h("p", { class: "s-hint", id: "store-totals" }, text.totals({ counted: countedText(stocktake), count: differing })),
+      stocktake.status === "OPEN" && !isOnline() && notice(text.offline()),
+      heldItems > 0 && notice(text.heldItems({ count: heldItems })),
+      heldItems > 0 && isSupervisor && actions(button(text.postLate(), () => postLateTallies(stocktake), { "data-action": "post-late" })),
       mayChange &&
         actions(
-          linkButton("Count more", { store, tab: "count", stocktake: stocktakeId }, { class: "s-secondary", "data-action": "join" }),
-          button("Post", () => postStocktake(stocktake), { "data-action": "post" }),
+          button(text.countMore(), () => join(stocktake), { class: "s-secondary", "data-action": "join" }),
+          isSupervisor && button(text.post(), () => postStocktake(stocktake), { "data-action": "post" }),
+          !isSupervisor && ownStatus(stocktake) !== "SUBMITTED" && button(text.submit(), () => submitStocktake(stocktake), { "data-action": "submit" }),
         ),
+      mayChange && finishButton(stocktake),
+      stocktake.status === "OPEN" && countersCard(stocktake),
       lines.length === 0 ? none : h("div", { class: "s-card s-flush", "data-key": "lines" }, h("ul", { class: "s-rows", id: "store-lines" }, lines.slice(0, shown).map((line) => reviewEntry(store, stocktakeId, line, mayChange)))),
       moreButton(route, { hasMore: Math.max(lines.length, lines.length > 0 ? stocktake.countedItems : 0) > shown }),
-      mayChange && button("Discard this stocktake", () => cancelStocktake(stocktake), { class: "s-secondary s-more", "data-action": "discard", "data-key": "discard" }),
+      mayChange && isSupervisor && button(text.discard(), () => cancelStocktake(stocktake), { class: "s-secondary s-more", "data-action": "discard", "data-key": "discard" }),
     ];
   },
 };

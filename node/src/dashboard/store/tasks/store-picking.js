@@ -1,21 +1,24 @@
 // @ts-check
-// What a picker records for an order: picked units, readiness, a short pick, a substitute, and the hand-over.
+// What a picker records for an order: picked units, readiness, a short pick, and the hand-over.
 
 import { h, tail } from "./dom.js";
-import { amount, times } from "./store-amounts.js";
+import { around } from "./locale.js";
+import { text } from "./messages-orders.js";
+import { amount, times, unitOf } from "./store-amounts.js";
 import { hasOpenUnits, hasRole, openLines, unitsInStore } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
-import { changed, copy, hasShopFloorFeatures } from "./store-copy.js";
+import { changed, copy, hasShopFloorFeatures, isStreamed } from "./store-copy.js";
 import { basisOf } from "./store-decision.js";
 import { itemName, notice, userText } from "./store-dom.js";
 import { InvalidInput, checkboxField, quantityField, stockPreview } from "./store-fields.js";
 import { enqueue, waiting } from "./store-outbox.js";
-import { beyondAvailable } from "./store-outgoing.js";
+import { REASONS } from "./store-reasons.js";
+import { orders } from "./store-records.js";
 import { openSheet } from "./store-sheet.js";
 import { countCommand } from "./store-tasks.js";
 import { notify, rejectScan } from "./store-toast.js";
-import { batch, conditions, dated, randomId, recordId, takesBlockedUnits } from "./store-write.js";
+import { batch, conditions, dated, fact, randomId, takesBlockedUnits } from "./store-write.js";
 
 /**
  * @typedef {import("./store-api.js").Order} Order
@@ -23,10 +26,10 @@ import { batch, conditions, dated, randomId, recordId, takesBlockedUnits } from 
  * @typedef {import("./store-api.js").Caller} Caller
  */
 
-const PICK_REFUSALS = { record_changed: "Somebody else has picked or changed this order in the meantime. Compare what is packed with the order, and scan what is not recorded." };
+const PICK_REFUSALS = { record_changed: text.pickChanged() };
 
 /** @param {Order} order */
-export const orderName = (order) => order.reference || `Order ${tail(order.orderId)}`;
+export const orderName = (order) => order.reference || text.orderName({ id: tail(order.orderId) });
 
 /** @param {Line[]} lines */
 export const openUnits = (lines) => lines.reduce((sum, line) => sum + line.reserved, 0);
@@ -38,7 +41,20 @@ export const isUnpaid = (order) => order.status === "COMMITTED";
 export const readySince = (order) => order.ready?.find(({ storeId }) => storeId === copy.store)?.readyAt;
 
 /** @param {Caller} caller */
-export const mayPick = (caller) => hasRole(caller, "stock") || hasRole(caller, "sell");
+export const mayPick = (caller) => hasRole(caller, "floor") || hasRole(caller, "sell");
+
+/** @param {string} orderId */
+export const findOrder = (orderId) => orders().find((order) => order.orderId === orderId);
+
+/**
+ * Acts on an order's line as it is now, if it is still open.
+ * @type {(orderId: string, item: string, act: (order: Order, line: Line) => void) => void}
+ */
+export function withCurrentLine(orderId, item, act) {
+  const order = findOrder(orderId);
+  const line = order && openLines(order, copy.store).find(({ itemId }) => itemId === item);
+  if (order && line) act(order, line);
+}
 
 /**
  * The picked units of a line, including the last one, which only this device knows of: see `setPicked`. That unit lapses if the picks
@@ -47,27 +63,29 @@ export const mayPick = (caller) => hasRole(caller, "stock") || hasRole(caller, "
  */
 export function picked(order, line) {
   const recorded = line.picked ?? 0;
+  // The last gram is another phone's draft.
+  if (unitOf(line.itemId) && recorded > 0 && recorded === line.reserved - 1 && !line.backordered) return line.reserved;
   const hasDraft = copy.notes.picks[order.orderId]?.get(line.itemId) === recorded + 1;
   return Math.min(line.reserved, recorded + Number(hasDraft));
 }
 
 /** @type {(line: Line, qty: number) => { storeId: string, itemId: string, qty: number }} */
-const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
+export const part = ({ storeId, itemId }, qty) => ({ storeId, itemId, qty });
 
 /**
  * A pick states a total, so it must be refused if another phone has changed the total that it builds on.
  * @type {(line: Line, qty: number) => import("./store-write.js").Units & { ifPicked: number }}
  */
-const pickLine = (line, qty) => ({ ...part(line, qty), ifPicked: line.picked ?? 0 });
+export const pickLine = (line, qty) => ({ ...part(line, qty), ifPicked: line.picked ?? 0 });
 
 /**
  * A line for `hasOpenUnits`, which then asks for the goods of only `qty` units.
  * @type {(line: Line, qty: number) => Line}
  */
-const needing = (line, qty) => ({ ...line, backordered: line.reserved - qty });
+export const needing = (line, qty) => ({ ...line, backordered: line.reserved - qty });
 
 /** @param {Order} order */
-const unpaidNote = (order) => (isUnpaid(order) ? notice("This order is not paid yet. Check how it is to be paid before the goods leave.") : null);
+const unpaidNote = (order) => (isUnpaid(order) ? notice(text.unpaidNote()) : null);
 
 /**
  * The order as it is once this store's open lines have changed.
@@ -81,7 +99,7 @@ function withLines(order, change) {
 }
 
 /** @type {(order: Order, lines: object[]) => object | false} */
-const pickCommand = ({ orderId, holdId }, lines) => hasShopFloorFeatures() && { op: "pickOrder", orderId, lines, ifHoldId: holdId };
+export const pickCommand = ({ orderId, holdId }, lines) => hasShopFloorFeatures() && { op: "pickOrder", orderId, lines, ifHoldId: isStreamed() ? undefined : holdId };
 
 /** @param {Order} order */
 function forgetDraft(order) {
@@ -91,17 +109,16 @@ function forgetDraft(order) {
 
 /**
  * Resolves to whether the pick is stored. A picker looks at the goods, so a refusal also sounds.
- * @type {(order: Order, write: import("./store-write.js").Write) => Promise<boolean>}
+ * @type {(write: import("./store-write.js").Write) => Promise<boolean>}
  */
-async function savePick(order, write) {
-  forgetDraft(order);
-  const { stored, outcome } = enqueue({ ...write, refusals: PICK_REFUSALS });
-  outcome.then((result) => result.state === "refused" && rejectScan(`Refused: ${write.summary}. ${result.message}`));
+export async function savePick(write) {
+  const { stored, outcome } = enqueue({ refusals: PICK_REFUSALS, ...write });
+  outcome.then((result) => result.state === "refused" && rejectScan(text.refused({ summary: write.summary, message: result.message })));
   try {
     await stored;
     return true;
   } catch (error) {
-    rejectScan(`Nothing was saved. ${/** @type {Error} */ (error).message}`);
+    rejectScan(text.notSaved({ message: /** @type {Error} */ (error).message }));
     return false;
   }
 }
@@ -120,22 +137,26 @@ export function setPicked(order, line, qty) {
     return changed("notes");
   }
   const lines = own.filter((other) => other === line || total(other) !== (other.picked ?? 0)).map((other) => pickLine(other, total(other)));
+  const effects = { orders: [withLines(order, (other) => ({ picked: total(other) }))] };
+  forgetDraft(order);
   const write = {
     ...batch(pickCommand(order, lines)),
-    effects: { orders: [withLines(order, (other) => ({ picked: total(other) }))] },
-    summary: `picked ${units(qty, line.itemId)} for ${orderName(order)}`,
+    effects,
+    summary: text.pickedFor({ goods: units(picked(order, { ...line, picked: qty }), line.itemId), order: orderName(order) }),
+    order: order.orderId,
     slot: `${order.orderId} ${JSON.stringify(lines.map(({ itemId }) => itemId))}`,
   };
-  savePick(order, write);
+  savePick(write);
 }
 
 /** @param {Order} order */
 export async function markReady(order) {
-  const lines = openLines(order, copy.store).map((line) => pickLine(line, line.reserved));
+  const lines = openLines(order, copy.store).filter((line) => line.picked !== line.reserved).map((line) => pickLine(line, line.reserved));
   const effects = { orders: [withLines(order, (line) => ({ picked: line.reserved }))] };
-  const summary = `marked ${orderName(order)} as ready`;
-  const isStored = await savePick(order, { ...batch(pickCommand(order, lines)), effects, summary });
-  if (isStored) notify(`Marked ${orderName(order)} as ready. Hand it over when it is collected.`, "good");
+  const summary = text.markedReady({ order: orderName(order) });
+  forgetDraft(order);
+  const isStored = await savePick({ ...batch(pickCommand(order, lines)), effects, summary, order: order.orderId });
+  if (isStored) notify(text.isReady({ order: orderName(order) }), "good");
 }
 
 /**
@@ -175,7 +196,8 @@ export function handOver(order) {
     return {
       ...batch({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: given, ...conditions({ ifHoldId: holdId, ifOpenQty: openUnits(lines) }), ...dated() }),
       effects: { orders: [withLines(order, rest)] },
-      summary: `handed over ${isPart ? "part of " : ""}${orderName(order)}`,
+      summary: (isPart ? text.handedOverPart : text.handedOver)({ order: orderName(order) }),
+      handsOver: orderId,
       items,
       hasOwnIds: true,
       isPacked: isPicked,
@@ -184,15 +206,15 @@ export function handOver(order) {
   const form = () => ({
     body: [
       unpaidNote(order),
-      short.length > 0 && !isPicked && notice("The store is short of ", userText(short.map(nameOf).join(", ")), ". Go on only if you have found every unit."),
-      h("p", {}, isPicked ? "" : "Nothing of this order has been scanned. ", "Confirm that all of these are leaving the store, with the customer or in a parcel.", isPart ? " The rest stays on the order." : ""),
+      short.length > 0 && !isPicked && notice(...around((names) => text.storeIsShort({ names }), userText(short.map(nameOf).join(", ")))),
+      h("p", {}, [!isPicked && text.nothingScanned(), text.confirmLeaving(), isPart && text.restStays()].filter(Boolean).join(" ")),
       h("ul", { class: "s-lines" }, parts.map(({ line, qty }) => h("li", {}, h("b", { class: "s-qty" }, times(qty, line.itemId)), itemName(line.itemId)))),
     ],
     write,
     isCurrent: () => hasOpenUnits(`/orders/${orderId}`, parts.map(({ line, qty }) => needing(line, qty))),
     done: () => forgetDraft(order),
   });
-  openSheet({ title: isPart ? "Hand over part of the order" : "Hand over the order", subject: orderName(order), submit: "Hand over", form });
+  openSheet({ title: isPart ? text.handOverPartTitle() : text.handOverTitle(), subject: orderName(order), submit: text.handOver(), form });
 }
 
 /**
@@ -200,7 +222,7 @@ export function handOver(order) {
  * @param {string} item
  */
 function unsentHandOvers(item) {
-  const commands = waiting().flatMap(({ body, isUndone }) => (isUndone ? [] : (body.commands ?? [])));
+  const commands = waiting().flatMap(({ body, entered, isUndone }) => (isUndone ? [] : ((entered ?? body).commands ?? [])));
   const lines = commands.flatMap((command) => (command.op === "fulfilOrder" ? command.lines : []));
   return lines.reduce((sum, { storeId, itemId, qty }) => sum + (storeId === copy.store && itemId === item ? qty : 0), 0);
 }
@@ -211,16 +233,16 @@ function unsentHandOvers(item) {
  * @param {number} index
  * @param {() => number | null} found
  */
-function emptyShelfFields({ itemId, reserved }, index, found) {
+export function emptyShelfFields({ itemId, reserved }, index, found) {
   const startedAt = now();
   const row = copy.rows.get(itemId) ?? { onHand: 0, committed: 0, blocked: 0 };
   const gone = unsentHandOvers(itemId);
   const [onHand, committed, blocked] = [row.onHand - gone, row.committed - gone, row.blocked];
-  const isEmpty = checkboxField(`empty-${index}`, `There are no more to sell. Correct the stock, which shows ${amount(onHand, itemId)}.`);
+  const isEmpty = checkboxField(`empty-${index}`, text.shelfIsEmpty({ qty: amount(onHand, itemId) }));
   // The picker may have some of these at hand, so no default is safe.
   const forOthers = committed - reserved;
-  const hint = `Blocked, or set aside for other customers.${forOthers > 0 ? ` Other paid orders have ${amount(forOthers, itemId)}: include any that are picked.` : ""}`;
-  const others = quantityField(itemId, { name: `others-${index}`, label: "Other units still in the store", hint, value: forOthers > 0 ? undefined : blocked, min: 0 });
+  const hint = forOthers > 0 ? `${text.othersHint()} ${text.otherOrders({ qty: amount(forOthers, itemId) })}` : text.othersHint();
+  const others = quantityField(itemId, { name: `others-${index}`, label: text.others(), hint, value: forOthers > 0 ? undefined : blocked, min: 0 });
   const preview = stockPreview(itemId, onHand, () => (others.peek() === null ? null : (found() ?? 0) + others.read() - onHand));
   /** @type {HTMLElement} */
   const element = h("div", { class: "s-stack" }, isEmpty.element, others.element, preview.element);
@@ -237,53 +259,59 @@ function emptyShelfFields({ itemId, reserved }, index, found) {
     },
     question: () => (isOn() ? preview.question() : null),
     // Picked units are in the store until they are handed over, so the count includes them.
-    command: () => isOn() && countCommand(itemId, (found() ?? 0) + others.read(), startedAt, "short pick"),
-    summary: () => isOn() && `counted ${units((found() ?? 0) + others.read(), itemId)} in place of ${amount(onHand, itemId)}`,
+    command() {
+      if (!isOn()) return false;
+      const [counted, reason] = [(found() ?? 0) + others.read(), REASONS.SHORT_PICK];
+      // As an event, the count stands even if the order has changed.
+      return isStreamed() ? fact("COUNT", { itemId, counted, occurredAt: startedAt, reason }) : countCommand(itemId, counted, startedAt, reason);
+    },
+    summary: () => isOn() && text.countedInstead({ goods: units((found() ?? 0) + others.read(), itemId), qty: amount(onHand, itemId) }),
   };
 }
 
 /**
- * Records the units found as picked, and optionally counts the short items and cancels the missing units, in one atomic batch.
+ * Records the units found as picked, and optionally counts the short items and cancels the missing units.
  * Cancelling needs the count, because the missing units would otherwise go back on sale.
  * @type {(caller: Caller, order: Order) => void}
  */
 export function shortPick(caller, order) {
   const { orderId, holdId: ifHoldId } = order;
-  const mayCount = hasRole(caller, "stock");
+  const mayCount = hasRole(caller, "floor");
   const lines = openLines(order, copy.store).filter((line) => unitsInStore(line) > 0);
   const hasBegun = lines.some((line) => picked(order, line) > 0);
   function form() {
     const entries = lines.map((line, index) => {
       const wanted = unitsInStore(line);
       const value = hasBegun ? Math.min(wanted, picked(order, line)) : wanted;
-      const found = quantityField(line.itemId, { name: `found-${index}`, label: nameOf(line.itemId), hint: `Units found, of ${amount(wanted, line.itemId)}`, value, min: 0, max: wanted });
+      const found = quantityField(line.itemId, { name: `found-${index}`, label: nameOf(line.itemId), hint: text.found({ qty: amount(wanted, line.itemId) }), value, min: 0, max: wanted });
       return { line, found, missing: () => wanted - (found.peek() ?? wanted), shelf: emptyShelfFields(line, index, found.peek) };
     });
-    const cancel = checkboxField("cancel", isUnpaid(order) ? "Cancel the missing units" : "Cancel the missing units and refund the customer");
+    const cancel = checkboxField("cancel", isUnpaid(order) ? text.cancelMissing() : text.cancelAndRefund());
 
     function write() {
       const picks = entries.map(({ line, found }) => pickLine(line, found.read()));
       const short = entries.filter((entry) => entry.missing() > 0);
       const firstInput = entries[0].found.input;
-      if (short.length === 0) throw new InvalidInput("Lower the number for each item that is short.", firstInput);
+      if (short.length === 0) throw new InvalidInput(text.lowerNumber(), firstInput);
       const uncounted = short.find(({ shelf }) => !shelf.isOn());
-      if (cancel.input.checked && uncounted) throw new InvalidInput("Correct the stock too, or the cancelled units go back on sale.", uncounted.shelf.checkbox);
+      if (cancel.input.checked && uncounted) throw new InvalidInput(text.correctStock(), uncounted.shelf.checkbox);
       const isNews = hasShopFloorFeatures() && entries.some(({ line, found }) => found.read() !== (line.picked ?? 0));
-      if (!isNews && !hasBegun && short.every(({ shelf }) => !shelf.isOn())) throw new InvalidInput("This changes nothing: no units are recorded as picked, and no stock is corrected.", firstInput);
+      if (!isNews && !hasBegun && short.every(({ shelf }) => !shelf.isOn())) throw new InvalidInput(text.changesNothing(), firstInput);
       const missing = short.map((entry) => part(entry.line, entry.missing()));
       const ifOpenQty = openUnits(short.map(({ line }) => line));
-      const cancellation = cancel.input.checked && { op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: "short pick", ...conditions({ ifHoldId, ifOpenQty }) };
+      const cancellation = cancel.input.checked && { op: "cancelOrder", orderId, refundId: randomId(), lines: missing, reason: REASONS.SHORT_PICK, ...(isStreamed() ? { ifVersion: order.version } : conditions({ ifHoldId, ifOpenQty })) };
       /** @param {Line} line */
       function after(line) {
         const entry = entries.find((other) => other.line === line);
         return entry ? { picked: entry.found.read(), reserved: line.reserved - (cancellation ? entry.missing() : 0) } : {};
       }
-      const missingText = `short pick of ${orderName(order)}, missing ${missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ")}`;
+      const missingText = text.shortPicked({ order: orderName(order), goods: missing.map(({ qty, itemId }) => units(qty, itemId)).join(", ") });
       const basis = cancellation ? basisOf(order, copy.store) : undefined;
-      // The first command that changes the order checks its version, because it also raises it.
-      const [first, ...rest] = [(isNews || !basis) && pickCommand(order, picks), cancellation].filter(Boolean);
+      // The cancellation comes first, because a pick raises the version. It also drops the picks of the units that it cancels.
+      const raised = picks.filter(({ qty, ifPicked }) => qty > ifPicked);
+      const changes = basis ? [cancellation, raised.length > 0 && pickCommand(order, raised)] : [pickCommand(order, picks), cancellation];
       return {
-        ...batch(...short.map(({ shelf }) => shelf.command()), basis ? { ...first, ifVersion: order.version } : first, ...rest),
+        ...batch(...short.map(({ shelf }) => shelf.command()), ...changes),
         basis,
         effects: { orders: [withLines(order, after)] },
         summary: [missingText, ...short.map(({ shelf }) => shelf.summary())].filter(Boolean).join("; "),
@@ -291,8 +319,8 @@ export function shortPick(caller, order) {
       };
     }
 
-    const intro = h("p", {}, "The units that you found are set aside until you hand them over. Missing units stay on the order.");
-    const warning = !mayCount && notice("This key cannot correct the stock. Ask a colleague to count each short item, or the shop may keep selling it.");
+    const intro = h("p", {}, text.shortIntro());
+    const warning = !mayCount && notice(text.cannotCount());
     const groups = entries.map(({ found, shelf }) => h("div", { class: "s-group" }, found.element, shelf.element));
     return {
       body: [intro, warning, ...groups, mayCount && hasRole(caller, "sell") && cancel.element],
@@ -303,68 +331,5 @@ export function shortPick(caller, order) {
       done: () => forgetDraft(order),
     };
   }
-  openSheet({ title: "Short pick", subject: orderName(order), submit: "Save short pick", form });
-}
-
-/**
- * Replaces the units of `line` that are not picked with another item, which the picker has in hand.
- * @type {(caller: Caller, order: Order, line: Line, itemId: string) => void}
- */
-export function substitute(caller, order, line, itemId) {
-  const { storeId } = line;
-  const [found, mayCount] = [picked(order, line), hasRole(caller, "stock")];
-  const missing = line.reserved - found;
-  function form() {
-    const qty = quantityField(itemId, { name: "qty", label: `Units of ${nameOf(itemId)}`, hint: `In place of ${units(missing, line.itemId)}`, value: missing, min: 1 });
-    const shelf = emptyShelfFields(line, 0, () => found);
-    /** @type {number | undefined} */
-    let pendingDraft;
-    function write() {
-      const holdId = recordId("H");
-      const known = order.lines.some((other) => other.storeId === storeId && other.itemId === itemId);
-      const lines = [...order.lines, ...(known ? [] : [{ storeId, itemId, reserved: 0, confirmed: 0 }])].map((other) => {
-        if (other === line) return { ...line, reserved: found, picked: found, backordered: 0 };
-        const isSubstitute = other.storeId === storeId && other.itemId === itemId;
-        return isSubstitute ? { ...other, reserved: other.reserved + qty.read(), picked: picked(order, other) + qty.read() } : other;
-      });
-      const edited = { ...order, holdId, lines, ready: [] };
-      const own = openLines(edited, storeId);
-      // As in `setPicked`, the unit that completes the order waits for the picker to mark it as ready.
-      const draft = own.every((other) => other.picked === other.reserved) ? own.find((other) => other.itemId === itemId) : undefined;
-      pendingDraft = draft?.picked;
-      if (draft) draft.picked = draft.reserved - 1;
-      // The goods are in the picker's hands, whatever the records say.
-      const restated = lines.filter(({ reserved }) => reserved > 0).map((other) => ({ ...part(other, other.reserved), force: (mayCount && other.storeId === storeId) || undefined }));
-      const edit = { op: "replaceOrderLines", orderId: order.orderId, editId: randomId(), holdId, lines: restated, reason: "substitute", ifHoldId: order.holdId, ifVersion: order.version };
-      const basis = basisOf(order, storeId);
-      // An edit restates the open units and takes no `ifOpenQty`. Without a version, this pick refuses it if picked units have been handed over since.
-      const stillOpen = !basis && pickCommand(order, openLines(order, storeId).map((other) => pickLine(other, other.picked ?? 0)));
-      return {
-        ...batch(stillOpen, edit, shelf.command(), pickCommand(edited, own.map((other) => part(other, other.picked ?? 0)))),
-        basis,
-        effects: { orders: [edited] },
-        summary: [`${units(qty.read(), itemId)} in place of ${units(missing, line.itemId)} for ${orderName(order)}`, shelf.summary()].filter(Boolean).join("; "),
-        items: [itemId, line.itemId],
-      };
-    }
-    function done() {
-      copy.notes.picks[order.orderId] = new Map(pendingDraft ? [[itemId, pendingDraft]] : []);
-      changed("notes");
-    }
-    function unavailable() {
-      const row = copy.rows.get(itemId);
-      const shortage = row && beyondAvailable(row, qty.read());
-      return shortage && `${shortage} Do not take units that are set aside. If the records are wrong, count the item first.`;
-    }
-    const larger = () => (qty.read() > 2 * missing + 2 ? `This gives ${units(qty.read(), itemId)} for ${units(missing, line.itemId)}.` : null);
-    return {
-      body: [qty.element, h("div", { class: "s-group" }, h("strong", {}, itemName(line.itemId)), shelf.element), h("p", { class: "s-hint" }, "The customer's payment does not change.")],
-      onInput: () => shelf.update(mayCount),
-      question: () => [unavailable(), larger(), shelf.question()].filter(Boolean).join(" ") || null,
-      write,
-      isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, openLines(order, storeId).map((other) => needing(other, 0))),
-      done,
-    };
-  }
-  openSheet({ title: "Substitute", subject: orderName(order), submit: "Substitute", form });
+  openSheet({ title: text.shortPick(), subject: orderName(order), submit: text.saveShortPick(), form });
 }

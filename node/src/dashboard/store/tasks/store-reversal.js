@@ -1,7 +1,8 @@
 // @ts-check
 // The sheet that undoes a movement from an item's history, together with what was booked with it.
 
-import { count, h } from "./dom.js";
+import { h } from "./dom.js";
+import { text } from "./messages-reversal.js";
 import { amount, unitOf, unitsOf } from "./store-amounts.js";
 import { listHistory, openLines, recover } from "./store-api.js";
 import { nameOf } from "./store-catalog.js";
@@ -9,7 +10,6 @@ import { request } from "./store-connection.js";
 import { notice } from "./store-dom.js";
 import { checkboxField } from "./store-fields.js";
 import { repickCommand } from "./store-inverse.js";
-import { DAMAGE_REASONS } from "./store-receipts.js";
 import { openSheet } from "./store-sheet.js";
 import { onHandAfter, reasonField } from "./store-tasks.js";
 import { batch, recordId } from "./store-write.js";
@@ -21,6 +21,8 @@ import { batch, recordId } from "./store-write.js";
 
 /** How many of an item's movements are searched for a delivery's announcement, which has its reference. */
 const MAX_SEARCHED_MOVEMENTS = 5000;
+/** The reason codes of the blocks that are booked together with a receipt. */
+const DAMAGE_CODES = ["DAMAGED_ON_DELIVERY", "RETURNED_DAMAGED"];
 
 /** @param {Movement} movement */
 const isReceipt = ({ kind }) => kind === "RECEIVED" || kind === "TRANSFER_IN";
@@ -42,11 +44,10 @@ function bookedWith(receipt, history) {
 async function releaseDamaged({ holdId, storeId, itemId, qty: damaged }) {
   const block = await findRecord(`/holds/${holdId}`);
   const qty = block ? (openLines(block, storeId).find((line) => line.itemId === itemId)?.reserved ?? 0) : 0;
+  /** @param {number} count */
+  const goods = (count) => ({ count, units: unitOf(itemId) ? amount(count, itemId) : text.damagedUnits({ count }) });
   return {
-    element: notice(
-      qty > 0 && `This also removes the block of ${unitOf(itemId) ? amount(qty, itemId) : count(qty, "damaged unit", "damaged units")}. `,
-      qty < damaged && `${unitOf(itemId) ? `${amount(damaged - qty, itemId)} is` : count(damaged - qty, "damaged unit is", "damaged units are")} no longer blocked. Undo any write-off or shipment of them first.`,
-    ),
+    element: notice(qty > 0 && text.removesBlock(goods(qty)), " ", qty < damaged && text.noLongerBlocked(goods(damaged - qty))),
     command: (reason) => qty > 0 && { op: "releaseBlock", holdId, lines: [{ storeId, itemId, qty }], ifOpenQty: qty, reason },
   };
 }
@@ -58,13 +59,13 @@ async function releaseDamaged({ holdId, storeId, itemId, qty: damaged }) {
 async function expectMissing({ transferId, storeId, itemId, qty }, history) {
   const transfer = await findRecord(`/transfers/${transferId}`);
   const missing = unitsOf(Math.abs(qty), itemId);
-  if (!transfer || transfer.fromStoreId) return { element: notice(`The shortfall of ${missing} stays. When you receive this again, enter all that arrived, even if fewer are expected.`) };
+  if (!transfer || transfer.fromStoreId) return { element: notice(text.shortfallStays({ missing })) };
   const { supplier, expectedAt } = transfer;
   /** @param {Movement} movement */
   const isAnnouncement = (movement) => movement.transferId === transferId && movement.kind === "EXPECTED" && movement.qty > 0;
   const { reference } = transfer.reference ? transfer : history.findLast(isAnnouncement) ?? (await listHistory(storeId, itemId, MAX_SEARCHED_MOVEMENTS)).items.findLast(isAnnouncement) ?? {};
   return {
-    element: notice(`The ${missing} recorded as missing will be expected again too, as a separate line.`),
+    element: notice(text.expectedAgain({ missing })),
     command: () => ({ op: "transfer", transferId: recordId("T"), itemId, toStoreId: storeId, qty: Math.abs(qty), supplier, expectedAt, reference }),
   };
 }
@@ -76,15 +77,15 @@ async function expectMissing({ transferId, storeId, itemId, qty }, history) {
 async function keepPicked({ orderId, storeId, itemId, qty }) {
   const order = await findRecord(`/orders/${orderId}`);
   if (order?.fulfillment !== "DEFERRED") return null;
-  const { element, input } = checkboxField("packed", "These units are still packed: keep them as picked");
+  const { element, input } = checkboxField("packed", text.stillPacked());
   return { element, command: () => input.checked && repickCommand(order, [{ storeId, itemId, qty }]) };
 }
 
 /** @type {(movement: Movement, history: Movement[]) => Promise<FollowUp[]>} */
 async function readFollowUps(movement, history) {
-  // The cluster itself releases the block of an order's return.
-  const others = isReceipt(movement) && !movement.orderId ? bookedWith(movement, history) : [];
-  const blocked = others.find(({ kind, reason }) => kind === "BLOCKED" && DAMAGE_REASONS.includes(reason ?? ""));
+  const others = isReceipt(movement) ? bookedWith(movement, history) : [];
+  // The cluster itself releases a block that was part of the return's own command.
+  const blocked = others.find(({ kind, reasonCode }) => kind === "BLOCKED" && (!movement.orderId || movement.eventId) && DAMAGE_CODES.includes(reasonCode ?? ""));
   const shortfall = others.find(({ kind, qty, transferId }) => (kind === "SHORTFALL" || (kind === "EXPECTED" && qty < 0)) && transferId === movement.transferId);
   const isHandOver = movement.kind === "CONFIRMED" && movement.orderId !== undefined;
   const found = await Promise.all([blocked && releaseDamaged(blocked), shortfall && expectMissing(shortfall, history), isHandOver && keepPicked(movement)]);
@@ -101,16 +102,14 @@ export function undoMovement(movement, description, history) {
   const isCount = movement.kind === "COUNTED" && !movement.alreadyCounted;
   async function form() {
     const followUps = await readFollowUps(movement, history);
-    const reason = reasonField("", "Say what the mistake was.");
-    const effects = isCount
-      ? "Undo this only if the count was wrong. The stock becomes what it would be without the count, and sales and deliveries stay."
-      : "Undo this only if it never happened. The stock is corrected, unless a later count has already done that. An order, delivery or block is open again.";
+    const reason = reasonField("", text.sayMistake());
+    const effects = isCount ? text.countEffects() : text.effects();
     const write = () => ({
       ...batch({ op: "reverse", seq, reason: reason.read(), withdrawCount: isCount || undefined }, ...followUps.map(({ command }) => command?.(reason.read()))),
-      summary: `undid “${description}” for ${nameOf(itemId)}`,
+      summary: text.undid({ description, name: nameOf(itemId) }),
       items: [itemId],
     });
     return { body: [h("p", {}, h("strong", {}, description)), h("p", {}, effects), reason.element, ...followUps.map(({ element }) => element)], write, saved: onHandAfter };
   }
-  openSheet({ title: "Undo a mistake", subject: nameOf(itemId), submit: "Undo", isDestructive: true, form });
+  openSheet({ title: text.title(), subject: nameOf(itemId), submit: text.undo(), isDestructive: true, form });
 }

@@ -2,10 +2,13 @@
 // The dialog in which changes are entered and confirmed. On a phone it is a sheet at the bottom of the screen.
 
 import { h } from "./dom.js";
+import { errorText } from "./errors.js";
+import { text } from "./messages-sheet.js";
+import { matchInCopy } from "./store-catalog.js";
 import { connectionChange, isOnline, isTransient } from "./store-connection.js";
 import { copy, redraw } from "./store-copy.js";
 import { button, userText } from "./store-dom.js";
-import { InvalidInput } from "./store-fields.js";
+import { InvalidInput, quantityInputs } from "./store-fields.js";
 import { discard, enqueue, waiting } from "./store-outbox.js";
 import { Burst, SCANNER_KEY_MS, isCharacter } from "./store-scanner.js";
 import { claimArea } from "./store-taps.js";
@@ -18,6 +21,8 @@ import { CHANGED } from "./store-write.js";
  * @property {import("./store-dom.js").Child[]} body
  * @property {() => import("./store-write.js").Write | null} write Builds the request, or throws `InvalidInput`. Null if there is none.
  * @property {() => void} [onInput]
+ * @property {(code: string) => boolean} [onCode] Is offered a scan that no quantity field takes, and tells whether it took it.
+ * @property {boolean} [savesOnNextItem] Whether a scan of another item saves the form, and then goes to the screen.
  * @property {() => string | null | Promise<string | null>} [question] Words a change that is unusual enough to need a second tap.
  * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
  *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
@@ -27,21 +32,37 @@ import { CHANGED } from "./store-write.js";
 
 /** @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet */
 
+/** No quantity is this long, so a known code of this length is a scan however slowly it was typed. */
+const MIN_BARCODE_LENGTH = 8;
+
+/** @type {SheetDialog | null} */
+let latest = null;
+
+/**
+ * Passes a code to the open sheet, and tells whether there is one.
+ * @param {string} code
+ */
+export function scanIntoSheet(code) {
+  if (!latest?.element.open) return false;
+  latest.scan(code);
+  return true;
+}
+
 /** @param {Sheet} sheet */
 export async function openSheet(sheet) {
   if (document.querySelector("dialog[open]")) return;
   hideToast();
-  const dialog = new SheetDialog(sheet);
-  dialog.say("Loading…", "wait");
+  const dialog = (latest = new SheetDialog(sheet));
+  dialog.say(text.loading(), "wait");
   try {
     dialog.show(await sheet.form());
   } catch (error) {
-    dialog.say(`This cannot be done now. ${failureText(error)}`, "bad");
+    dialog.say(text.notPossible({ cause: failureText(error) }), "bad");
   }
 }
 
-/** @param {unknown} error */
-const failureText = (error) => (isTransient(error) ? "It needs a connection." : error instanceof Error ? error.message : String(error));
+/** @param {any} error */
+const failureText = (error) => (isTransient(error) ? text.needsConnection() : errorText(error));
 
 /** @param {Form} form */
 async function isOutdated({ isCurrent }) {
@@ -57,7 +78,7 @@ class SheetDialog {
   #isBusy = false;
   #isAsking = false;
   #burst = new Burst();
-  /** @type {string[]} Scans that were made while saving. They belong to the next task. */
+  /** @type {string[]} Scans that wait for the form to load, or for the next task while it is being saved. */
   #nextScans = [];
   /** @type {(() => void) | null} Leaves a stored write to the outbox. */
   #stopWaiting = null;
@@ -71,7 +92,7 @@ class SheetDialog {
     this.status = h("p", { class: "said", role: "status" });
     /** @type {HTMLButtonElement} */
     this.submit = h("button", { type: "submit", class: isDestructive ? "s-danger" : undefined, disabled: true }, submitText);
-    this.cancel = button("Cancel", () => this.element.close(), { class: "s-secondary" });
+    this.cancel = button(text.cancel(), () => this.element.close(), { class: "s-secondary" });
     const titles = h("div", {}, h("h2", { id: "sheet-title", tabindex: -1, autofocus: true }, title), h("p", { class: "s-subject" }, userText(subject), h("span", {}, " · ", userText(copy.store))));
     /** @type {HTMLFormElement} */
     const form = h("form", { novalidate: true }, titles, this.fields, h("div", { class: "s-sheet-end" }, this.status, h("div", { class: "s-actions" }, this.cancel, this.submit)));
@@ -82,11 +103,13 @@ class SheetDialog {
       event.preventDefault();
       this.#save();
     });
-    form.addEventListener("input", (event) => {
-      /** @type {Element} */ (event.target).removeAttribute("aria-invalid");
-      this.#ask(null);
-      this.#form?.onInput?.();
-    });
+    for (const name of ["input", "store-input"]) {
+      form.addEventListener(name, (event) => {
+        /** @type {Element} */ (event.target).removeAttribute("aria-invalid");
+        this.#ask(null);
+        this.#form?.onInput?.();
+      });
+    }
     // The second half of a double tap must not confirm what the first half opened or asked.
     this.submit.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
     this.element.addEventListener("cancel", (event) => this.cancel.disabled && event.preventDefault());
@@ -96,7 +119,7 @@ class SheetDialog {
     addEventListener("popstate", () => this.element.close(), { signal });
     document.addEventListener("store-navigate", () => this.element.close(), { signal });
     for (const name of ["store-delayed", "store-connection"]) document.addEventListener(name, () => this.#stopWaiting?.(), { signal });
-    this.#guardAgainstScans(signal);
+    this.#listenForScans(signal);
     this.element.addEventListener("close", () => {
       listeners.abort();
       this.element.remove();
@@ -117,32 +140,65 @@ class SheetDialog {
     const first = this.fields.querySelector("input");
     // A filled-in field is often right as it is, and the on-screen keyboard would cover the button.
     if (first && !this.#burst.text && (first.value === "" || !matchMedia("(pointer: coarse)").matches)) first.focus();
+    for (const code of this.#nextScans.splice(0)) this.scan(code);
   }
 
-  /** @type {(text: string, state: "wait" | "bad" | "ask") => void} */
-  say(text, state) {
-    this.status.textContent = text;
+  #visibleInputs() {
+    return [...this.fields.querySelectorAll("input")].filter((input) => input.offsetParent !== null);
+  }
+
+  /** @param {string} code */
+  scan(code) {
+    const form = this.#form;
+    if (this.#isBusy || !form) {
+      this.#nextScans.push(code);
+      return this.#stopWaiting?.();
+    }
+    // A scan never answers a question.
+    this.#ask(null);
+    const match = matchInCopy(code);
+    const input = match && this.#visibleInputs().find((field) => quantityInputs.get(field)?.item === match.itemId);
+    if (input) {
+      const isAdded = this.#validate(() => quantityInputs.get(input)?.scan(match.qty));
+      // The number that is typed next replaces the count.
+      if (input.value === "" || document.activeElement instanceof HTMLInputElement) {
+        input.focus();
+        input.select();
+      }
+      beep(isAdded ? "good" : "bad");
+    } else if (form.onCode?.(code)) {
+      beep("good");
+    } else if (match && form.savesOnNextItem) {
+      this.#nextScans.push(code);
+      this.#save();
+    } else {
+      this.say(text.scanIgnored(), "bad");
+      beep("bad");
+    }
+  }
+
+  /** @type {(message: string, state: "wait" | "bad" | "ask") => void} */
+  say(message, state) {
+    this.status.textContent = message;
     this.status.dataset.state = state;
   }
 
   /** @param {string | null} question Null withdraws the question. */
   #ask(question) {
     this.#isAsking = question !== null;
-    this.say(question === null ? "" : `${question} Is that right?`, "ask");
-    this.submit.textContent = question === null ? this.submitText : "Yes, save";
+    this.say(question === null ? "" : text.isThatRight({ question }), "ask");
+    this.submit.textContent = question === null ? this.submitText : text.yesSave();
   }
 
   /**
-   * Undoes whatever a scan typed. Timing cannot reveal a very short code or a slow scanner, so Enter in a field never saves either:
+   * Undoes whatever a scan typed, and takes its code. Timing cannot reveal a very short code, so Enter in a field never saves:
    * it only moves the focus on.
    * @param {AbortSignal} signal
    */
-  #guardAgainstScans(signal) {
+  #listenForScans(signal) {
     const burst = this.#burst;
-    /** @type {[HTMLInputElement, string][]} */
-    let before = [];
+    let undoTyping = () => {};
     let lastEnterAt = -Infinity;
-    const inputs = () => [...this.fields.querySelectorAll("input")];
     /** @param {KeyboardEvent} event */
     const onKey = (event) => {
       if (!this.element.open) return;
@@ -153,7 +209,11 @@ class SheetDialog {
           if (!burst.isActive(event)) return;
           event.preventDefault();
         }
-        if (!burst.isActive(event)) before = inputs().map((input) => [input, input.value]);
+        if (!burst.isActive(event)) {
+          undoTyping = this.#checkpoint();
+          // A handheld's own keys reach the quantity without a tap on its field.
+          if (/\d/.test(event.key) && target instanceof HTMLHeadingElement) this.#visibleInputs().find((input) => quantityInputs.has(input))?.focus();
+        }
         return burst.add(event);
       }
       if (event.key === "Tab" && !burst.isScan(event)) burst.reset();
@@ -162,47 +222,61 @@ class SheetDialog {
       const isEcho = event.repeat || (!burst.text && event.timeStamp - lastEnterAt < SCANNER_KEY_MS);
       lastEnterAt = event.timeStamp;
       if (isEcho) return event.preventDefault();
-      const isScan = burst.isScan(event) || (burst.isActive(event) && !isInText);
       const code = burst.text.trim().normalize("NFC");
+      const isBarcode = code.length >= MIN_BARCODE_LENGTH && matchInCopy(code) !== null;
+      const isScan = burst.isScan(event) || (burst.isActive(event) && (!isInText || isBarcode));
       burst.reset();
       if (isScan || target instanceof HTMLInputElement) event.preventDefault();
-      if (isScan && this.#isBusy) {
-        this.#nextScans.push(code);
-        this.#stopWaiting?.();
-      } else if (isScan) {
-        for (const [input, value] of before.filter(([field, old]) => field.value !== old)) {
-          input.value = value;
-          input.dispatchEvent(new Event("input", { bubbles: true }));
-        }
-        if (isInText) target.select();
-        this.#ask(null);
-        this.say("That was a scan, so it was ignored. Finish or cancel this before you scan again.", "bad");
-        beep("bad");
+      if (isScan) {
+        if (!this.#isBusy) undoTyping();
+        this.scan(code);
       } else if (target instanceof HTMLInputElement) {
-        const visible = inputs().filter((input) => input.offsetParent !== null);
+        const visible = this.#visibleInputs();
         (visible[visible.indexOf(target) + 1] ?? this.submit).focus();
       }
     };
     document.addEventListener("keydown", onKey, { signal });
   }
 
+  /** Returns a function that puts the fields and the focus back as they are now. */
+  #checkpoint() {
+    const focused = document.activeElement;
+    const inputs = this.#visibleInputs().map((input) => ({ input, value: input.value, restore: quantityInputs.get(input)?.checkpoint() }));
+    return () => {
+      for (const { input, value, restore } of inputs) {
+        restore?.();
+        if (input.value === value) continue;
+        input.value = value;
+        input.dispatchEvent(new Event("input", { bubbles: true }));
+      }
+      if (focused instanceof HTMLElement) focused.focus();
+      if (focused instanceof HTMLInputElement) focused.select();
+    };
+  }
+
   async #save() {
     const form = this.#form;
     if (this.#isBusy || !form) return;
-    const write = this.#read(form);
-    if (write === null) this.element.close();
-    if (!write) return;
+    const read = this.#validate(() => form.write());
+    if (read?.value) await this.#confirmAndSend(form, read.value);
+    else if (read) this.element.close();
+    if (this.#nextScans.splice(0).length === 0) return;
+    this.status.append(" ", text.scanAgain());
+    beep("bad");
+  }
+
+  /** @type {(form: Form, write: import("./store-write.js").Write) => Promise<void>} */
+  async #confirmAndSend(form, write) {
     this.#setBusy(true);
     try {
       const question = this.#isAsking ? null : await form.question?.();
       this.#ask(question ?? null);
       if (!question) await this.#send(form, write);
     } catch (error) {
-      this.say(`Nothing was saved. ${failureText(error)}`, "bad");
+      this.say(text.nothingSaved({ cause: failureText(error) }), "bad");
       // The browser's Back button closes the sheet even while it is saving.
-      if (!this.element.open) notify(`Not saved: ${write.summary}. ${failureText(error)}`, "bad");
+      if (!this.element.open) notify(text.notSaved({ summary: write.summary, cause: failureText(error) }), "bad");
     }
-    if (this.#nextScans.splice(0).length > 0) beep("bad");
     this.#setBusy(false);
   }
 
@@ -211,11 +285,11 @@ class SheetDialog {
    * @type {(form: Form, write: import("./store-write.js").Write) => Promise<void>}
    */
   async #send(form, write) {
-    this.say("Saving…", "wait");
+    this.say(text.saving(), "wait");
     if (await isOutdated(form)) throw new Error(CHANGED);
     const ticket = enqueue(write);
     await ticket.stored;
-    this.cancel.textContent = "Go on";
+    this.cancel.textContent = text.goOn();
     this.cancel.disabled = false;
     /** @type {import("./store-outbox.js").Outcome | void} */
     const outcome = await new Promise((resolve) => {
@@ -233,24 +307,29 @@ class SheetDialog {
     if (this.element.open) claimArea(this.submit);
     this.element.close();
     form.done?.();
-    const message = notify(`Waiting to be sent: ${write.summary}.`, "good", undoAction(write, ticket));
+    const { summary } = write;
+    const message = notify(text.waiting({ summary }), "good", undoAction(write, ticket));
     ticket.outcome.then((result) => {
-      if (result.state === "saved") message.textContent = `Saved: ${write.summary}. ${form.saved?.(result.response) ?? ""}`.trim();
-      else if (message.isConnected) notify(`Refused: ${write.summary}. ${result.message}`, "bad");
+      if (result.state === "saved") message.textContent = text.saved({ summary, remark: result.conflict ?? form.saved?.(result.response) ?? "" }).trim();
+      else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
     });
     for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
   }
 
-  /** @param {Form} form */
-  #read(form) {
+  /**
+   * Returns null if `read` throws `InvalidInput`, which is shown.
+   * @template T
+   * @param {() => T} read
+   */
+  #validate(read) {
     try {
-      return form.write();
+      return { value: read() };
     } catch (error) {
       if (!(error instanceof InvalidInput)) throw error;
       this.say(error.message, "bad");
       error.input?.setAttribute("aria-invalid", "true");
       error.input?.focus();
-      return undefined;
+      return null;
     }
   }
 
@@ -261,6 +340,6 @@ class SheetDialog {
     this.submit.setAttribute("aria-disabled", String(isBusy));
     this.fields.disabled = isBusy;
     this.cancel.disabled = isBusy;
-    this.cancel.textContent = "Cancel";
+    this.cancel.textContent = text.cancel();
   }
 }

@@ -1,16 +1,21 @@
 // @ts-check
 // The sheets that correct an item's stock: count, block, release and write off.
 
-import { count, h } from "./dom.js";
-import { amount } from "./store-amounts.js";
+import { h } from "./dom.js";
+import { around } from "./locale.js";
+import { text } from "./messages-goods.js";
+import { NOTHING } from "./quantity.js";
+import { amount, unitsOf } from "./store-amounts.js";
 import { hasOpenUnits } from "./store-api.js";
 import { nameOf, units } from "./store-catalog.js";
 import { now } from "./store-clock.js";
 import { copy } from "./store-copy.js";
 import { notice } from "./store-dom.js";
-import { InvalidInput, quantityField, stockPreview, textField } from "./store-fields.js";
+import { quantityField, stockPreview, textField } from "./store-fields.js";
+import { withScan } from "./store-quantity.js";
+import { REASONS, reasonText, storedReason } from "./store-reasons.js";
 import { openSheet } from "./store-sheet.js";
-import { FEWER_IN_RECORDS, batch, conditions, dated, randomId, recordId } from "./store-write.js";
+import { batch, conditions, dated, randomId, recordId } from "./store-write.js";
 
 /**
  * @typedef {import("./store-api.js").Row} Row
@@ -19,17 +24,17 @@ import { FEWER_IN_RECORDS, batch, conditions, dated, randomId, recordId } from "
  */
 
 /** @type {(value: string, ifEmpty: string) => ReturnType<typeof textField>} */
-export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: "Reason", value, ifEmpty, ifTooLong: "The reason is too long. Shorten it." });
+export const reasonField = (value, ifEmpty) => textField({ name: "reason", label: text.reason(), value, ifEmpty, ifTooLong: text.reasonTooLong() });
 
 /** @type {(block: Block, line: Line) => ReturnType<typeof quantityField>} */
 export const blockedUnitsField = ({ reason }, { itemId, reserved }) =>
-  quantityField(itemId, { name: "qty", label: "Units", hint: `${amount(reserved, itemId)} blocked: ${reason}`, value: reserved, min: 1, max: reserved });
+  quantityField(itemId, { name: "qty", label: text.quantity(), hint: text.blockedFor({ qty: amount(reserved, itemId), reason: reasonText(reason) }), value: reserved, min: 1, max: reserved });
 
 /** @type {(block: Block, line: Line, qty: number) => Block} */
 export const blockWithout = (block, line, qty) => ({ ...block, lines: block.lines.map((other) => (other === line ? { ...line, reserved: line.reserved - qty } : other)) });
 
 /** @type {(response: { outcomes: { body: Row }[] }) => string} */
-export const onHandAfter = ({ outcomes }) => `${amount(outcomes[0].body.onHand, outcomes[0].body.itemId)} on hand.`;
+export const onHandAfter = ({ outcomes }) => text.onHandAfter({ qty: amount(outcomes[0].body.onHand, outcomes[0].body.itemId) });
 
 /**
  * The command that blocks units, and the block that it creates.
@@ -49,75 +54,78 @@ export function newBlock(itemId, qty, reason) {
  */
 export const countCommand = (itemId, counted, occurredAt, reason) => ({ op: "count", storeId: copy.store, itemId, counted, occurredAt, eventId: randomId(), reason });
 
-/** @param {Row} row */
-export function countShelf({ itemId, onHand, reserved }) {
+/**
+ * The scan that opened the item gives the unit, but is not counted: the count starts when the sheet opens.
+ * @type {(row: Row, scanned?: number) => void}
+ */
+export function countShelf({ itemId, onHand, reserved }, scanned = 1) {
   function form() {
     const startedAt = now();
-    const counted = quantityField(itemId, { name: "counted", label: "Units in the store", min: 0 });
+    const counted = quantityField(itemId, { name: "counted", label: text.inStore(), pack: withScan(NOTHING, { itemId, qty: scanned }).pack, min: 0 });
     const preview = stockPreview(itemId, onHand, () => (counted.peek() === null ? null : counted.read() - onHand));
-    const setAside = reserved > 0 ? ` The records have ${count(reserved, "such unit", "such units")}.` : "";
+    const setAside = reserved > 0 ? text.recordsSetAside({ units: unitsOf(reserved, itemId) }) : "";
     return {
       body: [
-        h("p", {}, "Count now, and include ", h("strong", {}, "held, committed and blocked"), ` units that are still in the store.${setAside}`),
+        h("p", {}, around((kinds) => text.countNow({ kinds }), h("strong", {}, text.setAsideKinds())), " ", setAside),
         counted.element,
         preview.element,
-        h("p", { class: "s-hint" }, "Sales and deliveries from now until you save are applied on top of your count."),
+        h("p", { class: "s-hint" }, text.countIsDated()),
       ],
       onInput: preview.update,
       question: preview.question,
-      write: () => ({ ...batch(countCommand(itemId, counted.read(), startedAt, "shelf count")), summary: `counted ${units(counted.read(), itemId)}`, items: [itemId], hasOwnIds: true }),
+      write: () => ({ ...batch(countCommand(itemId, counted.read(), startedAt, REASONS.SHELF_COUNT)), summary: text.counted({ goods: units(counted.read(), itemId) }), items: [itemId], hasOwnIds: true }),
       saved: onHandAfter,
     };
   }
-  openSheet({ title: "Count the shelf", subject: nameOf(itemId), submit: "Save count", form });
+  openSheet({ title: text.countShelf(), subject: nameOf(itemId), submit: text.saveCount(), form });
 }
 
-/** @param {Row} row */
-export function blockGoods(row) {
+/** @type {(row: Row, scanned?: number) => void} */
+export function blockGoods(row, scanned) {
   const { itemId } = row;
   function form() {
     const max = row.onHand - row.blocked;
-    if (max < 1) throw new Error("The records show no units left to block. If there are some, count the shelf first.");
-    const qty = quantityField(itemId, { name: "qty", label: "Units to block", value: 1, min: 1, max });
-    const reason = reasonField("Damaged", "Say why these units must not be sold.");
-    const warning = notice("Some of these units are promised to customers, whose orders will be short.");
+    if (max < 1) throw new Error(text.nothingToBlock());
+    const qty = quantityField(itemId, { name: "qty", label: text.toBlock(), scanned, value: 1, min: 1, max });
+    const reason = reasonField(reasonText(REASONS.DAMAGED), text.whyBlocked());
+    const warning = notice(text.promised());
     function write() {
-      const { command, effects } = newBlock(itemId, qty.read(), reason.read());
-      return { ...batch(command), effects, summary: `blocked ${units(qty.read(), itemId)}`, items: [itemId], hasOwnIds: true };
+      const { command, effects } = newBlock(itemId, qty.read(), storedReason(reason.read()));
+      return { ...batch(command), effects, summary: text.blocked({ goods: units(qty.read(), itemId) }), items: [itemId], hasOwnIds: true };
     }
-    const intro = h("p", {}, "Blocked units stay in the store but cannot be sold, until you release them or write them off.");
+    const intro = h("p", {}, text.blockIntro());
     const onInput = () => (warning.hidden = row.reserved === row.blocked || (qty.peek() ?? 0) <= row.available);
     return { body: [intro, qty.element, warning, reason.element], onInput, write };
   }
-  openSheet({ title: "Block damaged goods", subject: nameOf(itemId), submit: "Block", form });
+  openSheet({ title: text.blockTitle(), subject: nameOf(itemId), submit: text.block(), form });
 }
 
 const ENDINGS = {
-  release: { op: "releaseBlock", title: "Put back on sale", submit: "Release", done: "released", text: "The units can be sold again at once." },
-  "write-off": { op: "writeOff", title: "Write off", submit: "Write off", done: "wrote off", text: "The units leave the stock for good. Take them out of the store." },
+  release: { op: "releaseBlock", title: text.releaseTitle(), submit: text.release(), done: text.released, intro: text.releaseIntro() },
+  "write-off": { op: "writeOff", title: text.writeOff(), submit: text.writeOff(), done: text.wroteOff, intro: text.writeOffIntro() },
 };
 
 /** @type {(block: Block, line: Line, ending: keyof typeof ENDINGS) => void} */
 export function endBlock(block, line, ending) {
   const { storeId, itemId, reserved } = line;
-  const { op, title, submit, done, text } = ENDINGS[ending];
+  const { op, title, submit, done, intro } = ENDINGS[ending];
   const isLoss = ending === "write-off";
   function form() {
     const qty = blockedUnitsField(block, line);
     const onHand = copy.rows.get(itemId)?.onHand ?? reserved;
     const preview = stockPreview(itemId, onHand, () => -(qty.peek() ?? 0));
     function write() {
-      // The cluster does not check a dated write-off.
-      if (isLoss && qty.read() > onHand) throw new InvalidInput(FEWER_IN_RECORDS, qty.input);
       return {
         ...batch({ op, holdId: block.holdId, lines: [{ storeId, itemId, qty: qty.read() }], ...conditions({ ifOpenQty: reserved }), ...(isLoss ? dated() : {}) }),
         effects: { blocks: [blockWithout(block, line, qty.read())] },
-        summary: `${done} ${units(qty.read(), itemId)}`,
+        summary: done({ goods: units(qty.read(), itemId) }),
         items: [itemId],
       };
     }
     const isCurrent = () => hasOpenUnits(`/holds/${block.holdId}`, [line]);
-    return { body: [h("p", {}, text), qty.element, isLoss && preview.element], onInput: preview.update, write, isCurrent };
+    // The cluster does not check a dated write-off.
+    const question = () => (isLoss && qty.read() > onHand ? text.writeOffBelowZero() : null);
+    return { body: [h("p", {}, intro), qty.element, isLoss && preview.element], onInput: preview.update, question, write, isCurrent };
   }
   openSheet({ title, subject: nameOf(itemId), submit, isDestructive: isLoss, form });
 }

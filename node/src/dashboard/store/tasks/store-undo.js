@@ -1,9 +1,10 @@
 // @ts-check
 // The Undo button beside a write's confirmation. `store-reversal` undoes a movement from the history.
 
+import { text } from "./messages-outbox.js";
 import { hasShopFloorFeatures } from "./store-copy.js";
-import { hasInverse, inverseOf } from "./store-inverse.js";
-import { enqueue, undoOutcome, withdraw } from "./store-outbox.js";
+import { hasInverse } from "./store-inverse.js";
+import { discard, enqueue, undoOutcome, withdraw } from "./store-outbox.js";
 import { notify } from "./store-toast.js";
 
 /**
@@ -13,23 +14,24 @@ import { notify } from "./store-toast.js";
 export function undoAction(write, ticket) {
   const { summary } = write;
   if (!hasShopFloorFeatures() || !hasInverse(write)) return null;
-  const sayWaiting = () => notify(`Waiting to be sent: undo of “${summary}”.`, "good");
+  const sayWaiting = () => notify(text.undoWaiting({ summary }), "good");
   const undo = async () => {
     let undone = undoOutcome(ticket.id);
     const state = await withdraw(ticket.id);
-    if (state === "removed") return notify(`Undone: ${summary}.`, "good");
+    if (state === "removed") return notify(text.undone({ summary }), "good");
     if (state === "marked") sayWaiting();
     const outcome = await ticket.outcome;
-    if (outcome.state === "refused") return notify(`Refused, and so not undone: ${summary}. ${outcome.message}`, "bad");
-    if (state === "settled") {
-      const inverse = enqueue(inverseOf(write, outcome.response));
+    if (outcome.state === "refused") return notify(text.refusedNotUndone({ summary, why: outcome.message }), "bad");
+    if (state === "settled" && outcome.inverse) {
+      const inverse = enqueue(outcome.inverse);
       undone = inverse.outcome;
       await inverse.stored;
+      await discard([ticket.id]);
       sayWaiting();
     }
     const result = await undone;
-    if (result.state === "refused") return notify(`Not undone: ${summary}. ${result.message}`, "bad");
-    notify(`Undone: ${summary}.`, "good");
+    if (result.state === "refused") return notify(text.notUndone({ summary, why: result.message }), "bad");
+    notify(text.undone({ summary }), "good");
   };
-  return () => undo().catch(() => notify(`Not undone: ${summary}. Undo it in the item's history.`, "bad"));
+  return () => undo().catch(() => notify(text.notUndone({ summary, why: text.undoInHistory() }), "bad"));
 }

@@ -5,6 +5,7 @@ use holdfast_kit::compat::fixture::Fixture;
 use holdfast_kit::compat::json::assert_contains;
 use holdfast_kit::compat::{delivered_state, phone};
 use holdfast_kit::scenario::upgrade::{check_model_version, fixture_dir, start};
+use serde_json::json;
 
 const HOLD_REQUESTS: &str = "const send = fetch;
     const connected = new Promise((resolve) => (window.connect = resolve));
@@ -25,5 +26,20 @@ async fn an_upgraded_page_delivers_the_queue_of_a_phone() {
     phone::wait_for_delivery(&browser).await;
     assert_contains("the cluster", &fixture.expected["delivered"], &delivered_state(&node).await);
     check_model_version(&node, &fixture.expected).await;
+    cluster.audit().await;
+}
+
+#[tokio::test]
+async fn the_queue_of_a_phone_is_delivered_whole_at_model_version_8() {
+    let Some(browser) = Browser::start().await else { return };
+    let fixture = Fixture::unpack(&fixture_dir("0bb03c7/phone"));
+    let (mut cluster, node) = start(&fixture, fixture.prepare_cluster(), "node").await;
+    node.post("/cluster/model-version", json!({"to": 8})).await.expect(200);
+    phone::open(&browser, &cluster.nodes[0].http_address, fixture.dir()).await;
+    phone::wait_for_delivery(&browser).await;
+    let delivered = delivered_state(&node).await;
+    for part in ["balances", "deadLetters", "stocktakes"] {
+        assert_contains(part, &fixture.expected["delivered"][part], &delivered[part]);
+    }
     cluster.audit().await;
 }

@@ -96,7 +96,10 @@ async fn an_admin_enrols_lists_and_revokes_devices() {
     shows(&browser, "#device-status", "phone-1 is enrolled in store Köln/1").await;
     assert_eq!(browser.text("#enrolment").await, "", "a used code is no longer shown");
     let device = admin.with_key(Some(&secret));
-    assert_eq!(device.get("/whoami").await.expect(200).body["stores"], json!(["Köln/1"]));
+    assert_eq!(
+        device.get("/whoami").await.body,
+        json!({"name": "phone-1", "roles": [], "limitedRoles": ["floor"], "stores": ["Köln/1"]})
+    );
 
     submit(&browser, "Köln/1", "phone-1").await;
     shows(&browser, "#device-status[data-state=bad]", "phone-1").await;
@@ -116,6 +119,11 @@ async fn an_admin_enrols_lists_and_revokes_devices() {
     revoke(&browser, "phone-1").await;
     device.get("/whoami").await.expect(401);
     assert_eq!(names(&browser).await, json!([]));
+
+    browser.run("document.querySelector('#device-role').value = 'stock'; document.querySelector('#device-name').focus();").await;
+    browser.press(&format!("supervisor{ENTER}")).await;
+    shows(&browser, "#devices tbody", "stock").await;
+    assert_eq!(browser.run("return document.querySelector('#device-role').value;").await, "floor");
 
     activate(&browser, "#sign").await;
     sign_in(&browser, &reader).await;

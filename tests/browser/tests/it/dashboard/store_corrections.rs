@@ -34,7 +34,7 @@ const DOUBLE_TAP_REMOVE: &str = "
     });";
 
 /// A store with 20 of each item, and an enrolled phone. Returns `None` if this machine has no browser.
-async fn start() -> Option<(Cluster, Http, Phone)> {
+pub async fn start() -> Option<(Cluster, Http, Phone)> {
     let mut cluster = Cluster::start_with_auth(1, &[]).await;
     let phone = Phone::start(&cluster.endpoints(), Duration::ZERO, &[]).await?;
     let admin = cluster.leader_http().await;
@@ -43,13 +43,13 @@ async fn start() -> Option<(Cluster, Http, Phone)> {
     Some((cluster, admin, phone))
 }
 
-async fn go_offline(phone: &Phone) {
+pub async fn go_offline(phone: &Phone) {
     phone.link.cut(true);
     phone.browser.reload().await;
     phone.shows("#store-live", "Offline").await;
 }
 
-async fn reconnect(phone: &Phone) {
+pub async fn reconnect(phone: &Phone) {
     phone.link.cut(false);
     phone.in_sync().await;
 }
@@ -141,29 +141,6 @@ async fn picks_survive_a_stale_pick_and_an_undone_hand_over() {
 }
 
 #[tokio::test]
-async fn a_queued_substitute_follows_own_picks_but_not_a_cancellation() {
-    let Some((_cluster, admin, phone)) = start().await else { return };
-    let refunded = order(&admin, "WEB-1", &[(COLA, 3)]).await;
-    let own = order(&admin, "WEB-2", &[(COLA, 3)]).await;
-    phone.has_stored("WEB-2").await;
-    go_offline(&phone).await;
-    for reference in ["WEB-2", "WEB-1"] {
-        phone.scan(reference).await;
-        phone.scan(&COLA.ean()).await;
-        phone.shows(".s-heading", "1 of 3").await;
-        phone.act("substitute").await;
-        phone.scan(&OATS.ean()).await;
-        phone.save(&format!("for {reference}")).await;
-    }
-    let cancel = json!({"refundId": "r", "lines": [{"storeId": STORE, "itemId": COLA.id(), "qty": 1}]});
-    admin.post(&format!("{refunded}/cancel"), cancel).await.expect(200);
-    reconnect(&phone).await;
-    phone.shows("[data-key=refused]", "1 change was refused").await;
-    assert!(admin.get(&own).await.body["edits"][0].is_object());
-    assert!(admin.get(&refunded).await.body["edits"][0].is_null());
-}
-
-#[tokio::test]
 async fn a_substitute_that_is_not_available_needs_a_confirmation() {
     let Some((_cluster, admin, phone)) = start().await else { return };
     OATS.sell(&admin, 19).await;
@@ -203,8 +180,8 @@ async fn receive_all_skips_short_lines_and_an_undone_receipt_takes_back_damaged_
     phone.shows(".s-heading", "3 lines").await;
     phone.scan(&OATS.ean()).await;
     phone.enter("[name=qty]", "10").await;
-    phone.submit().await;
-    phone.shows("dialog .said", "another line of this item").await;
+    phone.save("Saved: received 10").await;
+    assert_eq!(balances(&admin, OATS).await, json!([30, 0, 0]));
     cluster.audit().await;
 }
 

@@ -96,11 +96,11 @@ async fn offline_work_from_two_tabs_survives_reloads_and_is_sent_once_and_in_ord
     phone.link.cut(false);
     phone.in_sync().await;
     assert_eq!(history(&admin, COLA).await, json!([-1, 2, -3]));
-    assert_eq!(TEA.on_hand(&admin).await, 20);
+    assert_eq!(TEA.on_hand(&admin).await, 19);
     browser.reload().await;
-    phone.shows(".s-banner", "1 change was refused").await;
+    phone.shows(".s-banner", "1 change was saved with a conflict").await;
     phone.tap(".s-banner button").await;
-    phone.shows("[data-key=refused]", "Handed over WEB-1").await;
+    phone.shows("[data-key=conflicts]", "Handed over WEB-1").await;
     phone.act("dismiss").await;
     phone.shows("#store-screen", "Everything is saved").await;
 }
@@ -207,6 +207,24 @@ async fn the_camera_reads_a_barcode_offline_and_counts_a_product_in_view_once() 
     phone.shows("#store-tally h3", &TEA.name()).await;
     assert_eq!(browser.text(".s-tally-top b").await, "1");
     phone.audit("camera").await;
+
+    // One pack is one scan, whichever of its codes each frame shows. Beside another product it is none.
+    let (ean, link) = (COLA.ean(), format!("https://id.gs1.org/01/0{}/10/A1", COLA.ean()));
+    for (frames, counted) in [
+        (json!([[ean, link, TEA.case_code()]]), TEA),
+        (json!([[ean, link]]), COLA),
+        (json!([[link], [ean], [link, ean]]), COLA),
+    ] {
+        let decode = format!(
+            "const frames = {frames};
+            window.reads = 0;
+            ZXingWASM.readBarcodes = async () => frames[window.reads++ % frames.length].map((text) => ({{text}}));"
+        );
+        browser.run(&decode).await;
+        browser.until("several frames were read", "window.reads >= 9").await;
+        phone.shows("#store-tally h3", &counted.name()).await;
+        assert_eq!(browser.text(".s-tally-top b").await, "1");
+    }
 
     codes_are_compared_as_in_the_cluster(&phone).await;
 }

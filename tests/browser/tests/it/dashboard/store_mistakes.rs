@@ -162,6 +162,7 @@ async fn stocktake(phone: &Phone, admin: &Http) {
     phone.act("post").await;
     phone.shows("dialog .s-large", "37 → 377 (+340)").await;
     phone.tap("[name=zero]").await;
+    phone.enter("[name=emptied]", "3").await;
     phone.submit().await;
     phone.shows("dialog .said", "This removes 53 units of 3 items that nobody counted").await;
     phone.tap(".s-sheet-end .s-secondary").await;

@@ -135,19 +135,39 @@ impl Phone {
         self.browser.command("Emulation.setTouchEmulationEnabled", json!({"enabled": true})).await;
     }
 
+    /// Sets the current tab's preferred languages, such as `es-AR,en`, from its next page load on.
+    pub async fn prefer(&self, languages: &str) {
+        let agent = self.browser.run("return navigator.userAgent;").await;
+        let settings = json!({"userAgent": agent, "acceptLanguage": languages});
+        self.browser.command("Emulation.setUserAgentOverride", settings).await;
+    }
+
     pub fn url(&self, fragment: &str) -> String {
         format!("http://{}/{fragment}", self.link.address)
     }
 
     /// The link in the QR code of a new enrolment.
     pub async fn enrolment_link(&self, admin: &Http, name: &str) -> String {
-        let enrolment = admin.post("/enrolments", json!({"name": name, "storeId": STORE})).await.expect(201);
+        self.link_for(admin, json!({"name": name, "storeId": STORE})).await
+    }
+
+    async fn link_for(&self, admin: &Http, enrolment: Value) -> String {
+        let enrolment = admin.post("/enrolments", enrolment).await.expect(201);
         self.url(&format!("#enrol={}", enrolment.body["code"].as_str().expect("a code")))
     }
 
-    /// Opens an enrolment link, and waits until the phone has the store's items and the page's files.
+    /// Enrols the phone without naming a role, which gives it `stock`.
     pub async fn enrol(&self, admin: &Http, name: &str) {
-        self.browser.open(&self.enrolment_link(admin, name).await).await;
+        self.redeem(&self.enrolment_link(admin, name).await).await;
+    }
+
+    pub async fn enrol_as(&self, admin: &Http, name: &str, role: &str) {
+        self.redeem(&self.link_for(admin, json!({"name": name, "storeId": STORE, "role": role})).await).await;
+    }
+
+    /// Opens an enrolment link, and waits until the phone has the store's items and the page's files.
+    async fn redeem(&self, link: &str) {
+        self.browser.open(link).await;
         self.shows("#store-rows", &Item(0).name()).await;
         self.browser.until("the page is installed", "navigator.serviceWorker.controller").await;
         self.in_sync().await;
@@ -188,7 +208,7 @@ impl Phone {
     /// Waits until the phone is connected and has nothing left to send.
     pub async fn in_sync(&self) {
         self.browser
-            .until("everything is sent", &format!("{}?.textContent === 'Live'", element("#store-live")))
+            .until("everything is sent", &element("#store-live[data-state=good] > :only-child"))
             .await;
     }
 

@@ -247,11 +247,11 @@ async fn receive(page: &StorePage) {
         .post_with_key(&format!("{transfer}/receive"), "colleague", json!({"qty": 1}))
         .await
         .expect(200);
+    page.shows(".s-qty", "3 ×").await;
     page.submit().await;
-    page.shows("dialog .said", CHANGED).await;
+    page.shows("dialog .said", "which now expects 3").await;
     page.cancel().await;
 
-    page.shows(".s-qty", "3 ×").await;
     page.click(from_store).await;
     page.fill("[name=qty]", "2").await;
     page.click("[name=close]").await;
@@ -274,20 +274,23 @@ async fn announce_delivery(page: &StorePage, item: &str, qty: u64) -> String {
     format!("/transfers/{}", delivery["transferId"].as_str().expect("an id"))
 }
 
-/// Submits the open dialog, and posts `body` as another user between the page's last read and its write. Checks that the page's write
-/// is refused.
-async fn lose_race(page: &StorePage, path: &str, body: Value) {
+/// Submits the open dialog, and posts `body` as another user between the page's last read and its write.
+async fn race(page: &StorePage, path: &str, body: Value) {
     page.browser.run(DELAY_NEXT_WRITE).await;
     page.submit().await;
     page.browser.until("the page is about to send its write", "window.sendWrite").await;
     page.admin.post_with_key(path, &uuid::Uuid::now_v7().to_string(), body).await.expect(200);
     page.browser.run("window.sendWrite();").await;
+}
+
+async fn lose_race(page: &StorePage, path: &str, body: Value) {
+    race(page, path, body).await;
     page.shows("dialog .said", CHANGED).await;
     page.cancel().await;
 }
 
 #[tokio::test]
-async fn a_change_between_the_reread_and_the_write_is_refused() {
+async fn a_concurrent_change_refuses_a_decision_but_not_a_fact() {
     let Some(mut page) = StorePage::start(&[("S1", "TEA", 20), ("S1", "MUG", 10)]).await else { return };
     let order = page.paid_order("WEB-1", &[line("S1", "TEA", 4)]).await;
     let block = create_block(&page, "MUG", 4).await;
@@ -295,7 +298,7 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     let key = page.create_key("floor", &["stock", "sell"], &["S1"]).await;
     page.open(&key, "#view=store&store=S1&tab=pick").await;
 
-    // Each write below would still be valid after the other user's concurrent write. It is refused only because the page sends a
+    // Each decision below would still be valid after the other user's concurrent write. It is refused only because the page sends a
     // precondition on the state that it read.
     page.short_pick("WEB-1").await;
     page.fill("[name=found-0]", "1").await;
@@ -304,9 +307,11 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     page.submit().await;
     page.shows("dialog .said", "This removes 19 units").await;
     let first = json!({"fulfillmentId": "first", "lines": [line("S1", "TEA", 1)]});
-    lose_race(&page, &format!("{order}/fulfillments"), first).await;
+    race(&page, &format!("{order}/fulfillments"), first).await;
+    page.shows("#store-toast", "Somebody has changed this").await;
     assert_eq!(units(&page, &order, "S1", "TEA").await, json!([3, 1, 0]));
-    assert_eq!(page.fields(TEA, &["onHand"]).await, json!([19]), "the count is refused too");
+    assert_eq!(page.fields(TEA, &["onHand"]).await, json!([0]), "the count stands");
+    page.admin.post(&format!("{TEA}/receive"), json!({"qty": 19})).await.expect(200);
 
     // Another user moves the order to store S2 and back. Its lines end up the same, and only its hold id changes.
     page.tab("pick").await;
@@ -317,30 +322,40 @@ async fn a_change_between_the_reread_and_the_write_is_refused() {
     let order_id = order.trim_start_matches("/orders/");
     let move_to =
         |store| json!({"op": "replaceOrderLines", "orderId": order_id, "lines": [line(store, "TEA", 3)]});
-    lose_race(&page, "/batch", json!({"atomic": true, "commands": [move_to("S2"), move_to("S1")]})).await;
-    assert_eq!(page.fields(TEA, &["onHand", "committed"]).await, json!([19, 3]));
+    race(&page, "/batch", json!({"atomic": true, "commands": [move_to("S2"), move_to("S1")]})).await;
+    page.shows("#store-toast", "Saved: handed over part").await;
+    assert_eq!(page.fields(TEA, &["onHand", "committed"]).await, json!([18, 2]), "the picked unit has left");
 
     page.tab("blocked").await;
-    for (action, open) in [("release", 4), ("write-off", 3)] {
-        page.shows(".s-qty", &format!("{open} ×")).await;
-        page.click(&format!("[data-action={action}]")).await;
-        page.fill("[name=qty]", "1").await;
-        lose_race(&page, &format!("/blocks/{block}/{action}"), json!({"lines": [line("S1", "MUG", 1)]}))
-            .await;
-    }
-    assert_eq!(page.fields(MUG, &["onHand", "blocked"]).await, json!([9, 2]));
+    let one = json!({"lines": [line("S1", "MUG", 1)]});
+    page.click("[data-action=release]").await;
+    page.fill("[name=qty]", "1").await;
+    lose_race(&page, &format!("/blocks/{block}/release"), one).await;
+    page.shows(".s-qty", "3 ×").await;
+    page.click("[data-action=write-off]").await;
+    page.fill("[name=qty]", "1").await;
+    race(&page, &format!("/blocks/{block}/release"), json!({})).await;
+    page.shows("#store-toast", "Saved: wrote off 1").await;
+    assert_eq!(page.fields(MUG, &["onHand", "blocked"]).await, json!([9, 0]));
 
+    // The goods are booked, but a rest that has changed is not recorded as missing.
     page.tab("receive").await;
-    for (open, arrived, closes) in [(6, "1", false), (5, "1", true), (4, "0", true)] {
+    for (open, arrived, closes) in [(6, "0", true), (5, "1", false), (3, "1", true)] {
         page.shows(".s-qty", &format!("{open} ×")).await;
         page.click("[data-action=receive]").await;
         page.fill("[name=qty]", arrived).await;
         if closes {
             page.click("[name=close]").await;
         }
-        lose_race(&page, &format!("{delivery}/receive"), json!({"qty": 1})).await;
+        let (path, colleague) = (format!("{delivery}/receive"), json!({"qty": 1}));
+        if arrived == "0" {
+            lose_race(&page, &path, colleague).await;
+        } else {
+            race(&page, &path, colleague).await;
+            page.shows("#store-toast", "Saved: received 1").await;
+        }
     }
-    assert_eq!(page.fields(&delivery, &["received", "inTransit"]).await, json!([3, 3]));
+    assert_eq!(page.fields(&delivery, &["received", "inTransit"]).await, json!([5, 1]));
     page.cluster.audit().await;
 }
 
@@ -451,6 +466,7 @@ async fn below_model_version_7_conflicts_are_detected_by_rereading_and_the_versi
     page.save("handed over WEB-1").await;
     page.scan("TEA").await;
     page.click("[data-action=receive]").await;
+    page.click("[data-action=all-expected]").await;
     page.save("received 6 × TEA").await;
     page.click("[data-action=write-off]").await;
     page.fill("[name=qty]", "1").await;

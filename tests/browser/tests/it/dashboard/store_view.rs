@@ -284,7 +284,7 @@ async fn every_screen_is_accessible_on_a_phone_with_any_id() {
     page.click("[data-open=review]").await;
     page.shows("#store-lines", "floor").await;
     audit(&page, "review").await;
-    page.click(".s-menu-button").await;
+    page.click("[popovertarget=store-menu]").await;
     audit(&page, "menu").await;
     assert_eq!(page.browser.run("return window.hasRun === undefined;").await, true);
     page.assert_nothing_was_forbidden().await;

@@ -44,4 +44,24 @@ async fn labels_match_the_shared_vectors_and_weights_are_in_the_items_unit() {
     phone.save("1.200 kg CHEESE").await;
     phone.in_sync().await;
     assert_eq!(admin.get(&format!("/inventory/{STORE}/items/CHEESE")).await.body["onHand"], 5850);
+
+    // Labels add up, and a number replaces the weight of the last one.
+    phone.act("count").await;
+    for code in [CHEESE_350_G; 3] {
+        phone.scan(code).await;
+    }
+    phone.enter("[name=counted]", "1.5").await;
+    phone.shows("dialog output", "0.350 + 0.350 + 1.500 = 2.200 kg").await;
+    phone.save("counted 2.200 kg CHEESE").await;
+    phone.tab("count").await;
+    phone.act("start").await;
+    phone.save("started").await;
+    for code in [CHEESE_350_G; 3] {
+        phone.scan(code).await;
+    }
+    for key in "1.5".chars() {
+        phone.tap(&format!("[data-digit='{key}']")).await;
+    }
+    phone.shows("#store-tally output", "0.350 + 0.350 + 1.500 = 2.200 kg").await;
+    phone.audit("weighed-tally").await;
 }

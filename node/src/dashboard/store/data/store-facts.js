@@ -1,0 +1,87 @@
+// @ts-check
+// Books goods that have moved although their order, delivery or block has changed. `store-outbox` calls it, so it also covers writes that
+// were queued before the cluster or the page was upgraded.
+//
+// A write is first sent with its conditions, which let only one of two devices book the same goods. If it is refused, the units that
+// nobody else has booked are sent as store events, which no state of their document can refuse.
+
+import { recover } from "./store-api.js";
+import { request } from "./store-connection.js";
+
+/**
+ * @typedef {import("./store-outbox.js").Entry} Entry
+ * @typedef {import("./store-write.js").Units} Units
+ * @typedef {{ itemId: string, qty: number, duplicates: number }} Goods `duplicates` were booked by others since the device saw the document.
+ */
+
+/** Sending one of these again changes nothing, even without an idempotency key. */
+const REPEATABLE = ["storeEvent", "receive", "block", "closeTransfer"];
+
+/** @param {string} path */
+const findDocument = (path) => request(path).catch(recover([403, 404, 410], null));
+
+/** @type {(record: { lines: Omit<Units, "qty">[] } | undefined, units: Units) => any} */
+const lineOf = (record, { storeId, itemId }) => record?.lines.find((line) => line.storeId === storeId && line.itemId === itemId);
+
+/**
+ * For each command that names a document, the members of its event and its goods.
+ * @type {Record<string, (command: any, effects: import("./store-copy.js").Effects) => Promise<{ event: object, goods: Goods[] }>>}
+ */
+const EVENTS = {
+  async fulfilOrder({ orderId, lines }, { orders }) {
+    const order = await findDocument(`/orders/${orderId}`);
+    /** @param {Units} units */
+    const goods = (units) => ({ ...units, duplicates: (lineOf(order, units)?.confirmed ?? 0) - (lineOf(orders?.[0], units).confirmed - units.qty) });
+    return { event: { type: "FULFILLMENT", orderId }, goods: lines.map(goods) };
+  },
+  // Colleagues may share a delivery or a block, so units that still fit it are no duplicates.
+  async receiveTransfer({ transferId, qty, ifOpenQty = qty }, { transfers = [] }) {
+    const [[seen], now] = [transfers.filter((line) => line.transferId === transferId), await findDocument(`/transfers/${transferId}`)];
+    const duplicates = now && qty > now.inTransit ? now.received - (seen.qty - ifOpenQty) : 0;
+    return { event: { type: "RECEIPT", transferId }, goods: [{ itemId: seen.itemId, qty, duplicates }] };
+  },
+  async writeOff({ holdId, lines: [units], ifOpenQty = units.qty }, { blocks }) {
+    const [seen, now] = [lineOf(blocks?.[0], units), lineOf(await findDocument(`/holds/${holdId}`), units)];
+    const duplicates = now && units.qty > now.reserved ? ifOpenQty - now.reserved - (now.released - (seen?.released ?? 0)) : 0;
+    return { event: { type: "WASTE", blockId: holdId }, goods: [{ ...units, duplicates }] };
+  },
+};
+
+/** @type {(command: any, eventId: string, entry: Entry) => Promise<{ command: any, duplicated?: string[] }>} */
+async function converted(command, eventId, { store, createdAt, effects = {} }) {
+  const { op, reason, reference, occurredAt = new Date(createdAt).toISOString() } = command;
+  // A fact creates its row.
+  if (op === "createSku") return { command: null };
+  if (!(op in EVENTS)) return { command: { ...command, fromBlockId: undefined } };
+  const { event, goods } = await EVENTS[op](command, effects);
+  const lines = goods.map(({ itemId, qty, duplicates }) => ({ itemId, qty: qty - Math.max(0, duplicates) })).filter(({ qty }) => qty > 0);
+  return {
+    command: lines.length > 0 && { op: "storeEvent", storeId: store, eventId, occurredAt, reason, reference, ...event, ...(op === "fulfilOrder" ? { lines } : lines[0]) },
+    duplicated: goods.filter(({ duplicates }) => duplicates > 0).map(({ itemId }) => itemId),
+  };
+}
+
+/** @type {(command: any) => boolean} */
+const movesGoods = ({ op, fromBlockId, occurredAt }) => op in EVENTS || op === "storeEvent" || op === "receive" || Boolean(fromBlockId && occurredAt);
+
+/** @type {(entry: Entry) => boolean} */
+export const hasFacts = ({ body }) => Boolean(body.atomic) && body.commands.some(movesGoods);
+
+/**
+ * What to send in place of a refused write. The batch is not atomic, so no other command can hold the facts back. It is empty if all of
+ * the goods are duplicates.
+ * @type {(entry: Entry, refusal: import("./store-write.js").Refusal) => Promise<Pick<Entry, "body" | "entered" | "caveat" | "hasOwnIds" | "isByLine">>}
+ */
+export async function asFacts(entry, { code, detail }) {
+  /** @type {any[]} */
+  const entered = entry.body.commands;
+  const parts = [];
+  // One read at a time, because a long delivery would take every connection.
+  for (const [at, command] of entered.entries()) parts.push(await converted(command, `${entry.id}-${at}`, entry));
+  const [commands, duplicated] = [parts.flatMap(({ command }) => command || []), parts.flatMap((part) => part.duplicated ?? [])];
+  const facts = { entered: entry.body, body: { commands }, hasOwnIds: entry.hasOwnIds || commands.every(({ op }) => REPEATABLE.includes(op)), isByLine: false };
+  if (entered.some(({ fromBlockId }) => fromBlockId)) return { ...facts, caveat: { code, detail: `shipped without its block: ${detail}`, isBooked: true } };
+  if (duplicated.length === 0) return facts;
+  const caveat = { code: "reported_twice", detail: `units that somebody else had booked were not booked again: check ${duplicated.join(", ")}`, isBooked: true };
+  return { ...facts, caveat, body: { commands: commands.some(movesGoods) ? commands : [] } };
+}

@@ -1,0 +1,166 @@
+//! Tests hand-overs, substitutes, weights and returns in the store view while head office works on the same orders, in a real browser.
+
+use holdfast_browser_tests::ean13;
+use holdfast_kit::Http;
+use serde_json::{Value, json};
+
+use crate::dashboard::store_corrections::{go_offline, reconnect, start};
+use crate::dashboard::store_phone::{Item, Phone, STORE, apply, order};
+
+const COLA: Item = Item(0);
+const TEA: Item = Item(1);
+const OATS: Item = Item(2);
+
+fn line(store: &str, item: Item, qty: i64) -> Value {
+    json!({"storeId": store, "itemId": item.id(), "qty": qty})
+}
+
+async fn hand_over(phone: &Phone, reference: &str) {
+    phone.act("fulfil").await;
+    phone.save(reference).await;
+}
+
+async fn status(admin: &Http, order: &str) -> Value {
+    admin.get(order).await.expect(200).body["status"].take()
+}
+
+async fn notices(admin: &Http) -> usize {
+    admin.get("/dead-letters").await.expect(200).body["deadLetters"].as_array().expect("a list").len()
+}
+
+#[tokio::test]
+async fn offline_hand_overs_and_substitutes_are_booked_whatever_head_office_does() {
+    let Some((mut cluster, admin, phone)) = start().await else { return };
+    apply(&admin, [json!({"op": "createSku", "storeId": "York", "itemId": TEA.id(), "available": 20})]).await;
+    let mut orders = Vec::new();
+    for reference in ["WEB-1", "WEB-2", "WEB-3"] {
+        orders.push(order(&admin, reference, &[(COLA, 2), (TEA, 1)]).await);
+    }
+    let move_tea = |path: &String| {
+        let lines = [line(STORE, COLA, 2), line("York", TEA, 1)];
+        json!({"op": "replaceOrderLines", "orderId": path.rsplit('/').next(), "lines": lines})
+    };
+    apply(&admin, orders[1..].iter().map(move_tea)).await;
+    order(&admin, "WEB-LAST", &[(TEA, 1)]).await;
+    phone.has_stored("WEB-LAST").await;
+    go_offline(&phone).await;
+
+    phone.scan("WEB-1").await;
+    phone.scan(&COLA.ean()).await;
+    phone.tap("[data-digit='2']").await;
+    phone.shows(".s-heading", "2 of 3").await;
+    phone.audit("pick-keypad").await;
+    hand_over(&phone, "WEB-1").await;
+    for reference in ["WEB-2", "WEB-3"] {
+        phone.scan(reference).await;
+        phone.shows(".s-heading", reference).await;
+        phone.act("substitute").await;
+        phone.scan(&OATS.ean()).await;
+        phone.save(&format!("for {reference}")).await;
+        phone.act("ready").await;
+        phone.shows("#store-toast", "as ready").await;
+        hand_over(&phone, reference).await;
+    }
+    apply(&admin, [move_tea(&orders[0])]).await;
+    for (path, cancelled) in [(&orders[1], line("York", TEA, 1)), (&orders[2], line(STORE, COLA, 2))] {
+        admin
+            .post(&format!("{path}/cancel"), json!({"refundId": "r", "lines": [cancelled]}))
+            .await
+            .expect(200);
+    }
+    reconnect(&phone).await;
+
+    assert_eq!([COLA.on_hand(&admin).await, OATS.on_hand(&admin).await], [18, 16]);
+    assert_eq!(status(&admin, &orders[1]).await, "FULFILLED");
+    assert!(admin.get(&orders[2]).await.body["edits"][0].is_null());
+    assert_eq!(notices(&admin).await, 2, "the substitute and the hand-over of WEB-3");
+    assert_eq!(phone.browser.run("return document.querySelector('[data-key=refused]');").await, Value::Null);
+    cluster.audit().await;
+}
+
+#[tokio::test]
+async fn one_label_or_one_number_picks_a_weighed_line() {
+    let Some((mut cluster, admin, phone)) = start().await else { return };
+    let (cheese, label) = (Item(4), |grams: u64| ean13(210_012_300_000 + grams));
+    let mut entry = cheese.catalog_entry();
+    entry["codes"] = json!([{"code": cheese.ean()}, {"code": "00123"}]);
+    entry["unit"] = json!({"name": "kg", "decimals": 3});
+    apply(
+        &admin,
+        [entry, json!({"op": "createSku", "storeId": STORE, "itemId": cheese.id(), "available": 5000})],
+    )
+    .await;
+    let vectors: Value = serde_json::from_str(include_str!("../../../../data/barcodes.json")).unwrap();
+    let rules = json!({"rules": vectors["scaleLabels"]});
+    admin.send("PUT".parse().unwrap(), "/scale-labels", &[], Some(rules)).await.expect(200);
+    let mut orders = Vec::new();
+    for reference in ["WEB-1", "WEB-2", "WEB-3"] {
+        orders.push(order(&admin, reference, &[(cheese, 500)]).await);
+    }
+    phone.has_stored("21IIIIIWWWWW").await;
+    phone.has_stored("WEB-3").await;
+
+    phone.scan("WEB-1").await;
+    phone.scan(&label(540)).await;
+    phone.shows(".s-heading", "0.540 kg of 0.500 kg").await;
+    phone.in_sync().await;
+    phone.act("unpick").await;
+    phone.scan(&label(515)).await;
+    phone.scan(&label(515)).await;
+    phone.shows("#store-toast", "already picked").await;
+    phone.in_sync().await;
+    assert!(admin.get(&orders[0]).await.body["ready"][0].is_null());
+    phone.browser.reload().await;
+    phone.shows(".s-heading", "0.515 kg of 0.500 kg").await;
+    hand_over(&phone, "WEB-1").await;
+
+    phone.prefer("es-AR").await;
+    phone.link.cut(true);
+    phone.browser.reload().await;
+    phone.shows("#store-live", "Sin conexión").await;
+    phone.scan("WEB-2").await;
+    phone.scan(&cheese.ean()).await;
+    phone.enter("[name=qty]", "0,48").await;
+    phone.audit("weigh-es").await;
+    phone.submit().await;
+    phone.shows(".s-heading", "0,480 kg de 0,500 kg").await;
+    phone.audit("weighed-es").await;
+    hand_over(&phone, "WEB-2").await;
+    phone.scan("WEB-3").await;
+    phone.scan(&label(240)).await;
+    phone.scan(&label(270)).await;
+    phone.shows(".s-heading", "0,510 kg de 0,500 kg").await;
+    hand_over(&phone, "WEB-3").await;
+    reconnect(&phone).await;
+
+    assert_eq!(cheese.on_hand(&admin).await, 5000 - 515 - 480 - 510);
+    for path in &orders {
+        assert_eq!(status(&admin, path).await, "FULFILLED");
+    }
+    assert_eq!(notices(&admin).await, 0);
+    cluster.audit().await;
+}
+
+#[tokio::test]
+async fn a_return_that_the_shop_also_records_is_booked_once() {
+    let Some((mut cluster, admin, phone)) = start().await else { return };
+    for (item, reference, is_offline) in [(COLA, "WEB-1001", false), (TEA, "WEB-1002", true)] {
+        let path = order(&admin, reference, &[(item, 2)]).await;
+        admin.post(&format!("{path}/fulfillments"), json!({"fulfillmentId": "f"})).await.expect(200);
+        if is_offline {
+            go_offline(&phone).await;
+        }
+        phone.open(item).await;
+        phone.act("return").await;
+        phone.shows("dialog", "Order number").await;
+        phone.scan(reference).await;
+        phone.audit("return-of-order").await;
+        phone.save(&format!("from {reference}")).await;
+        let recorded = json!({"returnId": "r", "lines": [line(STORE, item, 1)]});
+        admin.post(&format!("{path}/returns"), recorded).await.expect(200);
+        reconnect(&phone).await;
+        assert_eq!(item.on_hand(&admin).await, 19);
+    }
+    assert_eq!(notices(&admin).await, 0);
+    cluster.audit().await;
+}
