@@ -30,6 +30,15 @@ def json_schema(message: Json) -> Json:
     return dict(message["content"]["application/json"]["schema"])
 
 
+def option_value(schema: Json, schemas: Json) -> Json:
+    """Returns the schema of an optional field's value. A named enumeration is inlined."""
+    if "anyOf" in schema:
+        (value,) = (it for it in schema["anyOf"] if it.get("type") != "null")
+        named = schemas.get(schema_name(value), {})
+        return dict(named if "enum" in named else value)
+    return without_null(schema)
+
+
 def without_null(schema: Json) -> Json:
     if not isinstance(schema.get("type"), list):
         return schema
@@ -71,7 +80,7 @@ class Operation:
         required = schemas.get(schema_name(self.body), {}).get("required", [])
         flattened = self.body_fields if self.is_flattened else {}
         self.arguments: Json = {name: it for name, it in flattened.items() if name in required}
-        self.options: Json = {name: without_null(it) for name, it in flattened.items() if name not in required}
+        self.options: Json = {name: option_value(it, schemas) for name, it in flattened.items() if name not in required}
         self._success: Json = next(it for status, it in spec["responses"].items() if status.startswith("2"))
         self._schemas: Json = schemas
 

@@ -10,6 +10,7 @@ use holdfast_report::{Day, Lookup, Summary};
 /// How far a report may reach back. It bounds the summary's memory.
 pub const MAX_AGE_DAYS: i64 = 365;
 /// Reading starts this long before the first reported day, to learn the lines of the orders that were open on it.
+/// It also covers the hours by which that day begins earlier east of UTC, so the summary does not depend on the time zone.
 const LEAD_DAYS: i64 = 7;
 /// How long a request waits for its turn and reads the ledger before it responds with partial figures.
 const READ_BUDGET: Duration = Duration::from_millis(500);

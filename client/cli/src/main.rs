@@ -171,7 +171,7 @@ enum Command {
     /// Show the promises kept and broken, count accuracy and losses, by store and over time
     ///
     /// A promise is a line of a paid or committed deferred order. It is broken if units are cancelled or substituted for lack of
-    /// goods. Days are in UTC.
+    /// goods. Days are in UTC, or in --time-zone.
     ///
     /// Example: holdfast report --store S1
     Report(planning::ReportArgs),

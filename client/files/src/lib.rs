@@ -9,6 +9,8 @@ mod error;
 #[cfg(test)]
 mod fuzz;
 mod input;
+mod times;
 
 pub use error::FileError;
 pub use input::{Cell, CellKind, Detected, FormatArgs, Record, Table};
+pub use times::TimeReader;

@@ -1,7 +1,7 @@
 //! The background task that sources an order again when one of its rows has become oversold.
 //!
 //! The cluster lists the orders that would move, and decides again in the step that moves one. So the task keeps no state, any number
-//! of instances can run it, and an order that is picked in between stays. It polls, because an order also becomes movable when another
+//! of instances can run it, and units that are picked in between stay. It polls, because an order also becomes movable when another
 //! store gets stock or comes back online.
 
 use std::collections::{BTreeMap, BTreeSet};

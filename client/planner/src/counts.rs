@@ -77,11 +77,11 @@ fn assess(estimate: &Estimate<'_>) -> Option<(CountReason, f64)> {
     if stock.on_hand < 0 && stock.is_oversold {
         Some((CountReason::Negative, -stock.on_hand as f64))
     } else if empty > QUIET_CHANCE && estimate.chance_of_silence() < QUIET_CHANCE {
-        Some((CountReason::GoneQuiet, empty * row.trade().sizes.sales))
+        Some((CountReason::GoneQuiet, empty * estimate.purchases))
     } else if row.is_short_picked() {
-        Some((CountReason::ShortPicked, row.trade().sizes.sales))
+        Some((CountReason::ShortPicked, estimate.purchases))
     } else if (row.counted().is_some() && estimate.uncounted_days < REST_DAYS)
-        || (stock.on_hand == 0 && row.trade().sizes.sales == 0.0)
+        || (stock.on_hand == 0 && estimate.purchases == 0.0)
     {
         None
     } else {

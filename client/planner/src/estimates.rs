@@ -1,4 +1,4 @@
-//! Estimates each row's till rate and loss rate.
+//! Estimates each row's till rate and loss rate, per trading day of its store.
 //!
 //! Most rows have too few sales and counts for an estimate of their own. Each rate is therefore a gamma-Poisson posterior: the row's own
 //! data, plus a few imaginary observations at the rate of its item, which in turn leans on its stores.
@@ -6,8 +6,11 @@
 use holdfast_model::UtcMillis;
 
 use crate::distribution::Units;
-use crate::history::{History, RowHistory, Sizes, Stock};
+use crate::history::History;
+use crate::row_history::{RowHistory, Stock};
 use crate::row_table::Key;
+use crate::sales::{Sizes, Trade};
+use crate::trading::{Decayed, EVERY_HOUR, PickWindow, TradingClock};
 
 /// The unrecorded loss that is assumed until counts show otherwise, as a share of sales.
 const ASSUMED_LOSS_SHARE: f64 = 0.02;
@@ -19,7 +22,6 @@ const CHAIN_LOSS_PRIOR: f64 = 4.0;
 const STORE_LOSS_PRIOR: f64 = 20.0;
 const ITEM_LOSS_PRIOR: f64 = 4.0;
 const ROW_LOSS_PRIOR: f64 = 8.0;
-const HOURS_PRIOR: f64 = 2.0;
 /// Goods that do not sell go missing too, as if they had this many sales a day.
 const IDLE_SALES_PER_DAY: f64 = 0.05;
 /// The squared coefficient of variation of a till rate, for weekdays and for promotions that have not shown yet.
@@ -59,10 +61,23 @@ struct ItemEvidence {
     sizes: Sizes,
 }
 
+/// A row's sales and its exposure, as of its store's last trading.
+struct Activity {
+    till_sales: Decayed,
+    stocked_days: Decayed,
+    demand: f64,
+    untimed_share: f64,
+    sizes: Sizes,
+    /// The sales a day to which the row's losses are proportional.
+    turnover: f64,
+}
+
 /// Makes plans from a history.
 pub struct Planner<'a> {
     pub(crate) history: &'a History,
     pub(crate) today: f64,
+    pub(crate) plans_ranking: bool,
+    pub(crate) clocks: Vec<TradingClock>,
     /// By store, an average row's till sales a day, and the share of sales that is lost.
     till_rates: Vec<f64>,
     loss_shares: Vec<f64>,
@@ -79,8 +94,15 @@ pub struct Estimate<'a> {
     size: (f64, f64),
     /// The till sales a day without the extra weight on the last days, since a promotion may just have ended.
     usual_sales_per_day: f64,
-    pub lost_per_day: f64,
+    untimed_share: f64,
+    /// The number of purchases in the history.
+    pub purchases: f64,
+    /// The units that sell in any way on a day with stock, net of returns.
+    pub demand_per_day: f64,
+    lost_per_day: f64,
+    /// The time since the last count, in calendar days and in trading days.
     pub uncounted_days: f64,
+    uncounted_trading_days: f64,
     /// For how long the store has been selling while this row has not.
     pub quiet_days: f64,
 }
@@ -92,27 +114,67 @@ impl<'a> Planner<'a> {
         history.backdate_opening_rows();
         let history = &*history;
         let items = vec![ItemEvidence::default(); history.table.items.len()];
-        let mut planner =
-            Self { history, today: history.day(now), till_rates: Vec::new(), loss_shares: Vec::new(), items };
+        let today = history.day_of(Some(now));
+        let clocks = trading_clocks(history, today);
+        let mut planner = Self {
+            history,
+            today,
+            plans_ranking: true,
+            clocks,
+            till_rates: Vec::new(),
+            loss_shares: Vec::new(),
+            items,
+        };
         planner.pool_sales();
         planner.pool_losses();
         planner
     }
 
+    /// Plans no ranking buffers, which a cluster below model version 8 does not have.
+    #[must_use]
+    pub const fn without_ranking(mut self) -> Self {
+        self.plans_ranking = false;
+        self
+    }
+
+    fn trading_days(&self, key: Key, first: f64, last: f64) -> f64 {
+        self.clocks[key.store()].during(self.history.timeline.hours(first, last)).days
+    }
+
+    fn activity(&self, key: Key, row: &RowHistory) -> Activity {
+        let clock = &self.clocks[key.store()];
+        let stocked = |first, last| row.stocked(clock, self.history.timeline.hours(first, last));
+        let purchases = row.purchases(|first, last| stocked(first, last).days);
+        let (exposure, sales) = (stocked(row.since, self.today), purchases.sizes.sales.max(0.0));
+        let mut stocked_days = exposure.decayed.relative_to(clock.weight);
+        // The sales of a first minute are no rate yet.
+        if sales > 0.0 {
+            stocked_days.usual = stocked_days.usual.max(1.0);
+        }
+        stocked_days.recent = stocked_days.recent.max(1.0);
+        Activity {
+            till_sales: purchases.at_till.relative_to(clock.weight),
+            stocked_days,
+            demand: (purchases.demand / clock.weight.usual).max(0.0),
+            untimed_share: purchases.untimed_share,
+            sizes: purchases.sizes,
+            turnover: sales / self.trading_days(key, row.since, self.today).max(1.0) + IDLE_SALES_PER_DAY,
+        }
+    }
+
     fn pool_sales(&mut self) {
-        let (table, today) = (&self.history.table, self.today);
+        let table = &self.history.table;
         let mut stores = vec![Evidence::default(); self.history.stores.len()];
         for (key, row) in table.rows() {
-            stores[key.store()].add(row.trade().till_sales.as_of(today)[0], row.stocked_days(today)[0]);
+            let Activity { till_sales, stocked_days, .. } = self.activity(*key, row);
+            stores[key.store()].add(till_sales.usual, stocked_days.usual);
         }
         self.till_rates = stores.iter().map(|store| store.observed / store.expected.max(1.0)).collect();
         for (key, row) in table.rows() {
+            let Activity { till_sales, stocked_days, sizes, .. } = self.activity(*key, row);
             let item = &mut self.items[key.item()];
-            item.sales.add(
-                row.trade().till_sales.as_of(today)[0],
-                self.till_rates[key.store()] * row.stocked_days(today)[0],
-            );
-            item.sizes.add(row.trade().sizes);
+            item.sales.add(till_sales.usual, self.till_rates[key.store()] * stocked_days.usual);
+            item.sizes.add(sizes);
         }
     }
 
@@ -121,7 +183,7 @@ impl<'a> Planner<'a> {
         let (mut chain, mut stores) =
             (Evidence::default(), vec![Evidence::default(); self.history.stores.len()]);
         for (key, row) in table.rows() {
-            let (lost, sales) = self.audited(*key, row);
+            let (lost, sales) = self.sampled(*key, row);
             chain.add(lost, sales);
             stores[key.store()].add(lost, sales);
         }
@@ -131,34 +193,39 @@ impl<'a> Planner<'a> {
             .map(|store| update(share, store.observed, store.expected, STORE_LOSS_PRIOR))
             .collect();
         for (key, row) in table.rows() {
-            let (lost, sales) = self.audited(*key, row);
+            let (lost, sales) = self.sampled(*key, row);
             self.items[key.item()].losses.add(lost, self.loss_shares[key.store()] * sales);
         }
     }
 
+    /// The part of [`Self::audited`] that other rows borrow.
+    fn sampled(&self, key: Key, row: &RowHistory) -> (f64, f64) {
+        row.sampled_loss().map_or((0.0, 0.0), |loss| self.audited(key, row, &self.activity(key, row), loss))
+    }
+
     /// The loss that a row's counts found, and its sales in the time that they cover. Both are in typical sales, so that grams and
     /// pieces can be pooled.
-    fn audited(&self, key: Key, row: &RowHistory) -> (f64, f64) {
-        let Some(counted) = row.counted() else { return (0.0, 0.0) };
+    fn audited(
+        &self,
+        key: Key,
+        row: &RowHistory,
+        activity: &Activity,
+        (counted, missing): (f64, f64),
+    ) -> (f64, f64) {
         // The first count of an older row also covers an unknown time before the history.
-        let days = counted - row.since + if row.created.is_some() { 0.0 } else { self.today / 2.0 };
-        let sales = self.turnover(row) * days.max(0.0);
-        ((row.missing() / self.size(key, row).0).clamp(0.0, sales + MAX_EXCESS_LOSS), sales)
+        let before =
+            if row.created().is_some() { 0.0 } else { self.trading_days(key, 0.0, self.today) / 2.0 };
+        let sales = activity.turnover * (before + self.trading_days(key, row.since, counted));
+        ((missing / self.size(key, activity.sizes).0).clamp(0.0, sales + MAX_EXCESS_LOSS), sales)
     }
 
-    /// The sales a day to which a row's losses are proportional.
-    fn turnover(&self, row: &RowHistory) -> f64 {
-        row.trade().sizes.sales.max(0.0) / (self.today - row.since).max(1.0) + IDLE_SALES_PER_DAY
-    }
-
-    fn size(&self, key: Key, row: &RowHistory) -> (f64, f64) {
+    fn size(&self, key: Key, row: Sizes) -> (f64, f64) {
         // A few sales show their size, and another store's huge one must not change that.
-        let item =
-            if row.trade().sizes.sales < 3.0 { self.items[key.item()].sizes } else { row.trade().sizes };
+        let item = if row.sales < 3.0 { self.items[key.item()].sizes } else { row };
         let moment = |own: f64, pooled: f64| {
-            ((own + pooled / item.sales.max(1.0)) / (row.trade().sizes.sales.max(0.0) + 1.0)).max(1.0)
+            ((own + pooled / item.sales.max(1.0)) / (row.sales.max(0.0) + 1.0)).max(1.0)
         };
-        (moment(row.trade().sizes.units, item.units), moment(row.trade().sizes.squares, item.squares))
+        (moment(row.units, item.units), moment(row.squares, item.squares))
     }
 
     /// The estimates of all rows that exist and are not retired.
@@ -167,53 +234,68 @@ impl<'a> Planner<'a> {
     }
 
     pub(crate) fn estimate(&self, key: Key, row: &'a RowHistory, stock: Stock) -> Estimate<'a> {
-        let (item, size) = (&self.items[key.item()], self.size(key, row));
-        let (sales, days) = (row.trade().till_sales.as_of(self.today), row.stocked_days(self.today));
+        let activity = self.activity(key, row);
+        let Activity { till_sales: sales, stocked_days: days, untimed_share, sizes, .. } = activity;
+        let (item, size) = (&self.items[key.item()], self.size(key, sizes));
+        let counted = row.counted().unwrap_or(row.since);
+        let hours = row.trade.as_deref().map_or(EVERY_HOUR, Trade::selling_hours);
+        let unsold_days =
+            self.clocks[key.store()].till_days_after(self.history.timeline.hour(row.seen), hours);
         let borrowed = self.till_rates[key.store()] * item.sales.factor(ITEM_SALES_PRIOR);
-        let usual = update(borrowed, sales[0], days[0], ROW_SALES_PRIOR);
-        let (lost, audited_sales) = self.audited(key, row);
+        let usual = update(borrowed, sales.usual, days.usual, ROW_SALES_PRIOR);
+        let (lost, audited_sales) =
+            row.loss().map_or((0.0, 0.0), |loss| self.audited(key, row, &activity, loss));
         let share = self.loss_shares[key.store()] * item.losses.factor(ITEM_LOSS_PRIOR);
         Estimate {
             key,
             row,
             stock,
             // Few recent sales may only mean an empty shelf.
-            sales_per_day: update(usual, sales[1], days[1], RECENT_SALES_PRIOR).max(usual),
+            sales_per_day: update(usual, sales.recent, days.recent, RECENT_SALES_PRIOR).max(usual),
             size,
             usual_sales_per_day: usual,
-            lost_per_day: update(share, lost, audited_sales, ROW_LOSS_PRIOR) * self.turnover(row) * size.0,
-            uncounted_days: (self.today - row.counted().unwrap_or(row.since)).max(0.0),
-            quiet_days: (self.history.stores[key.store()].last_sale - row.seen).max(0.0),
+            untimed_share,
+            purchases: sizes.sales,
+            demand_per_day: if sizes.sales > 0.0 { activity.demand / days.usual } else { 0.0 },
+            lost_per_day: update(share, lost, audited_sales, ROW_LOSS_PRIOR) * activity.turnover * size.0,
+            uncounted_days: (self.today - counted).max(0.0),
+            uncounted_trading_days: self
+                .trading_days(key, counted, self.today)
+                .min(self.today - counted)
+                .max(0.0),
+            // The total of the last day may still be to come.
+            quiet_days: (unsold_days - untimed_share).max(0.0),
         }
-    }
-
-    /// By store, how many days' till sales fall into `hours` after a typical order. Orders come when the tills are busy too.
-    pub(crate) fn trading_days(&self, hours: f64) -> Vec<f64> {
-        let of_store = |sales: [f64; 24]| {
-            let sales = sales.map(|sales| sales.max(0.0) + HOURS_PRIOR);
-            let shares = sales.map(|in_hour| in_hour / sales.iter().sum::<f64>());
-            let after = |first: usize| -> f64 {
-                (0..24)
-                    .map(|hour| shares[(first + hour) % 24] * (hours % 24.0 - hour as f64).clamp(0.0, 1.0))
-                    .sum()
-            };
-            (hours / 24.0).floor() + (0..24).map(|hour| shares[hour] * after(hour)).sum::<f64>()
-        };
-        self.history.stores.iter().map(|store| of_store(store.hours)).collect()
     }
 }
 
+fn trading_clocks(history: &History, today: f64) -> Vec<TradingClock> {
+    let mut stores = vec![(today, 0.0); history.stores.len()];
+    for (key, row) in history.table.rows() {
+        let (oldest, purchases) = &mut stores[key.store()];
+        *oldest = oldest.min(row.since);
+        // Closed days are not known yet, so calendar days stand in.
+        *purchases += row.purchases(|first, last| last - first + 1.0).sizes.sales;
+    }
+    std::iter::zip(&history.stores, stores)
+        .map(|(store, (oldest, purchases))| {
+            TradingClock::new(store, history.timeline.hours(oldest, today), purchases)
+        })
+        .collect()
+}
+
 impl Estimate<'_> {
-    /// The units that the tills take in `days` of trading.
-    pub fn sold_in(&self, days: f64) -> Units {
-        let sales = self.sales_per_day * days;
+    /// The units that the tills take before a pick.
+    pub fn sold_in(&self, window: PickWindow) -> Units {
+        let sales =
+            self.sales_per_day * (window.timed + self.untimed_share * (window.untimed - window.timed));
         let mean = sales * self.size.0;
         Units { mean, variance: sales * self.size.1 + RATE_VARIATION * mean * mean }
     }
 
     /// The units that will have gone missing unseen in `days` from now.
     pub fn lost_within(&self, days: f64) -> Units {
-        let mean = self.lost_per_day * (self.uncounted_days + days);
+        let mean = self.lost_per_day * (self.uncounted_trading_days + days);
         Units { mean, variance: mean * self.size.0 * LOSS_DISPERSION + mean * mean / ITEM_LOSS_PRIOR }
     }
 

@@ -74,6 +74,12 @@ impl<T: Default> RowTable<T> {
         &mut self.pages[position / PAGE_ROWS][position % PAGE_ROWS]
     }
 
+    pub fn get_mut(&mut self, store: &str, item: &str) -> Option<&mut (Key, T)> {
+        let (store, item) = (self.stores.numbers.get(store)?, self.items.numbers.get(item)?);
+        let position = *self.positions[*store as usize].get(item)? as usize;
+        Some(&mut self.pages[position / PAGE_ROWS][position % PAGE_ROWS])
+    }
+
     /// The rows in the order in which they were added.
     pub fn rows(&self) -> impl Iterator<Item = &(Key, T)> {
         self.pages.iter().flatten()

@@ -161,7 +161,7 @@ export interface components {
       atomic?: boolean;
       commands: BatchCommand[];
     };
-    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION"; voidsEventId?: EventId | null; } | {
+    BatchCommand: { acceptUntil?: string | null; allowPartial?: boolean; allowSplit?: boolean; holdId?: HoldId | null; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "reserve"; owner?: Owner | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceHoldLines"; } | { force?: boolean; holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "confirm"; reacquire?: boolean; } | { holdId: HoldId; idempotencyKey?: string | null; lines?: LineBody[] | null; op: "release"; reason?: Reason | null; } | { holdId: HoldId; idempotencyKey?: string | null; op: "extend"; ttlSeconds: number; } | { holdId?: HoldId | null; idempotencyKey?: string | null; lines: LineBody[]; op: "block"; reason: Reason; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "releaseBlock"; reason?: Reason | null; reference?: Reference | null; } | { holdId: HoldId; idempotencyKey?: string | null; ifOpenQty?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "writeOff"; reason?: Reason | null; reference?: Reference | null; } | { available: number; idempotencyKey?: string | null; itemId: ItemId; op: "createSku"; runId?: RunId | null; storeId: StoreId; } | { delta: number; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "adjust"; reason: Reason; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { asOfSeq?: number | null; bookEntry?: boolean; counted: number; eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; lastSeenSeq?: number | null; occurredAt?: string | null; op: "count"; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "sale"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; storeId: StoreId; } | { eventId?: EventId | null; idempotencyKey?: string | null; itemId: ItemId; kind?: "DELIVERY" | "RETURN"; occurredAt?: string | null; op: "receive"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; runId?: RunId | null; storeId: StoreId; } | { backorderLimit?: number | null; expectedVersion?: number | null; idempotencyKey?: string | null; itemId: ItemId; lowStockAt?: number | null; op: "policy"; plannedSafetyStock?: number | null; rankingBuffer?: number | null; safetyStock?: number | null; signalBasis?: SignalBasis | null; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "retire"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "reactivate"; storeId: StoreId; } | { idempotencyKey?: string | null; itemId: ItemId; op: "remove"; storeId: StoreId; } | { groupId: GroupId; idempotencyKey?: string | null; op: "setGroup"; storeIds: StoreId[]; strategy?: Strategy | null; } | { groupId: GroupId; idempotencyKey?: string | null; op: "deleteGroup"; } | { acceptUntil?: string | null; allowSplit?: boolean; fromHoldId?: HoldId | null; fulfillment?: ("IMMEDIATE" | "DEFERRED") | null; holdId?: HoldId | null; idempotencyKey?: string | null; lines?: SourcedLineBody[] | null; liveOnly?: boolean; metadata?: Metadata | null; op: "placeOrder"; orderId?: OrderId | null; owner?: Owner | null; reference?: Reference | null; rerouteGroupId?: GroupId | null; ttlSeconds?: number | null; } | { acceptUntil?: string | null; allowSplit?: boolean; amountMinor?: number | null; currency?: Currency | null; editId?: EditId | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines: SourcedLineBody[]; liveOnly?: boolean; op: "replaceOrderLines"; orderId: OrderId; reason?: Reason | null; } | { amountMinor?: number | null; currency?: Currency | null; holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "payOrder"; orderId: OrderId; outcome: "SUCCEEDED" | "FAILED"; partial?: boolean; paymentId: PaymentId; reacquire?: boolean | null; } | { amountMinor?: number | null; chargedBack?: PaymentId[] | null; currency?: Currency | null; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; op: "cancelOrder"; orderId: OrderId; reason?: Reason | null; refund?: boolean | null; refundId?: RefundId | null; } | { amountMinor?: number | null; currency?: Currency | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "refundOrder"; orderId: OrderId; paymentId?: PaymentId | null; refundId?: RefundId | null; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "extendOrder"; orderId: OrderId; ttlSeconds: number; } | { force?: boolean; fulfillmentId: FulfillmentId; idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifOpenQty?: number | null; ifVersion?: number | null; lines?: LineBody[] | null; occurredAt?: string | null; op: "fulfilOrder"; orderId: OrderId; } | { blocked?: boolean; idempotencyKey?: string | null; ifVersion?: number | null; lines: LineBody[]; occurredAt?: string | null; op: "returnOrder"; orderId: OrderId; reason?: Reason | null; returnId: ReturnId; toStoreId?: StoreId | null; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; op: "commitOrder"; orderId: OrderId; } | { holdId?: HoldId | null; idempotencyKey?: string | null; ifVersion?: number | null; op: "rerouteOrder"; orderId: OrderId; } | { idempotencyKey?: string | null; ifHoldId?: HoldId | null; ifVersion?: number | null; lines?: PickLine[] | null; op: "pickOrder"; orderId: OrderId; } | { amountMinor: number; currency: Currency; idempotencyKey?: string | null; ifVersion?: number | null; op: "requestRefund"; orderId: OrderId; paymentId?: PaymentId | null; reason?: Reason | null; refundId: RefundId; } | { idempotencyKey?: string | null; ifVersion?: number | null; op: "recordChargeback"; orderId: OrderId; paymentId: PaymentId; } | { atOnce?: boolean; expectedAt?: string | null; fromBlockId?: HoldId | null; fromStoreId?: StoreId | null; idempotencyKey?: string | null; itemId: ItemId; occurredAt?: string | null; op: "transfer"; qty: Quantity; reason?: Reason | null; reference?: Reference | null; supplier?: Reference | null; toStoreId: StoreId; transferId?: TransferId | null; } | { allowExcess?: boolean; idempotencyKey?: string | null; ifOpenQty?: number | null; occurredAt?: string | null; op: "receiveTransfer"; qty?: Quantity | null; transferId: TransferId; } | { expectedAt?: string | null; idempotencyKey?: string | null; op: "changeTransfer"; qty?: Quantity | null; transferId: TransferId; } | { idempotencyKey?: string | null; ifOpenQty?: number | null; op: "closeTransfer"; reason: Reason; transferId: TransferId; } | { idempotencyKey?: string | null; occurredAt?: string | null; op: "cancelTransfer"; reason?: Reason | null; transferId: TransferId; } | { idempotencyKey?: string | null; op: "reverse"; reason: Reason; seq: number; withdrawCount?: boolean; } | { description?: Description | null; idempotencyKey?: string | null; op: "subscribe"; secret: Secret; signals?: ("LOW_STOCK" | "OUT_OF_STOCK" | "BACK_IN_STOCK" | "LOW_STOCK_CLEARED")[]; storeId: StoreId; subscriptionId?: SubscriptionId | null; url: WebhookUrl; } | { idempotencyKey?: string | null; op: "unsubscribe"; subscriptionId: SubscriptionId; } | { bodyBase64: string; deadLetterId?: DeadLetterId | null; direction: "TO_STORE" | "FROM_STORE"; idempotencyKey?: string | null; op: "deadLetter"; reason: Reason; storeId: StoreId; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "requeueDeadLetter"; } | { deadLetterId: DeadLetterId; idempotencyKey?: string | null; op: "removeDeadLetter"; } | { codes?: ItemCode[]; components?: Component[]; correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; keepQuantities?: boolean; name?: ItemName | null; op: "putCatalogItem"; tracked?: boolean | null; unit?: Unit | null; } | { correction?: boolean; idempotencyKey?: string | null; itemId: ItemId; op: "deleteCatalogItem"; } | { agentId?: Reference | null; backlog?: number; checkpoint?: Reference | null; completeThrough: string; idempotencyKey?: string | null; op: "heartbeat"; silentAfterSeconds?: number | null; storeId: StoreId; warning?: Reference | null; } | { idempotencyKey?: string | null; op: "stopMonitoring"; storeId: StoreId; } | { asOfSeq?: number | null; blockId?: HoldId | null; bookEntry?: boolean | null; code?: Code | null; counted?: number | null; eventId: EventId; idempotencyKey?: string | null; itemId?: ItemId | null; lastSeenSeq?: number | null; lines?: EventLine[] | null; occurredAt: string; op: "storeEvent"; orderId?: OrderId | null; orderReference?: Reference | null; qty?: Quantity | null; reason?: Reason | null; reference?: Reference | null; replacesItemId?: ItemId | null; replacesQty?: Quantity | null; runId?: RunId | null; storeId: StoreId; transferId?: TransferId | null; type: "SALE" | "RECEIPT" | "RETURN" | "COUNT" | "FULFILLMENT" | "WASTE" | "VOID" | "SUBSTITUTION"; voidsEventId?: EventId | null; } | {
       details?: { [key: string]: string; };
       eventId: EventId;
       idempotencyKey?: string | null;
@@ -602,6 +602,8 @@ export interface components {
       groupId: GroupId;
       /** The stores in order of preference. */
       storeIds: StoreId[];
+      /** `DEEPEST` if ties between stores go to the deepest stock. Absent for `ORDERED`. */
+      strategy?: string | null;
     };
     /** An ordered group of stores. Printable Unicode, normalized to NFC, of at most 128 bytes in UTF-8. */
     GroupId: string;
@@ -621,6 +623,8 @@ export interface components {
     GroupStores: {
       /** The stores in order of preference. A repeated store keeps its first position. */
       storeIds: StoreId[];
+      /** How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing one keeps its strategy. It needs model version 8. */
+      strategy?: Strategy | null;
     };
     /** Says that a store has delivered all of its events up to some time. */
     Heartbeat: {
@@ -1416,7 +1420,7 @@ export interface components {
       owner?: Owner | null;
       /** An external reference by which the order can be found, such as the shop's order number. */
       reference?: Reference | null;
-      /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that are shipped: it needs `DEFERRED`, and every line must name this group. */
+      /** Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that are shipped: it needs `DEFERRED`, and every line must name this group. */
       rerouteGroupId?: GroupId | null;
       /** How long the buyer has to pay, in seconds. Without it, an order never expires unless the cluster has a `defaultOrderTtlMs`. A cart's deadline is never shortened. */
       ttlSeconds?: number | null;
@@ -1431,6 +1435,8 @@ export interface components {
       lowStockAt?: number | null;
       /** Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs. */
       plannedSafetyStock?: number | null;
+      /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is sellable, and needs model version 8. */
+      rankingBuffer?: number | null;
       /** The number of units that holds may not reserve. */
       safetyStock?: number | null;
       /** What signals and the low-stock list follow: `SELLABLE` (the default), or `SHELF`, which leaves out the backorder limit. */
@@ -1725,7 +1731,7 @@ export interface components {
       complete: boolean;
       /** Every day of the range. */
       days: ReportDay[];
-      /** The first day, in UTC, such as `2026-11-24`. */
+      /** The first day, such as `2026-11-24`. */
       from: string;
       /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond `from`. Earlier figures may be missing. */
       ledgerStartsAt?: string | null;
@@ -1733,6 +1739,8 @@ export interface components {
       losses: ReportLoss[];
       /** The stores that have any figure, by id. */
       stores: ReportStore[];
+      /** The time zone of the days, if the request named one. Otherwise they are in UTC. */
+      timeZone?: string | null;
       /** The last day. */
       to: string;
       /** The sums over all days and stores. */
@@ -1746,7 +1754,7 @@ export interface components {
       broken: number;
       /** The counts of rows. */
       counts: number;
-      /** The day, in UTC. */
+      /** The day, in the report's time zone. */
       date: string;
       /** The counts that agreed with the records. */
       exactCounts: number;
@@ -1756,7 +1764,7 @@ export interface components {
       kept: number;
       /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
       lostUnits: number;
-      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
@@ -1775,7 +1783,7 @@ export interface components {
       kept: number;
       /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
       lostUnits: number;
-      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
@@ -1801,14 +1809,14 @@ export interface components {
       kept: number;
       /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
       lostUnits: number;
-      /** The lines that went to another store for lack of goods. They are kept or broken there. */
+      /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
       moved: number;
       /** The store. */
       storeId: string;
       /** The part of `broken` for which the buyer got another item. */
       substituted: number;
     };
-    /** Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is. */
+    /** Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is. */
     RerouteOrder: {
       /** The id of the replacement hold, which makes retries idempotent. Without it, one is generated. */
       holdId?: HoldId | null;
@@ -2219,7 +2227,7 @@ export interface components {
         response: Refusals;
       };
       "GET /report": {
-        query?: { storeId?: StoreId; from?: string; to?: string; consistency?: Consistency; };
+        query?: { storeId?: StoreId; from?: string; to?: string; timeZone?: string; consistency?: Consistency; };
         response: Report;
       };
       "GET /runs/{runId}": {
@@ -2412,6 +2420,8 @@ export interface components {
       plannedBuffer?: number | null;
       /** The promised units that rest on dated deliveries. Absent if there are none. */
       preordered?: number | null;
+      /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0. */
+      rankingBuffer?: number | null;
       /** The total received from deliveries and returns. */
       received: number;
       /** The units reserved by open holds. */
@@ -2963,6 +2973,8 @@ export interface components {
       /** The stores, ordered by id. */
       stores: StoreStatus[];
     };
+    /** How a group chooses among stores that can supply equally many lines. */
+    Strategy: "ORDERED" | "DEEPEST";
     /** A webhook subscription, which has one store's movements posted to a URL. */
     Subscription: {
       /** A human-readable description. */
@@ -3372,6 +3384,7 @@ export type StoreEvent = components['schemas']['StoreEvent'];
 export type StoreId = components['schemas']['StoreId'];
 export type StoreStatus = components['schemas']['StoreStatus'];
 export type StoreStatusPage = components['schemas']['StoreStatusPage'];
+export type Strategy = components['schemas']['Strategy'];
 export type Subscription = components['schemas']['Subscription'];
 export type SubscriptionBody = components['schemas']['SubscriptionBody'];
 export type SubscriptionId = components['schemas']['SubscriptionId'];

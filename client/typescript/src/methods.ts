@@ -52,7 +52,10 @@ export class Methods extends BaseClient {
     return this.write("POST /inventory/{storeId}/items/{itemId}/receive", { path: { storeId, itemId }, body }, keyUnless(body.eventId != null), options);
   }
 
-  /** Sets a row's safety stock, backorder limit, low-stock level and signal basis. An absent field stays unchanged. */
+  /**
+   * Sets a row's safety stock, backorder limit, low-stock level, signal basis and ranking buffer. An absent field
+   * stays unchanged.
+   */
   setPolicy(storeId: string, itemId: string, body: api.Policy, options?: WriteOptions): Promise<api.Row> {
     return this.write("PUT /inventory/{storeId}/items/{itemId}/policy", { path: { storeId, itemId }, body }, "key", options);
   }
@@ -77,9 +80,9 @@ export class Methods extends BaseClient {
     return this.read("POST /availability", { body }, options);
   }
 
-  /** Creates or replaces a group, with its stores in order of preference. */
-  setGroup(groupId: string, storeIds: readonly string[], options?: WriteOptions): Promise<api.Group> {
-    return this.write("PUT /groups/{groupId}", { path: { groupId }, body: { storeIds: storeIds as string[] } }, "key", options);
+  /** Creates or replaces a group, with its stores in order of preference. An absent `strategy` stays unchanged. */
+  setGroup(groupId: string, storeIds: readonly string[], options?: WriteOptions & { strategy?: "ORDERED" | "DEEPEST" | null | undefined }): Promise<api.Group> {
+    return this.write("PUT /groups/{groupId}", { path: { groupId }, body: { storeIds: storeIds as string[], ...(options?.strategy != null && { strategy: options.strategy }) } }, "key", options);
   }
 
   /** Returns a group's stores in order of preference. */
@@ -424,7 +427,7 @@ export class Methods extends BaseClient {
   }
 
   /** Reports promises, counts and losses by store and day. Repeat the call until the report is `complete`. */
-  report(query: { storeId?: string; from?: string; to?: string } = {}, options?: ReadOptions): Promise<api.Report> {
+  report(query: { storeId?: string; from?: string; to?: string; timeZone?: string } = {}, options?: ReadOptions): Promise<api.Report> {
     return this.read("GET /report", { query }, options);
   }
 

@@ -48,7 +48,7 @@ pub use types::orders::fulfillment::{
 };
 pub use types::orders::progress::{Backorder, Cancellation, Edit, EditRequest, OrderProgress, Rerouting};
 pub use types::orders::sourcing::{
-    GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, UnsourcedLine,
+    GroupView, MAX_GROUP_STORES, MAX_GROUPS, MAX_PAIRS, Source, SourcedLine, Strategy, UnsourcedLine,
 };
 pub use types::replies::detail::{
     BlockedGoods, HoldDetail, HoldKind, Incoming, MovementDetail, Origin, RowDetail, TaggedTransfer,

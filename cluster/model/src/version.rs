@@ -90,7 +90,7 @@ rules! {
     bounded_sweep: 8,
     /// Forced lines and pre-orders cannot take a row's shortage beyond the largest total.
     bounded_shortage: 8,
-    /// A replacement that only ends an order's rerouting is not reported as a retry.
+    /// A replacement that only ends an order's rerouting writes an order event, and is not reported as a retry.
     ending_rerouting_is_change: 8,
     /// A keyed retry gets its first reply even where kits, groups or options shaped it.
     exact_stored_replies: 8,
@@ -124,4 +124,6 @@ rules! {
     sales_floor_is_translated: 8,
     /// A device gets the roles of its enrolment.
     enrolments_have_roles: 8,
+    /// Rerouting moves the unpicked lines of an order that is partly picked.
+    reroutes_by_line: 8,
 }

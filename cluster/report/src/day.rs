@@ -1,4 +1,4 @@
-//! Calendar days in UTC.
+//! Calendar days, and their quarters of an hour.
 
 use std::fmt;
 
@@ -6,13 +6,15 @@ use holdfast_api::time;
 use holdfast_model::{Movement, UtcMillis};
 
 const DAY_MS: i64 = 86_400_000;
+const QUARTER_MS: i64 = 900_000;
+const QUARTERS_PER_DAY: usize = (DAY_MS / QUARTER_MS) as usize;
 
-/// A day in UTC, counted from 1 January 1970.
+/// A date, counted from 1 January 1970.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Day(pub i64);
 
 impl Day {
-    /// The day on which `time` falls.
+    /// The day on which `time` falls in UTC.
     #[must_use]
     pub const fn of(time: UtcMillis) -> Self {
         Self(time.0.div_euclid(DAY_MS))
@@ -29,6 +31,16 @@ impl fmt::Display for Day {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(time::rfc3339(UtcMillis(self.0 * DAY_MS)).split('T').next().unwrap_or_default())
     }
+}
+
+/// The quarter of an hour of its UTC day in which `time` falls.
+pub const fn quarter_of(time: UtcMillis) -> u8 {
+    (time.0.rem_euclid(DAY_MS) / QUARTER_MS) as u8
+}
+
+/// When each quarter of a UTC day begins.
+pub fn quarter_starts(day: Day) -> [UtcMillis; QUARTERS_PER_DAY] {
+    std::array::from_fn(|quarter| UtcMillis(day.0 * DAY_MS + quarter as i64 * QUARTER_MS))
 }
 
 /// When a movement occurred. A reversal has the time of its original.

@@ -7,9 +7,11 @@ mod losses;
 mod promises;
 mod row_chain;
 mod shortages;
+mod store_day;
 #[cfg(test)]
 mod tests;
 mod totals;
+mod zone;
 
 use std::ops::RangeInclusive;
 
@@ -21,6 +23,7 @@ pub use crate::day::Day;
 use crate::losses::Losses;
 use crate::promises::Promises;
 use crate::totals::Totals;
+pub use crate::zone::Zone;
 
 /// The facts that a record does not carry. Only corrections, reversals and shortages need them.
 pub trait Lookup {
@@ -50,9 +53,15 @@ impl Summary {
         }
     }
 
-    /// Reports on `stores`, or on all stores.
+    /// Reports on `stores`, or on all stores, by the days of UTC.
     #[must_use]
     pub fn report(&self, days: RangeInclusive<Day>, stores: Option<&[StoreId]>) -> Report {
-        self.totals.report(days, stores)
+        self.report_in(&Zone::UTC, days, stores)
+    }
+
+    /// Like [`Self::report`], by the days of `zone`.
+    #[must_use]
+    pub fn report_in(&self, zone: &Zone, days: RangeInclusive<Day>, stores: Option<&[StoreId]>) -> Report {
+        self.totals.report(zone, days, stores)
     }
 }

@@ -3,11 +3,12 @@
 use std::collections::HashMap;
 use std::hash::{BuildHasher, RandomState};
 
-use holdfast_model::{Movement, MovementKind, Reason, ReasonCode, Seq, StoreId, UtcMillis};
+use holdfast_model::{Cause, Movement, MovementKind, Reason, ReasonCode, Seq, StoreId, UtcMillis};
 
 use crate::day::occurred;
+use crate::store_day::Figure;
 use crate::totals::Totals;
-use crate::{Count, CountLog, Day, Lookup, row_chain};
+use crate::{Count, CountLog, Lookup, row_chain};
 
 /// Enough for a row that is counted daily and a store that reports two weeks late. Older counts are read again when they are needed.
 const KEPT_COUNTS: usize = 16;
@@ -30,7 +31,7 @@ impl RowCounts {
         {
             self.log = CountLog::default();
             for movement in earlier.iter().rev() {
-                self.log.add(&movement.into(), changed_at(movement, lookup), |_, _| {});
+                self.log.add(&log_entry(movement, lookup), changed_at(movement, lookup), |_, _| {});
             }
         }
         (self.lacks_until, self.is_reloaded) = (None, true);
@@ -81,7 +82,7 @@ impl Losses {
         if reaches_back_to.is_some() && reaches_back_to <= row.lacks_until {
             row.reload(movement, lookup);
         }
-        row.log.add(&movement.into(), changed_at, |count, sign| {
+        row.log.add(&log_entry(movement, lookup), changed_at, |count, sign| {
             book_count(count, totals, &movement.store, sign);
         });
         if row.log.counts().len() > KEPT_COUNTS && !row.is_reloaded {
@@ -92,6 +93,21 @@ impl Losses {
 
 fn concerns_count(movement: &Movement) -> bool {
     movement.kind == MovementKind::Counted || movement.withdraws_count()
+}
+
+/// A movement as the count log takes it. Opening stock is a book entry even without the label, which needs model version 8.
+fn log_entry(movement: &Movement, lookup: &impl Lookup) -> holdfast_api::Movement {
+    let mut entry = holdfast_api::Movement::from(movement);
+    // From version 8, an unlabelled count of 0 is known to be a look at the shelf.
+    let may_open = movement.kind == MovementKind::Counted
+        && movement.available == movement.qty
+        && entry.counted != Some(0);
+    if may_open && !entry.book_entry {
+        let previous =
+            row_chain::before(movement, lookup).find(|earlier| !matches!(earlier.cause, Cause::Policy(_)));
+        entry.book_entry = previous.is_some_and(|previous| previous.kind == MovementKind::Created);
+    }
+    entry
 }
 
 /// For the correction that cancels a late change, when that change occurred.
@@ -110,11 +126,10 @@ fn changed_at(movement: &Movement, lookup: &impl Lookup) -> Option<UtcMillis> {
 /// Adds a count to its day with a `sign` of 1, and takes it out with -1.
 fn book_count(count: &Count, totals: &mut Totals, store: &StoreId, sign: i64) {
     if count.is_observation() {
-        let day = totals.of(store, Day::of(count.at));
-        day.figures.counts += sign;
-        day.figures.exact_counts += sign * i64::from(count.difference == 0);
-        day.figures.found_units = day.figures.found_units.saturating_add(sign * count.difference.max(0));
-        day.lose("missing at a count", -sign * count.difference.min(0));
+        totals.add(store, count.at, Figure::COUNTS, sign);
+        totals.add(store, count.at, Figure::EXACT_COUNTS, sign * i64::from(count.difference == 0));
+        totals.add(store, count.at, Figure::FOUND_UNITS, sign * count.difference.max(0));
+        totals.lose(store, count.at, "missing at a count", -sign * count.difference.min(0));
     }
 }
 
@@ -128,5 +143,5 @@ fn book_loss(movement: &Movement, totals: &mut Totals, sign: i64) {
         MovementKind::Shortfall => ("lost in transit", movement.qty),
         _ => return,
     };
-    totals.of(&movement.store, Day::of(occurred(movement))).lose(reason, sign * units);
+    totals.lose(&movement.store, occurred(movement), reason, sign * units);
 }

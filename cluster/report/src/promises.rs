@@ -6,12 +6,14 @@ use std::collections::{BTreeMap, HashMap};
 
 use holdfast_model::{
     Cause, ItemId, Movement, MovementKind, OrderEvent, OrderEventKind, OrderId, ReasonCode, StoreId,
+    UtcMillis,
 };
 
+use crate::Lookup;
 use crate::day::occurred;
 use crate::shortages::Shortages;
+use crate::store_day::Figure;
 use crate::totals::Totals;
-use crate::{Day, Lookup};
 
 type Row = (StoreId, ItemId);
 
@@ -20,8 +22,16 @@ struct Line {
     open: i64,
     fulfilled: i64,
     is_broken: bool,
+    /// Whether missing units went to another store. The promise is kept there, and not again by the units that stay.
+    is_moved: bool,
     /// Whether it was committed before the first record, so that it may have more units than `open`.
     is_older: bool,
+}
+
+impl Line {
+    const fn was_short(&self) -> bool {
+        self.is_broken || self.is_moved
+    }
 }
 
 /// The net effect of one command on a line.
@@ -34,12 +44,13 @@ struct Change {
     /// Whether any units were committed, as the remaining ones are again by an edit.
     commits: bool,
     was_oversold: bool,
-    day: Option<Day>,
+    is_merge: bool,
+    at: Option<UtcMillis>,
 }
 
 #[derive(Default)]
 pub struct Promises {
-    /// The open lines, and the broken ones, so that reversing their fulfillment does not take back a kept promise.
+    /// The open lines, and the broken and moved ones, so that reversing their fulfillment does not take back a kept promise.
     orders: HashMap<OrderId, Vec<(Row, Line)>>,
     changed_order: Option<OrderId>,
     changes: BTreeMap<Row, Change>,
@@ -65,7 +76,23 @@ impl Promises {
         change.fulfilled += fulfilled;
         change.commits |= promised > 0;
         change.was_oversold |= promised < 0 && self.shortages.was_oversold(movement, lookup);
-        change.day = Some(Day::of(occurred(movement)));
+        change.is_merge |= movement.reason_code() == Some(ReasonCode::Merged);
+        change.at = Some(occurred(movement));
+    }
+
+    /// A merge of items continues the promise under the new id.
+    fn follow_merge(&mut self, order: OrderId, changes: &BTreeMap<Row, Change>) {
+        let target = changes.iter().find(|(_, change)| change.commits);
+        let Some(((target, _), lines)) = target.zip(self.orders.get_mut(&order)) else { return };
+        let merged = lines.extract_if(.., |(row, _)| changes.contains_key(row)).map(|(_, line)| line);
+        let merged = merged.reduce(|one, other| Line {
+            open: one.open + other.open,
+            fulfilled: one.fulfilled + other.fulfilled,
+            is_broken: one.is_broken || other.is_broken,
+            is_moved: one.is_moved || other.is_moved,
+            is_older: one.is_older || other.is_older,
+        });
+        lines.extend(merged.map(|line| (target.clone(), line)));
     }
 
     pub fn settle(&mut self, event: &OrderEvent, totals: &mut Totals) {
@@ -84,6 +111,9 @@ impl Promises {
         };
         if !is_committed {
             return;
+        }
+        if changes.values().any(|change| change.is_merge) {
+            return self.follow_merge(event.order, &changes);
         }
         let mut by_item = BTreeMap::<&ItemId, i128>::new();
         for ((_, item), change) in &changes {
@@ -113,26 +143,30 @@ impl Promises {
             lines.entry(row.clone()).or_insert(Line { is_broken: true, ..Line::default() });
         }
         for (row, change) in &changes {
-            let figures = &mut totals.of(&row.0, change.day.unwrap_or(Day::of(event.at_utc))).figures;
+            let mut add =
+                |figure, lines| totals.add(&row.0, change.at.unwrap_or(event.at_utc), figure, lines);
             // Reversing a fulfillment reopens a line that was kept.
-            figures.kept -= i64::from(change.fulfilled < 0 && !lines.contains_key(row));
+            add(Figure::KEPT, -i64::from(change.fulfilled < 0 && !lines.contains_key(row)));
             let line = lines.entry(row.clone()).or_default();
             // A line that was committed before the first record has no known size, and ends with its first change unless that breaks it.
             line.is_older |= line.open + change.promised < change.fulfilled;
             line.open = (line.open + change.promised - change.fulfilled).max(0);
             line.fulfilled = (line.fulfilled + change.fulfilled).max(0);
+            // Units that come back from another store bring the promise with them.
+            line.is_moved &= change.promised <= 0 || by_item[&row.1] >= i128::from(change.promised);
             if change.promised < 0 && (change.was_oversold || blames_all) && !line.is_broken {
                 if by_item[&row.1] >= 0 {
-                    figures.moved += 1;
+                    add(Figure::MOVED, i64::from(!line.is_moved));
+                    line.is_moved = true;
                 } else {
                     line.is_broken = true;
-                    figures.broken += 1;
-                    figures.substituted += i64::from(has_substitute);
+                    add(Figure::BROKEN, 1);
+                    add(Figure::SUBSTITUTED, i64::from(has_substitute));
                 }
             }
-            figures.kept += i64::from(line.open == 0 && line.fulfilled > 0 && !line.is_broken);
+            add(Figure::KEPT, i64::from(line.open == 0 && line.fulfilled > 0 && !line.was_short()));
         }
-        lines.retain(|_, line| line.open > 0 || (line.is_broken && (line.fulfilled > 0 || line.is_older)));
+        lines.retain(|_, line| line.open > 0 || (line.was_short() && (line.fulfilled > 0 || line.is_older)));
         if !lines.is_empty() {
             self.orders.insert(event.order, lines.into_iter().collect());
         }

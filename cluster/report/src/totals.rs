@@ -1,47 +1,49 @@
-//! The figures of each store on each day, and their sums.
+//! The figures of each store on each day, and their sums by the days of a time zone.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
 use holdfast_api::{Report, ReportFigures};
-use holdfast_model::StoreId;
+use holdfast_model::{StoreId, UtcMillis};
 
-use crate::Day;
+use crate::day::{quarter_of, quarter_starts};
+use crate::store_day::{Figure, MAX_REASONS, StoreDay};
+use crate::{Day, Zone};
 
-/// Reasons are free text, so a store's day and a report keep only this many apart.
-const MAX_REASONS: usize = 30;
 const OTHER: &str = "other";
-
-#[derive(Default)]
-pub struct StoreDay {
-    pub figures: ReportFigures,
-    losses: Vec<(Box<str>, i64)>,
-}
-
-impl StoreDay {
-    /// Adds a loss, or takes one back if `units` is negative.
-    pub fn lose(&mut self, reason: &str, units: i64) {
-        self.figures.lost_units = self.figures.lost_units.saturating_add(units);
-        match self.losses.iter().position(|(known, _)| **known == *reason) {
-            Some(position) => self.losses[position].1 = self.losses[position].1.saturating_add(units),
-            None if units != 0 && self.losses.len() < MAX_REASONS => self.losses.push((reason.into(), units)),
-            None => {}
-        }
-    }
-}
 
 #[derive(Default)]
 pub struct Totals(BTreeMap<StoreId, BTreeMap<Day, StoreDay>>);
 
 impl Totals {
-    pub fn of(&mut self, store: &StoreId, day: Day) -> &mut StoreDay {
-        self.0.entry(store.clone()).or_default().entry(day).or_default()
+    pub fn add(&mut self, store: &StoreId, at: UtcMillis, figure: Figure, amount: i64) {
+        if amount != 0 {
+            self.of(store, at).add(quarter_of(at), figure, amount);
+        }
     }
 
-    pub fn report(&self, range: RangeInclusive<Day>, wanted: Option<&[StoreId]>) -> Report {
-        let mut days: BTreeMap<Day, ReportFigures> =
-            (range.start().0..=range.end().0).map(|day| (Day(day), ReportFigures::default())).collect();
+    /// Adds a loss, or takes one back if `units` is negative.
+    pub fn lose(&mut self, store: &StoreId, at: UtcMillis, reason: &str, units: i64) {
+        if units != 0 {
+            self.of(store, at).lose(quarter_of(at), reason, units);
+        }
+    }
+
+    fn of(&mut self, store: &StoreId, at: UtcMillis) -> &mut StoreDay {
+        self.0.entry(store.clone()).or_default().entry(Day::of(at)).or_default()
+    }
+
+    pub fn report(&self, zone: &Zone, range: RangeInclusive<Day>, wanted: Option<&[StoreId]>) -> Report {
+        let (first, last) = (range.start().0, range.end().0);
+        let mut days =
+            Vec::from_iter((first..=last).map(|day| (Day(day).to_string(), ReportFigures::default())));
+        // For each quarter of the UTC days that the range can touch, its position in `days`.
+        let position =
+            |at| Some(zone.day_of(at)).filter(|day| range.contains(day)).map(|day| (day.0 - first) as usize);
+        let positions = BTreeMap::from_iter(
+            (first - 1..=last + 1).map(Day).map(|day| (day, quarter_starts(day).map(position))),
+        );
         let (mut stores, mut reasons) = (Vec::new(), BTreeMap::<&str, i64>::new());
         let selected: BTreeMap<_, _> = match wanted {
             Some(wanted) => wanted.iter().filter_map(|store| self.0.get_key_value(store)).collect(),
@@ -49,10 +51,17 @@ impl Totals {
         };
         for (store, of_store) in selected {
             let mut sum = ReportFigures::default();
-            for (day, StoreDay { figures, losses }) in of_store.range(range.clone()) {
-                sum += *figures;
-                *days.entry(*day).or_default() += *figures;
-                for (reason, units) in losses {
+            for (day, of_day) in of_store.range(Day(first - 1)..=Day(last + 1)) {
+                let (positions, mut lost) = (&positions[day], [0_i64; MAX_REASONS + 1]);
+                for ((quarter, figure), amount) in of_day.amounts() {
+                    let Some(position) = positions[usize::from(quarter)] else { continue };
+                    figure.add_to(&mut sum, amount);
+                    figure.add_to(&mut days[position].1, amount);
+                    if let Some(reason) = figure.reason() {
+                        lost[reason] = lost[reason].saturating_add(amount);
+                    }
+                }
+                for (reason, units) in of_day.reasons().iter().zip(&lost) {
                     let total = reasons.entry(reason).or_default();
                     *total = total.saturating_add(*units);
                 }
@@ -66,13 +75,9 @@ impl Totals {
             Vec::from_iter(reasons.into_iter().map(|(reason, units)| (reason.to_owned(), units)));
         losses.sort_by_key(|&(_, units)| Reverse(units));
         losses.truncate(MAX_REASONS);
-        let lost = days.values().map(|figures| figures.lost_units).fold(0, i64::saturating_add);
+        let lost = days.iter().map(|(_, figures)| figures.lost_units).fold(0, i64::saturating_add);
         let other = losses.iter().map(|(_, units)| *units).fold(lost, i64::saturating_sub);
         losses.extend((other > 0).then(|| (OTHER.to_owned(), other)));
-        Report::new(
-            days.into_iter().map(|(day, figures)| (day.to_string(), figures)).collect(),
-            stores,
-            losses,
-        )
+        Report::new(days, stores, losses)
     }
 }

@@ -1,11 +1,12 @@
 //! The real state machine and the real planner, in virtual time. The planner gets only what `holdfast plan` reads: the rows and the
 //! ledger, in their API form.
 
-use holdfast_api::{self as api, RowPolicy};
+use holdfast_api as api;
 use holdfast_model::{
-    ClusterTime, Command, Entry, Inventory, MODEL_VERSION, Movement, Record, Request, Seq, StoreId, UtcMillis,
+    ClusterTime, Command, Entry, Inventory, MODEL_VERSION, Movement, Record, Request, RowView, Seq, StoreId,
+    UtcMillis,
 };
-use holdfast_planner::{History, Planner, RiskPolicy};
+use holdfast_planner::{Buffer, History, Planner, RiskPolicy};
 use holdfast_report::{Day, Lookup, Summary};
 use uuid::Uuid;
 
@@ -57,8 +58,12 @@ impl Centre {
         self.ledger.extend(applied.records);
     }
 
+    pub fn rows(&self, stores: &[StoreId]) -> Vec<RowView> {
+        stores.iter().flat_map(|store| self.inventory.rows_of_store(store, None, 1 << 20).items).collect()
+    }
+
     pub fn planner(&mut self, stores: &[StoreId]) -> Planner<'_> {
-        for row in stores.iter().flat_map(|store| self.inventory.rows_of_store(store, None, 1 << 20).items) {
+        for row in self.rows(stores) {
             self.history.set_row(&api::Row::from(&row));
         }
         for record in &self.ledger[self.records_read..] {
@@ -70,12 +75,9 @@ impl Centre {
 
     pub fn plan_safety_stock(&mut self, stores: &[StoreId], policy: RiskPolicy) {
         let planner = self.planner(stores);
-        let changed = planner.safety_stock(policy).filter(|row| row.safety_stock != row.current);
-        let commands = Vec::from_iter(changed.map(|row| {
-            let mut body = RowPolicy::new();
-            body.planned_safety_stock = Some(row.planned);
-            body.into_command(id(row.store_id), id(row.item_id))
-        }));
+        let changed = planner.safety_stock(policy).filter(Buffer::is_changed);
+        let commands =
+            Vec::from_iter(changed.map(|row| row.policy().into_command(id(row.store_id), id(row.item_id))));
         for command in commands {
             self.apply(command);
         }

@@ -7,45 +7,82 @@ pub enum Cause {
     WalkIn,
     /// The store knew that they were gone, and the centre did not yet.
     LateReport,
+    /// An unrecorded loss, or a miscount.
     Loss,
     WrongDelivery,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Outcome {
-    /// The order lines that were picked in full.
+    /// The accepted order lines that the customer got in full, from whichever stores, and the others.
     pub kept: u64,
-    /// The others, by [`Cause`].
-    pub broken: [u64; 4],
-    /// The orders that got every line that the customer wanted.
-    pub complete_orders: u64,
-    /// The routine counts. A short pick is counted too, under every policy.
+    pub undelivered: u64,
+    /// By [`Cause`], each time that a picker found too little. A moved line can be short again.
+    pub short_picks: [u64; 4],
+    /// The lines that customers wanted, and those of them that were not on offer.
+    pub wanted: u64,
+    pub refused: u64,
+    /// The kept lines that another store than the customer's own has completed.
+    pub kept_elsewhere: u64,
+    pub shipped_orders: u64,
+    pub parcels: u64,
+    /// Routine counts, counts after short picks, pick checks, scans of gaps and checks of the back room.
     pub counts: u64,
+    /// The stock is sampled once for each store and day.
+    pub store_days: u64,
+    pub available_units: u64,
+    pub withheld_units: u64,
+}
+
+pub fn ratio(part: u64, whole: u64) -> f64 {
+    part as f64 / whole as f64
 }
 
 impl Outcome {
     pub fn sum(runs: &[Self]) -> Self {
         runs.iter().fold(Self::default(), |sum, run| Self {
+            short_picks: std::array::from_fn(|cause| sum.short_picks[cause] + run.short_picks[cause]),
             kept: sum.kept + run.kept,
-            broken: std::array::from_fn(|cause| sum.broken[cause] + run.broken[cause]),
-            complete_orders: sum.complete_orders + run.complete_orders,
+            undelivered: sum.undelivered + run.undelivered,
+            wanted: sum.wanted + run.wanted,
+            refused: sum.refused + run.refused,
+            kept_elsewhere: sum.kept_elsewhere + run.kept_elsewhere,
+            shipped_orders: sum.shipped_orders + run.shipped_orders,
+            parcels: sum.parcels + run.parcels,
             counts: sum.counts + run.counts,
+            store_days: sum.store_days + run.store_days,
+            available_units: sum.available_units + run.available_units,
+            withheld_units: sum.withheld_units + run.withheld_units,
         })
     }
 
-    pub fn all_broken(self) -> u64 {
-        self.broken.iter().sum()
+    pub fn all_short_picks(self) -> u64 {
+        self.short_picks.iter().sum()
     }
 
+    /// Per 1,000 accepted lines.
     pub fn per_thousand(self, lines: u64) -> f64 {
-        1000.0 * lines as f64 / (self.kept + self.all_broken()) as f64
+        1000.0 * ratio(lines, self.kept + self.undelivered)
     }
 
-    pub fn broken_rate(self) -> f64 {
-        self.per_thousand(self.all_broken())
+    pub fn short_rate(self) -> f64 {
+        self.per_thousand(self.all_short_picks())
+    }
+
+    pub fn undelivered_rate(self) -> f64 {
+        self.per_thousand(self.undelivered)
     }
 
     pub fn kept_share(self, baseline: Self) -> f64 {
-        self.kept as f64 / baseline.kept as f64
+        ratio(self.kept, baseline.kept)
+    }
+
+    pub fn parcels_per_order(self) -> f64 {
+        ratio(self.parcels, self.shipped_orders)
+    }
+
+    /// In one store.
+    pub fn counts_per_day(self) -> f64 {
+        ratio(self.counts, self.store_days)
     }
 }

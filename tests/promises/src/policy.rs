@@ -1,40 +1,76 @@
 //! The ways of running the chain that are compared.
 
-use crate::scenario::{DAY, MINUTE};
+use holdfast_model::Strategy;
+use holdfast_planner::{DEFAULT_MAX_WITHHELD, DEFAULT_RISK};
+
+use crate::scenario::{MINUTE, Scenario};
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum SafetyStock {
     Flat(u64),
-    /// Planned nightly, with this risk.
-    Planned(f64),
+    /// Planned nightly. What a row may not withhold only ranks its store.
+    Planned {
+        risk: f64,
+        max_withheld: f64,
+    },
+}
+
+impl SafetyStock {
+    pub const NONE: Self = Self::Flat(0);
+    pub const DEFAULT_PLAN: Self = Self::Planned { risk: DEFAULT_RISK, max_withheld: DEFAULT_MAX_WITHHELD };
+    pub const UNCAPPED_PLAN: Self = Self::Planned { risk: DEFAULT_RISK, max_withheld: 1.0 };
+    pub const RANK_ONLY: Self = Self::Planned { risk: DEFAULT_RISK, max_withheld: 0.0 };
+}
+
+/// The rows that a store counts each morning.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Counts {
+    Rotation,
+    /// As many rows as in rotation, chosen by the planner.
+    Planned,
+    /// A rotation at another rate than the scenario's.
+    RotationOf {
+        rows_per_day: f64,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Policy {
     /// The time between a store's uploads. With `None`, it sends each event at once, and heartbeats.
     pub upload_every: Option<i64>,
+    pub strategy: Strategy,
     pub safety_stock: SafetyStock,
     pub reroutes: bool,
-    /// Whether the planner chooses the rows to count. Otherwise a store counts as many, in rotation.
-    pub plans_counts: bool,
+    pub counts: Counts,
+    /// Whether a picker confirms or corrects what is left of a nearly empty row.
+    pub checks_picks: bool,
+    /// Whether staff scan the empty shelves each morning.
+    pub scans_gaps: bool,
 }
 
 impl Policy {
-    pub const LIVE: Self =
-        Self { upload_every: None, safety_stock: SafetyStock::Flat(0), reroutes: false, plans_counts: false };
-    pub const NIGHTLY: Self = Self { upload_every: Some(DAY), ..Self::LIVE };
-    pub const FIFTEEN_MINUTES: Self = Self { upload_every: Some(15 * MINUTE), ..Self::LIVE };
+    pub const LIVE: Self = Self {
+        upload_every: None,
+        strategy: Strategy::Ordered,
+        safety_stock: SafetyStock::NONE,
+        reroutes: false,
+        counts: Counts::Rotation,
+        checks_picks: false,
+        scans_gaps: false,
+    };
+    pub const BASELINE: Self = Self { upload_every: Some(15 * MINUTE), ..Self::LIVE };
 
-    pub const fn planned(risk: f64) -> Self {
-        Self {
-            upload_every: None,
-            safety_stock: SafetyStock::Planned(risk),
-            reroutes: true,
-            plans_counts: true,
+    /// One setting for groups and one for single stores, whatever the world. Both were chosen on seeds below 1000.
+    pub const fn recommended(scenario: Scenario) -> Self {
+        let counting = Self { counts: Counts::Planned, checks_picks: true, scans_gaps: true, ..Self::LIVE };
+        if scenario.is_grouped {
+            Self { strategy: Strategy::Deepest, reroutes: true, ..counting.with(SafetyStock::RANK_ONLY) }
+        } else {
+            counting.with(SafetyStock::Planned { risk: 0.1, max_withheld: 0.5 })
         }
     }
 
-    pub const fn with_flat(self, units: u64) -> Self {
-        Self { safety_stock: SafetyStock::Flat(units), ..self }
+    pub const fn with(self, safety_stock: SafetyStock) -> Self {
+        Self { safety_stock, ..self }
     }
 }

@@ -3,10 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::io::read_to_string;
+use std::ops::Range;
 use std::sync::LazyLock;
 
 use fastrand::Rng;
 use flate2::read::GzDecoder;
+
+use crate::world::{Goods, Mistakes};
 
 pub const MINUTE: i64 = 60_000;
 pub const HOUR: i64 = 60 * MINUTE;
@@ -17,6 +20,8 @@ pub const STORES: usize = 3;
 const MEDIAN_SALES_PER_DAY: f64 = 0.7;
 const ITEM_SPREAD: f64 = 1.2;
 const STORE_SPREAD: f64 = 0.3;
+const FASHION_SALES_PER_DAY: f64 = 0.08;
+const FASHION_ITEM_SPREAD: f64 = 0.8;
 /// Demand from Monday to Sunday, and in each hour from 08:00 to 22:00.
 const WEEKDAYS: [f64; 7] = [0.85, 0.8, 0.85, 0.95, 1.2, 1.4, 0.95];
 const OPENING_HOUR: i64 = 8;
@@ -31,8 +36,10 @@ const LOSS_SPREAD: f64 = 0.8;
 const WRONG_DELIVERY_SHARE: f64 = 0.01;
 const OUTAGES_PER_DAY: f64 = 1.0 / 14.0;
 const MEAN_OUTAGE: i64 = 3 * HOUR;
-/// The share of its rows that a store counts each morning.
-const COUNTED_SHARE: f64 = 0.02;
+/// Where losses are correlated, the share of them that hit the same item in every store on the same day.
+const COMMON_LOSS_SHARE: f64 = 0.5;
+/// The share of stocked rows whose shelf is empty in the morning, because all units are in the back room.
+pub const BACK_ROOM_ONLY_SHARE: f64 = 0.01;
 /// Larger quantities in the real baskets are weights and volumes.
 const MAX_PIECES: u64 = 24;
 
@@ -49,13 +56,25 @@ static BASKETS: LazyLock<Vec<Vec<u64>>> = LazyLock::new(|| {
     baskets.into_values().collect()
 });
 
+static FASHION_BASKETS: LazyLock<Vec<Vec<u64>>> =
+    LazyLock::new(|| [1, 1, 2, 3].map(|lines| vec![1; lines]).into());
+
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Scenario {
+    pub goods: Goods,
     pub items: usize,
-    /// The first half lets errors build up and the planner learn. Only the second is measured.
-    pub days: i64,
+    /// The whole weeks of trading before the ledger begins, in days. Their errors are in the opening stock.
+    pub prior_days: i64,
+    /// The first days of the ledger, in which errors build up and the planner learns.
+    pub warm_up_days: i64,
+    pub measured_days: i64,
+    /// The time in which a store's routine counts could cover all its rows.
+    pub count_cycle_days: i64,
     /// Unrecorded losses, as a share of demand.
     pub loss_share: f64,
+    /// Whether the stores share some of their losses, and all of a week's wrong deliveries.
+    pub has_correlated_losses: bool,
+    pub mistakes: Mistakes,
     /// The mean time from an order to its pick. Each order takes from half to one and a half times as long.
     pub time_to_pick: i64,
     /// Whether any of the three stores may supply an order, or only the customer's own.
@@ -64,6 +83,9 @@ pub struct Scenario {
 
 /// Items and their quantities.
 pub type Basket = Vec<(usize, u64)>;
+
+/// An event with its time and store. The ledger begins at time 0.
+pub type TimedEvent = (i64, usize, Event);
 
 pub enum Event {
     WalkIn(Basket),
@@ -84,43 +106,63 @@ pub struct Supply {
 }
 
 impl Scenario {
-    pub const BASE: Self =
-        Self { items: 500, days: 56, loss_share: 0.02, time_to_pick: HOUR, is_grouped: true };
-
-    pub fn counts_per_day(self) -> usize {
-        (self.items as f64 * COUNTED_SHARE).ceil() as usize
+    pub fn counts_per_day(self) -> f64 {
+        self.items as f64 / self.count_cycle_days as f64
     }
 
-    /// Each event with its time and store, in order. Losses have random numbers of their own, so that varying them
-    /// leaves the customers the same.
-    pub fn events(self, seed: u64) -> Vec<(i64, usize, Event)> {
+    /// The items whose turn it is to be counted on `day`.
+    pub fn rotation(self, day: i64, rows_per_day: f64) -> Vec<usize> {
+        let [first, end] = [day, day + 1].map(|day| ((day + self.prior_days) as f64 * rows_per_day) as usize);
+        (first..end).map(|turn| turn % self.items).collect()
+    }
+
+    pub fn pick_delay(self, rng: &mut Rng) -> i64 {
+        (self.time_to_pick as f64 * (0.5 + rng.f64())) as i64
+    }
+
+    /// All events, in order. Losses have random numbers of their own, so that varying them leaves the customers the same.
+    pub fn events(self, seed: u64) -> Vec<TimedEvent> {
         let (mut rng, mut loss_rng) = (Rng::with_seed(seed), Rng::with_seed(!seed));
-        let popularity =
-            Vec::from_iter((0..self.items).map(|_| MEDIAN_SALES_PER_DAY * log_normal(&mut rng, ITEM_SPREAD)));
+        let (median, spread, baskets) = match self.goods {
+            Goods::Grocery => (MEDIAN_SALES_PER_DAY, ITEM_SPREAD, &*BASKETS),
+            Goods::Fashion => (FASHION_SALES_PER_DAY, FASHION_ITEM_SPREAD, &*FASHION_BASKETS),
+        };
+        let popularity = Vec::from_iter((0..self.items).map(|_| median * log_normal(&mut rng, spread)));
         let loss_factors = Vec::from_iter(
             (0..self.items).map(|_| log_normal(&mut rng, LOSS_SPREAD) / (LOSS_SPREAD.powi(2) / 2.0).exp()),
         );
         let usual: [Vec<f64>; STORES] = std::array::from_fn(|_| {
             popularity.iter().map(|rate| rate * log_normal(&mut rng, STORE_SPREAD)).collect()
         });
-        let sizes = BASKETS.concat();
-        let lines_per_basket = sizes.len() as f64 / BASKETS.len() as f64;
+        let sizes = baskets.concat();
+        let lines_per_basket = sizes.len() as f64 / baskets.len() as f64;
         let units_per_line = sizes.iter().sum::<u64>() as f64 / sizes.len() as f64;
         let (mut events, mut lifts, hours) = (Vec::new(), Vec::new(), Weights::new(HOURS));
-        for day in 0..self.days {
-            let weekday = (day % 7) as usize;
+        let mut common_errors = Vec::new();
+        for day in -self.prior_days..self.warm_up_days + self.measured_days {
+            let weekday = day.rem_euclid(7) as usize;
             if weekday == 0 {
                 lifts = (0..self.items)
                     .map(|_| if rng.f64() < PROMOTED_SHARE { PROMOTION_LIFT } else { 1.0 })
                     .collect();
+                if self.has_correlated_losses {
+                    common_errors = (0..self.items).map(|_| delivery_error(&mut loss_rng)).collect();
+                }
             }
             let trading_time =
                 |rng: &mut Rng| day * DAY + (OPENING_HOUR + hours.draw(rng) as i64) * HOUR + rng.i64(0..HOUR);
             for (store, usual) in usual.iter().enumerate() {
                 let rates = Vec::from_iter(usual.iter().zip(&lifts).map(|(rate, lift)| rate * lift));
                 // Each store has its own two delivery days a week.
-                if day == 0 || [store, store + 3].contains(&weekday) {
-                    let supplies = rates.iter().map(|rate| supply(&mut rng, rate * units_per_line));
+                if day == -self.prior_days || [store, store + 3].contains(&weekday) {
+                    let supplies = rates.iter().enumerate().map(|(item, rate)| {
+                        let own_error = delivery_error(&mut rng);
+                        supply(
+                            self.goods,
+                            rate * units_per_line,
+                            common_errors.get(item).copied().unwrap_or(own_error),
+                        )
+                    });
                     events.push((day * DAY + 5 * HOUR, store, Event::Delivery(supplies.collect())));
                 }
                 events.push((day * DAY + 7 * HOUR, store, Event::Count));
@@ -135,17 +177,13 @@ impl Scenario {
                 let demand = Weights::new(rates.iter().copied());
                 for _ in 0..poisson(&mut rng, demand.total() * WEEKDAYS[weekday] / lines_per_basket) {
                     let (time, mut basket) = (trading_time(&mut rng), BTreeMap::new());
-                    for &qty in &BASKETS[rng.usize(..BASKETS.len())] {
+                    for &qty in &baskets[rng.usize(..baskets.len())] {
                         basket.entry(demand.draw(&mut rng)).or_insert(qty);
                     }
                     let (number, basket) = (events.len() as u64, Vec::from_iter(basket));
                     if rng.f64() < ONLINE_SHARE {
                         events.push((time, store, Event::Order { number, basket }));
-                        events.push((
-                            time + (self.time_to_pick as f64 * (0.5 + rng.f64())) as i64,
-                            store,
-                            Event::Pick { number },
-                        ));
+                        events.push((time + self.pick_delay(&mut rng), store, Event::Pick { number }));
                     } else {
                         events.push((time, store, Event::WalkIn(basket)));
                     }
@@ -153,28 +191,44 @@ impl Scenario {
                 let losses =
                     Weights::new(rates.iter().zip(&loss_factors).map(|(rate, factor)| rate * factor));
                 for _ in 0..poisson(&mut loss_rng, losses.total() * WEEKDAYS[weekday] * self.loss_share) {
-                    let loss = Event::Loss {
-                        item: losses.draw(&mut loss_rng),
-                        qty: sizes[loss_rng.usize(..sizes.len())],
-                    };
-                    events.push((trading_time(&mut loss_rng), store, loss));
+                    let (item, qty) = (losses.draw(&mut loss_rng), sizes[loss_rng.usize(..sizes.len())]);
+                    for store in self.stores_hit(store, &mut loss_rng) {
+                        events.push((trading_time(&mut loss_rng), store, Event::Loss { item, qty }));
+                    }
                 }
             }
         }
         events.sort_by_key(|&(time, ..)| time);
         events
     }
+
+    /// The stores that suffer a loss that was drawn for `store`. On average that is one, so correlation adds no loss.
+    fn stores_hit(self, store: usize, rng: &mut Rng) -> Range<usize> {
+        if !self.has_correlated_losses || rng.f64() >= COMMON_LOSS_SHARE {
+            store..store + 1
+        } else if rng.usize(..STORES) == 0 {
+            0..STORES
+        } else {
+            0..0
+        }
+    }
 }
 
 /// A store orders four days of demand and one and a half Poisson deviations more. It knows the true rate, promotions included.
-fn supply(rng: &mut Rng, units_per_day: f64) -> Supply {
+fn supply(goods: Goods, units_per_day: f64, error: i64) -> Supply {
     let demand = 4.0 * units_per_day;
-    let (is_wrong, is_over) = (rng.f64() < WRONG_DELIVERY_SHARE, rng.u8(..4) == 0);
-    Supply {
-        level: (demand + 1.5 * demand.sqrt()).ceil().max(2.0) as i64,
-        case: if units_per_day < 3.0 { 6 } else { 12 },
-        error: i64::from(is_wrong) * if is_over { 1 } else { -1 },
+    let level = (demand + 1.5 * demand.sqrt()).ceil() as i64;
+    match goods {
+        Goods::Grocery => {
+            Supply { level: level.max(2), case: if units_per_day < 3.0 { 6 } else { 12 }, error }
+        }
+        Goods::Fashion => Supply { level: level.clamp(1, 3), case: 1, error },
     }
+}
+
+fn delivery_error(rng: &mut Rng) -> i64 {
+    let (is_wrong, is_over) = (rng.f64() < WRONG_DELIVERY_SHARE, rng.u8(..4) == 0);
+    i64::from(is_wrong) * if is_over { 1 } else { -1 }
 }
 
 /// Cumulative weights, from which a position is drawn.

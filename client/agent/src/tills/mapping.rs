@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use holdfast_files::TimeReader;
 use holdfast_files::columns::{DecimalMark, TillField, is_total_label};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 
 pub use super::row::Fields;
 use super::row::{Row, Skip, TillEvent};
-use super::values::{DECIMALS, Decimal, TimeReader};
+use super::values::{DECIMALS, Decimal};
 use crate::hours::time_zone;
 
 /// The members of an event that a column can supply.

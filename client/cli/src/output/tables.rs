@@ -88,12 +88,21 @@ pub fn rows(rows: &[Row]) -> Table {
             or_blank(row.low_stock_at),
             or_blank(row.signal_basis.as_ref()),
             or_blank(row.planned_buffer),
+            or_blank(row.ranking_buffer),
         ]
     };
     let always =
         ["store", "item", "available", "reserved", "on hand", "sellable", "sold", "version", "seq", "flags"];
-    let optional =
-        ["committed", "blocked", "incoming", "preordered", "low stock at", "signal basis", "planned buffer"];
+    let optional = [
+        "committed",
+        "blocked",
+        "incoming",
+        "preordered",
+        "low stock at",
+        "signal basis",
+        "planned buffer",
+        "ranking buffer",
+    ];
     numbers(sparse_table(&always, &optional, rows.iter().map(line).collect()), 2)
 }
 

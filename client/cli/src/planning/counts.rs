@@ -40,7 +40,7 @@ pub struct CountsArgs {
 
 impl CountsArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let mut history = self.input.read(client, out, false).await?;
+        let (mut history, sales) = self.input.read(client, out, &self.listing, false).await?;
         let mut stores = Planner::new(&mut history, clock::now()).counts(self.rows.into());
         stores.retain(|counts| self.input.selects(counts[0].store_id));
         let lines = Vec::from_iter(stores.iter().flatten());
@@ -67,6 +67,7 @@ impl CountsArgs {
             (COLUMNS, TITLES),
             lines.iter(),
             json!({"opened": opened, "stillOpen": still_open}),
+            sales,
         )?;
         if lines.is_empty() {
             out.line("no row needs a count")?;

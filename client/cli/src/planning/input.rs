@@ -9,6 +9,8 @@ use holdfast_sdk::api::{ErrorCode, Row};
 use holdfast_sdk::model::{StoreId, UtcMillis};
 use holdfast_sdk::{Client, Error};
 
+use super::listing::Listing;
+use super::past_sales::{SalesArgs, SalesReport};
 use crate::ledger_scan::LedgerScan;
 use crate::output::Output;
 use crate::output::failure::Failure;
@@ -23,9 +25,11 @@ pub struct Input {
     /// Plan only this store. Its rows still borrow estimates from the others, if the API key may read them
     #[arg(long)]
     store: Option<StoreId>,
-    /// How much of the ledger to learn from, up to 730d
+    /// How much of the ledger and of --sales to learn from, up to 730d
     #[arg(long, default_value = "90d", value_name = "DURATION", value_parser = period_up_to::<{ History::MAX_DAYS }>)]
     history: Duration,
+    #[command(flatten)]
+    sales: SalesArgs,
 }
 
 /// Parses a duration with a unit.
@@ -40,7 +44,13 @@ impl Input {
     }
 
     /// With `is_applied`, a ledger that is trimmed too far to learn from is an error.
-    pub async fn read(&self, client: &Client, out: &Output, is_applied: bool) -> Result<History, Failure> {
+    pub async fn read(
+        &self,
+        client: &Client,
+        out: &Output,
+        listing: &Listing,
+        is_applied: bool,
+    ) -> Result<(History, Option<SalesReport>), Failure> {
         let mut scan = match LedgerScan::open(client, None, None).await {
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => {
                 if self.store.is_none() {
@@ -52,9 +62,12 @@ impl Input {
             }
             scan => scan?,
         };
-        let mut start = UtcMillis(clock::now().0 - self.history.as_millis() as i64);
-        if let Some(oldest) = scan.trimmed_until.filter(|&oldest| oldest > start) {
-            if is_applied && clock::now().0 - oldest.0 < MIN_TRIMMED_HISTORY_MS {
+        let mut sales = self.sales.read(client, out, self.store.as_ref(), listing).await?;
+        let now = clock::now();
+        let mut start = UtcMillis(now.0 - self.history.as_millis() as i64);
+        // A file of sales stands in for the part of the ledger that is trimmed.
+        if let Some(oldest) = scan.trimmed_until.filter(|&oldest| oldest > start && sales.is_none()) {
+            if is_applied && now.0 - oldest.0 < MIN_TRIMMED_HISTORY_MS {
                 return Err(Failure::Check(format!(
                     "the ledger is trimmed, and reaches back only to {}, so nothing was changed; to apply a plan from so little, pass a --history that short",
                     rfc3339(oldest)
@@ -70,13 +83,22 @@ impl Input {
         let add = |history: &mut History, row: &Row| {
             has_rows |= self.selects(&row.store_id);
             history.set_row(row);
+            if let Some(sales) = &mut sales {
+                sales.note_row(&row.store_id, &row.item_id);
+            }
         };
         let mut history = scan.rows(|| History::new(start), add).await?;
         if let Some(store) = self.store.as_ref().filter(|_| !has_rows) {
             return Err(Failure::Check(format!("the store {store} has no rows")));
         }
         scan.skip_to(start).await?;
-        scan.records(out, |record| history.add(record)).await?;
-        Ok(history)
+        scan.records(out, |record| {
+            if sales.as_mut().is_none_or(|sales| sales.admits(record)) {
+                history.add(record);
+            }
+        })
+        .await?;
+        let report = sales.map(|sales| sales.add_to(&mut history, now, out)).transpose()?;
+        Ok((history, report))
     }
 }

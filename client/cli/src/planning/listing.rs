@@ -1,12 +1,14 @@
 //! Shows the first lines of a plan, and saves all of them.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde::Serialize;
 use serde_json::{Value, json};
 
+use super::past_sales::SalesReport;
 use crate::files::export::{self, Column};
+use crate::files::paths::check_outputs;
 use crate::output::Output;
 use crate::output::failure::CliResult;
 use crate::output::tables::sparse_table;
@@ -22,6 +24,11 @@ pub struct Listing {
 }
 
 impl Listing {
+    /// Refuses a `--to` that would overwrite `input`.
+    pub fn check_input(&self, input: &Path) -> CliResult {
+        check_outputs(input, self.to.as_deref().as_slice())
+    }
+
     pub fn save<T: Serialize>(
         &self,
         columns: &'static [Column],
@@ -30,17 +37,21 @@ impl Listing {
         self.to.as_ref().map_or(Ok(()), |path| export::save(path, columns, lines))
     }
 
-    /// Prints a table with a title for each of `columns`. With `-o json`, it prints `summary` with the lines.
+    /// Prints a table with a title for each of `columns`. With `-o json`, it prints `summary` with `sales` and the lines.
     pub fn print<T: Serialize>(
         &self,
         out: &Output,
         (columns, titles): (&[Column], &[&str]),
         lines: impl ExactSizeIterator<Item = T>,
         mut summary: Value,
+        sales: Option<SalesReport>,
     ) -> CliResult {
         let total = lines.len();
         let listed = Vec::from_iter(lines.take(self.limit).map(|line| json!(line)));
         if out.is_json() {
+            if let Some(sales) = sales {
+                summary["sales"] = json!(sales);
+            }
             (summary["unlistedLines"], summary["lines"]) = (json!(total - listed.len()), Value::from(listed));
             return out.json(&summary);
         }

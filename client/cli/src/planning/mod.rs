@@ -3,6 +3,7 @@
 mod counts;
 mod input;
 mod listing;
+mod past_sales;
 mod replenishment;
 mod report;
 mod safety_stock;
@@ -19,7 +20,8 @@ use crate::output::failure::CliResult;
 pub enum PlanCommand {
     /// Show a buffer for each row with its reason, and set it with --apply
     ///
-    /// The buffer covers what tills take before an order is picked, and what has gone missing since the last count. A safety stock
+    /// The buffer covers what tills take before an order is picked, and what has gone missing since the last count. All of it ranks the
+    /// stores of a group, and a part is withheld from sale. The plan says first how much that is. A safety stock
     /// that a person set is never lowered. Run it nightly; running it again is harmless.
     ///
     /// Example: holdfast plan safety-stock --time-to-pick 2h --apply

@@ -50,7 +50,7 @@ impl ReplenishmentArgs {
         if self.cover < self.min_cover {
             return Err(Failure::Usage("--cover must be at least --min-cover".to_owned()));
         }
-        let mut history = self.input.read(client, out, false).await?;
+        let (mut history, sales) = self.input.read(client, out, &self.listing, false).await?;
         let groups = match client.groups().await {
             // A key that is scoped to stores has read only one, so there is nothing to transfer from.
             Err(Error::Refused(problem)) if problem.code == ErrorCode::Forbidden => Vec::new(),
@@ -90,6 +90,7 @@ impl ReplenishmentArgs {
             (COLUMNS, TITLES),
             lines.iter(),
             json!({"transfers": transfers, "deliveries": deliveries}),
+            sales,
         )?;
         out.line(&format!(
             "suggested: {} and {}",

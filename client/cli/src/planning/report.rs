@@ -24,11 +24,15 @@ pub struct ReportArgs {
     /// Last day [default: today]
     #[arg(long, value_name = "DATE")]
     to: Option<String>,
+    /// Time zone of the days, such as Europe/London [default: UTC]
+    #[arg(long, value_name = "ZONE")]
+    time_zone: Option<String>,
 }
 
 impl ReportArgs {
     pub async fn run(self, client: &Client, out: &Output) -> CliResult {
-        let read = || client.report(self.store.as_ref(), self.from.as_deref(), self.to.as_deref());
+        let zone = self.time_zone.as_deref();
+        let read = || client.report_in(zone, self.store.as_ref(), self.from.as_deref(), self.to.as_deref());
         let mut report = read().await?;
         let unread = report.unread_records;
         let mut progress = Progress::new(out, unread, "ledger");
@@ -56,7 +60,7 @@ fn text(report: &Report) -> String {
     let stores = report.stores.iter().map(|store| (store.store_id.as_str(), store.figures));
     let days = report.days.iter().map(|day| (day.date.as_str(), day.figures));
     let mut parts = vec![
-        format!("{} to {}, in UTC", report.from, report.to),
+        format!("{} to {}, in {}", report.from, report.to, report.time_zone.as_deref().unwrap_or("UTC")),
         figures_table("store", &Vec::from_iter(stores.chain([("(total)", report.total)]))),
         figures_table(
             "day",

@@ -80,12 +80,12 @@ pub enum Sku {
         #[command(flatten)]
         about: About,
     },
-    /// Set a row's safety stock, backorder limit, low-stock level and signal basis
+    /// Set a row's safety stock, backorder limit, low-stock level, signal basis and ranking buffer
     Policy {
         #[command(flatten)]
         row: RowArgs,
         /// Units that holds and transfers cannot take. Unchanged if omitted
-        #[arg(long, required_unless_present_any = ["backorder_limit", "low_stock_at", "no_low_stock", "signal_basis"])]
+        #[arg(long, required_unless_present_any = ["backorder_limit", "low_stock_at", "no_low_stock", "signal_basis", "ranking_buffer"])]
         safety_stock: Option<u64>,
         /// Units that holds can reserve beyond the stock on hand. Unchanged if omitted
         #[arg(long)]
@@ -99,6 +99,9 @@ pub enum Sku {
         /// Quantity that signals and the low-stock list follow. Unchanged if omitted
         #[arg(long, value_enum, ignore_case = true, value_name = "BASIS")]
         signal_basis: Option<Basis>,
+        /// Doubtful units, which rank the store lower in a group but stay on sale. Unchanged if omitted
+        #[arg(long)]
+        ranking_buffer: Option<u64>,
         /// Apply the change only if the row is at this version
         #[arg(long)]
         expected_version: Option<u64>,
@@ -245,12 +248,14 @@ impl Sku {
                 low_stock_at,
                 no_low_stock,
                 signal_basis,
+                ranking_buffer,
                 expected_version,
             } => {
                 let mut body = RowPolicy::new();
                 (body.safety_stock, body.backorder_limit) = (safety_stock, backorder_limit);
                 body.low_stock_at = if no_low_stock { Some(None) } else { low_stock_at.map(Some) };
                 (body.signal_basis, body.expected_version) = (signal_basis.map(Into::into), expected_version);
+                body.ranking_buffer = ranking_buffer;
                 client.set_row_policy(&row.store, &row.item, &body).await?
             }
             Self::Retire { row, remove: false } => client.retire(&row.store, &row.item).await?,

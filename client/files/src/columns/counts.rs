@@ -195,8 +195,7 @@ impl CountReader {
     fn line(&mut self, mut goods: CountedGoods, with_unit: Option<Identified>) -> Result<CountLine, String> {
         let (source, column) = (&mut self.source, self.columns.quantity);
         // Beside the barcode of a pack or the label of a scale, a plain number counts the packs.
-        let is_measured = units::may_have_fraction(source.text(column))
-            || units::stated(source, column).and_then(units::measure).is_some();
+        let is_measured = units::is_measured(source, column);
         let qty = match with_unit {
             Some(Identified { item, per_scan: PerScan::Units(1), .. }) => {
                 units::unsigned(source, column, &item)?

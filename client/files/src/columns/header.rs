@@ -30,6 +30,8 @@ pub enum Field {
     LowStockAt,
     Retired,
     Basket,
+    Date,
+    Time,
     Place,
     Unit,
     Name,
@@ -67,6 +69,8 @@ impl Field {
             Self::LowStockAt => "lowStockAt",
             Self::Retired => "retired",
             Self::Basket => "basket",
+            Self::Date => "date",
+            Self::Time => "time",
             Self::Place => "place",
             Self::Unit => "unit",
             Self::Tracked => "tracked",
@@ -103,6 +107,8 @@ impl FromStr for ColumnChoice {
             "lowstockat" => Field::LowStockAt,
             "retired" => Field::Retired,
             "basket" | "basketid" => Field::Basket,
+            "date" => Field::Date,
+            "time" | "occurredat" => Field::Time,
             "place" => Field::Place,
             "unit" | "uom" => Field::Unit,
             "tracked" => Field::Tracked,
@@ -115,7 +121,7 @@ impl FromStr for ColumnChoice {
             "componentqty" => Field::ComponentQty,
             _ => {
                 return Err(format!(
-                    "{field:?} is not a field; use store, item, quantity, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket or place"
+                    "{field:?} is not a field; use store, item, quantity, unit, safetyStock, backorderLimit, lowStockAt, retired, name, tracked, barcode, barcodeQty, caseBarcode, caseQty, component, componentQty, basket, date, time or place"
                 ));
             }
         };
@@ -169,7 +175,7 @@ impl Header {
     }
 
     /// Returns whether `column` has one of the `keys`.
-    fn is_named(&self, column: usize, keys: &str) -> bool {
+    pub fn is_named(&self, column: usize, keys: &str) -> bool {
         keys.split_ascii_whitespace().any(|key| key == self.keys[column] || key == self.stems[column])
     }
 

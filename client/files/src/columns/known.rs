@@ -11,6 +11,7 @@ struct KnownItem {
     unit: Option<Unit>,
     is_untracked: bool,
     merged_into: Option<ItemId>,
+    components: Vec<(ItemId, Quantity)>,
 }
 
 /// The units, aliases and barcodes of the catalog's items.
@@ -28,8 +29,12 @@ impl KnownItems {
         for code in entry.codes {
             self.codes.insert(code.code.key().into_owned(), (entry.item_id.clone(), code.qty));
         }
-        let known =
-            KnownItem { unit: entry.unit, is_untracked: !entry.tracked, merged_into: entry.merged_into };
+        let known = KnownItem {
+            unit: entry.unit,
+            is_untracked: !entry.tracked,
+            merged_into: entry.merged_into,
+            components: entry.components.into_iter().map(|part| (part.item_id, part.qty)).collect(),
+        };
         self.items.insert(entry.item_id, known);
     }
 
@@ -58,6 +63,11 @@ impl KnownItems {
     /// Returns whether the catalog says that an item has no stock.
     pub fn is_untracked(&self, item: &ItemId) -> bool {
         self.items.get(self.target(item)).is_some_and(|known| known.is_untracked)
+    }
+
+    /// Returns the components of a kit, and nothing for any other item.
+    pub(super) fn components(&self, item: &ItemId) -> &[(ItemId, Quantity)] {
+        self.items.get(self.target(item)).map_or(&[], |known| &known.components)
     }
 
     /// Returns the item that has exactly this barcode, and the units that it stands for.

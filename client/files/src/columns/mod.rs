@@ -1,5 +1,6 @@
 //! Gives meaning to the tables that `crate::input` reads: which column holds which field, what number or ID a cell holds, and
-//! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, and `stocktake tally` uses `CountReader`.
+//! which records are not data. `import` uses `StockReader`, `replay` uses `SaleReader`, `stocktake tally` uses `CountReader`,
+//! and `plan` uses `PastSaleReader`.
 
 mod candidates;
 mod catalog;
@@ -12,8 +13,11 @@ mod known;
 mod layout;
 mod locations;
 mod number;
+mod past_sales;
 mod plan;
+mod sale_times;
 mod sales;
+mod sales_log;
 mod source;
 mod stock;
 #[cfg(test)]
@@ -34,6 +38,8 @@ pub use self::header::key;
 pub use self::ids::{is_total_label, similarity_key};
 pub use self::known::KnownItems;
 pub use self::number::{DecimalMark, NumberError, scaled};
+pub use self::past_sales::{PastSale, PastSaleOutcome, PastSaleReader, PastSalesArgs};
+pub use self::sale_times::SaleTime;
 pub use self::sales::{SaleOutcome, SaleReader};
 pub use self::stock::StockReader;
 pub use self::till::TillField;
@@ -79,6 +85,9 @@ pub struct ImportArgs {
     /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
     #[arg(long)]
     whole_numbers: bool,
+    /// Read the quantities as stock, even if the file looks like a sales log
+    #[arg(long)]
+    as_stock: bool,
 }
 
 /// The stock of one item in one store, as a file states it.

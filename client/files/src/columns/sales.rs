@@ -13,7 +13,7 @@ use super::layout::Layout;
 use super::plan::StoreSource;
 use super::source::{Mapping, Source};
 use super::words::{
-    self, BARCODE, BARCODE_ES_PT, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECEIPT,
+    self, BARCODE, BARCODE_ES_PT, OTHER_SOLD, PIECES_ES_PT, PRODUCT, PRODUCT_ES_PT, QUANTITY_ES_PT, RECEIPT,
     RECEIPT_ES_PT, RECEIPT_ID, SKU, SKU_ES_PT, SOLD, SOLD_ES_PT,
 };
 use crate::FileError;
@@ -23,7 +23,7 @@ const BASKET: Names = Names {
     exact: "basket_id",
     tiers: &[&["basketid"], &[RECEIPT_ID], &[RECEIPT], &[RECEIPT_ES_PT]],
 };
-const ITEM: Names = Names {
+pub const ITEM: Names = Names {
     field: Field::Item,
     exact: "product_id",
     tiers: &[
@@ -35,7 +35,7 @@ const ITEM: Names = Names {
         &[PRODUCT_ES_PT],
     ],
 };
-const QUANTITY: Names = Names {
+pub const QUANTITY: Names = Names {
     field: Field::Quantity,
     exact: "quantity",
     tiers: &[
@@ -44,6 +44,7 @@ const QUANTITY: Names = Names {
         &["units count"],
         &[QUANTITY_ES_PT, SOLD_ES_PT],
         &[PIECES_ES_PT],
+        &[OTHER_SOLD],
     ],
 };
 

@@ -503,7 +503,7 @@ impl Source {
     }
 
     /// Reads the file a second time and passes each well-formed record to `visit`. Returns false for a pipe, which cannot be reread.
-    fn scan(&self, mut visit: impl FnMut(&Record) -> ControlFlow<()>) -> Result<bool, FileError> {
+    pub fn scan(&self, mut visit: impl FnMut(&Record) -> ControlFlow<()>) -> Result<bool, FileError> {
         if !self.can_reread() {
             return Ok(false);
         }
@@ -529,7 +529,7 @@ fn open_table(
     Table::open(path, format, &|names: &[String]| is_header(&Header::new(names, choices)), bar)
 }
 
-fn text_of(record: &Record, column: usize) -> &str {
+pub fn text_of(record: &Record, column: usize) -> &str {
     record.cell(column).map_or("", |cell| cell.text.trim())
 }
 

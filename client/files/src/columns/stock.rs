@@ -13,6 +13,7 @@ use super::header::{Field, Header, key};
 use super::ids::{is_one_of, product_code};
 use super::layout::{COMPOSITE, Condition, Layout, NOT_STOCKED, PARENT, UNTRACKED};
 use super::plan::{Plan, StoreSource, Uncarried};
+use super::sales_log::SalesLogCheck;
 use super::source::{Mapping, REPEATED_HEADER, Source, TOTAL_ROW};
 use super::units::{self, FirstUnits};
 use super::warnings::quoted;
@@ -46,6 +47,8 @@ pub struct StockReader {
     args: StockArgs,
     catalog: CatalogReader,
     first_units: FirstUnits,
+    /// Set for a pipe, which can be judged only once it has been read.
+    sales_check: Option<SalesLogCheck>,
     /// The slot of the current record to read next. The record is finished if there is no such slot.
     next_slot: usize,
 }
@@ -54,7 +57,7 @@ impl StockReader {
     /// Opens a file and matches its columns. The progress bar `bar` tracks the bytes read.
     ///
     /// # Errors
-    /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
+    /// Fails if the file cannot be read or is a sales log, if a required column is missing, or if several columns compete for a field.
     pub fn open(path: &Path, args: &StockArgs, bar: &ProgressBar) -> Result<Self, FileError> {
         let qualifies: fn(&Header) -> bool =
             if args.import.catalog_only { is_catalog_header } else { is_header };
@@ -68,6 +71,8 @@ impl StockReader {
         {
             source = other;
         }
+        let is_checked = !args.import.as_stock && !args.import.catalog_only;
+        let sales_check = if is_checked { SalesLogCheck::start(&source)? } else { None };
         let plan = match_columns(&mut source, args)?;
         source.id_rules.trusts_text |=
             matches!(plan.layout, Layout::Holdfast | Layout::HoldfastCatalog) && !source.is_spreadsheet();
@@ -77,6 +82,7 @@ impl StockReader {
             args: args.clone(),
             catalog: CatalogReader::default(),
             first_units: FirstUnits::default(),
+            sales_check,
             next_slot: usize::MAX,
         })
     }
@@ -131,7 +137,11 @@ impl StockReader {
             self.next_outcome()?
         } else {
             if !self.source.advance()? {
+                self.sales_check.take().map(|check| check.finish(&self.source)).transpose()?;
                 return Ok(None);
+            }
+            if let Some(check) = &mut self.sales_check {
+                check.add(&self.source.record);
             }
             self.next_slot = usize::MAX;
             self.match_new_columns()?;

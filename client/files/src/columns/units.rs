@@ -60,6 +60,11 @@ pub fn may_have_fraction(text: &str) -> bool {
     matches!(whole(text, None), Err(NumberError::Fraction | NumberError::Ambiguous))
 }
 
+/// Returns whether the current record states a weight, a volume or a length in `column`, rather than a number of packs.
+pub fn is_measured(source: &Source, column: usize) -> bool {
+    may_have_fraction(source.text(column)) || stated(source, column).and_then(measure).is_some()
+}
+
 /// Reads a quantity of `item`.
 pub fn quantity(source: &mut Source, column: usize, item: &ItemId) -> Result<i64, String> {
     let Some(unit) = source.unit_of(item).cloned() else { return source.whole(column) };

@@ -101,6 +101,7 @@ pub fn likelihood(field: Field, name: &str) -> Likelihood {
         Field::LowStockAt => "low reorder threshold alert",
         Field::Retired => "retired archived active discontinued",
         Field::Basket => "basket cart order transaction receipt invoice",
+        Field::Date | Field::Time => "date time day when fecha hora data",
         Field::Place => "place location area zone bin aisle shelf room",
         Field::Unit => "unit uom unid",
         Field::Tracked => "track",

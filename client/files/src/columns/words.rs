@@ -122,6 +122,9 @@ pub const ORDINALS: &str = "first second third final check verified corrected au
     primer primera primeiro terceiro primeira segundo segunda tercer terceira ii iii verification control confirmed";
 pub const SOLD: &str = "quantitysold qtysold unitssold qtyordered";
 pub const SOLD_ES_PT: &str = "cantidadvendida unidadesvendidas quantidadevendida qtdvendida qtdevendida";
+/// Units sold, if nothing better is.
+pub const OTHER_SOLD: &str =
+    "sold soldqty soldquantity soldunits salesqty salesquantity unitsales itemssold vendido vendidos";
 /// The unit in which a line's quantity is stated.
 pub const UNIT: &str = "uom unitofmeasure unitsofmeasure unitofmeasurement stockunit stockuom baseunit baseuom \
     productuomid mengeneinheit unidadmedida udm umedida unidademedida unidmedida unmedida undmedida unidadventa \
@@ -143,3 +146,23 @@ pub const RECEIPT_ES_PT: &str = "ticket noticket numeroticket folio boleta factu
 pub const TIMESTAMP: &str = "timestamp datetime soldat fechahora datahora";
 /// These may hold only a half of that.
 pub const DATE_OR_TIME: &str = "date time datum zeit fecha fechaventa data datavenda hora";
+/// The date of a sale, with or without its time of day. A stock file has no such column.
+pub const SALE_DATE: &str = "soldat soldon datesold solddate saledate salesdate dateofsale saledatetime occurredat \
+    fechaventa fechahoraventa fechaticket datavenda datahoravenda";
+/// The date of a document, which may also be that of a purchase.
+pub const DOCUMENT_DATE: &str = "transactiondate transactiondatetime transactiontimestamp invoicedate orderdate \
+    businessdate fechafactura fechaemision dataemissao";
+pub const DATE: &str = "date datum fecha data";
+/// A date, if nothing better is.
+pub const VAGUE_DATE: &str = "t ts at when day dia week";
+/// A time of day, with or without its date.
+pub const TIME: &str = "time saletime timeofsale transactiontime zeit uhrzeit hora horaventa horavenda";
+/// A receipt of a till. Orders and invoices may also be those of a supplier.
+pub const TILL_RECEIPT: &str = "basket basketid basketno basketnumber cartid ticket ticketid ticketno noticket \
+    numeroticket boleta cupom numerocupom";
+/// These may mark a line of a sales log as a return or as cancelled.
+pub const LINE_STATE: &str =
+    "type kind state status void voided cancelled transactiontype tipo estado situacao";
+/// Single words in the name of a column that tells apart the lines of one row in a stock file.
+pub const LOT_WORDS: &str = "lot lote batch serial expiry expiration expires bbd before caducidad vencimiento validade \
+    bin pallet received";

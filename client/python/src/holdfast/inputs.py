@@ -48,6 +48,7 @@ from holdfast.types import (
     SignalBasis,
     StocktakeId,
     StoreId,
+    Strategy,
     SubscriptionId,
     TallyId,
     TransferId,
@@ -226,6 +227,11 @@ class BatchCommandPolicy(TypedDict):
     op: ReadOnly[Literal["policy"]]
     plannedSafetyStock: ReadOnly[NotRequired[int | None]]
     """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
+    rankingBuffer: ReadOnly[NotRequired[int | None]]
+    """
+    The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+    sellable, and needs model version 8.
+    """
     safetyStock: ReadOnly[NotRequired[int | None]]
     """The number of units that holds may not reserve."""
     signalBasis: ReadOnly[NotRequired[SignalBasis | None]]
@@ -268,6 +274,11 @@ class BatchCommandSetGroup(TypedDict):
     op: ReadOnly[Literal["setGroup"]]
     storeIds: ReadOnly[list[StoreId] | list[UUID]]
     """The stores in order of preference. A repeated store keeps its first position."""
+    strategy: ReadOnly[NotRequired[Strategy | None]]
+    """
+    How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
+    one keeps its strategy. It needs model version 8.
+    """
 
 
 class BatchCommandDeleteGroup(TypedDict):
@@ -348,7 +359,7 @@ class BatchCommandCommitOrder(TypedDict):
 
 
 class BatchCommandRerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+    """Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
@@ -693,6 +704,11 @@ class GroupStores(TypedDict):
 
     storeIds: ReadOnly[list[StoreId] | list[UUID]]
     """The stores in order of preference. A repeated store keeps its first position."""
+    strategy: ReadOnly[NotRequired[Strategy | None]]
+    """
+    How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
+    one keeps its strategy. It needs model version 8.
+    """
 
 
 class Heartbeat(TypedDict):
@@ -1072,7 +1088,7 @@ class ReleaseHold(TypedDict):
 
 
 class RerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+    """Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
     holdId: ReadOnly[NotRequired[HoldId | UUID | None]]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
@@ -1298,7 +1314,7 @@ class BatchCommandPlaceOrder(TypedDict):
     """An external reference by which the order can be found, such as the shop's order number."""
     rerouteGroupId: ReadOnly[NotRequired[GroupId | UUID | None]]
     """
-    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]
@@ -1705,7 +1721,7 @@ class PlaceOrder(TypedDict):
     """An external reference by which the order can be found, such as the shop's order number."""
     rerouteGroupId: ReadOnly[NotRequired[GroupId | UUID | None]]
     """
-    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: ReadOnly[NotRequired[int | None]]

@@ -946,7 +946,7 @@ class ReportDay(TypedDict):
     counts: int
     """The counts of rows."""
     date: str
-    """The day, in UTC."""
+    """The day, in the report's time zone."""
     exactCounts: int
     """The counts that agreed with the records."""
     foundUnits: int
@@ -956,7 +956,7 @@ class ReportDay(TypedDict):
     lostUnits: int
     """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
     moved: int
-    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
 
@@ -978,7 +978,7 @@ class ReportFigures(TypedDict):
     lostUnits: int
     """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
     moved: int
-    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
     substituted: int
     """The part of `broken` for which the buyer got another item."""
 
@@ -1010,7 +1010,7 @@ class ReportStore(TypedDict):
     lostUnits: int
     """The units that were wasted, written off, adjusted away, lost in transit or missing at a count."""
     moved: int
-    """The lines that went to another store for lack of goods. They are kept or broken there."""
+    """The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there."""
     storeId: str
     """The store."""
     substituted: int
@@ -1019,7 +1019,7 @@ class ReportStore(TypedDict):
 
 @final
 class RerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+    """Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
@@ -1135,6 +1135,8 @@ class Row(TypedDict):
     """The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0."""
     preordered: NotRequired[int | None]
     """The promised units that rest on dated deliveries. Absent if there are none."""
+    rankingBuffer: NotRequired[int | None]
+    """The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0."""
     received: int
     """The total received from deliveries and returns."""
     reserved: int
@@ -1416,6 +1418,10 @@ class StoreRow(TypedDict):
     """`SHELF` if signals and the low-stock list leave out the backorder limit."""
     version: int
     """The row's version, which increases with every change."""
+
+
+Strategy: TypeAlias = Literal["ORDERED", "DEEPEST"]
+"""How a group chooses among stores that can supply equally many lines."""
 
 
 @final
@@ -1844,6 +1850,11 @@ class BatchCommandPolicy(TypedDict):
     op: Literal["policy"]
     plannedSafetyStock: NotRequired[int | None]
     """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
+    rankingBuffer: NotRequired[int | None]
+    """
+    The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+    sellable, and needs model version 8.
+    """
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
@@ -1890,6 +1901,11 @@ class BatchCommandSetGroup(TypedDict):
     op: Literal["setGroup"]
     storeIds: list[StoreId]
     """The stores in order of preference. A repeated store keeps its first position."""
+    strategy: NotRequired[Strategy | None]
+    """
+    How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
+    one keeps its strategy. It needs model version 8.
+    """
 
 
 @final
@@ -1976,7 +1992,7 @@ class BatchCommandCommitOrder(TypedDict):
 
 @final
 class BatchCommandRerouteOrder(TypedDict):
-    """Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
+    """Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is."""
 
     holdId: NotRequired[HoldId | None]
     """The id of the replacement hold, which makes retries idempotent. Without it, one is generated."""
@@ -2522,6 +2538,8 @@ class Group(TypedDict):
     """The id by which lines and availability reads name the group."""
     storeIds: list[StoreId]
     """The stores in order of preference."""
+    strategy: NotRequired[str | None]
+    """`DEEPEST` if ties between stores go to the deepest stock. Absent for `ORDERED`."""
 
 
 @final
@@ -2540,6 +2558,11 @@ class GroupStores(TypedDict):
 
     storeIds: list[StoreId]
     """The stores in order of preference. A repeated store keeps its first position."""
+    strategy: NotRequired[Strategy | None]
+    """
+    How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
+    one keeps its strategy. It needs model version 8.
+    """
 
 
 @final
@@ -3038,6 +3061,11 @@ class Policy(TypedDict):
     """The sellable quantity at or below which the row is low on stock. Null removes the level."""
     plannedSafetyStock: NotRequired[int | None]
     """Sets the safety stock to this or to the last `safetyStock` that was set, whichever is larger. It is for planning jobs."""
+    rankingBuffer: NotRequired[int | None]
+    """
+    The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+    sellable, and needs model version 8.
+    """
     safetyStock: NotRequired[int | None]
     """The number of units that holds may not reserve."""
     signalBasis: NotRequired[SignalBasis | None]
@@ -3211,6 +3239,7 @@ Report = TypedDict(
         "ledgerStartsAt": NotRequired[str | None],
         "losses": list[ReportLoss],
         "stores": list[ReportStore],
+        "timeZone": NotRequired[str | None],
         "to": str,
         "total": ReportFigures,
         "unreadRecords": int,
@@ -3627,7 +3656,7 @@ class BatchCommandPlaceOrder(TypedDict):
     """An external reference by which the order can be found, such as the shop's order number."""
     rerouteGroupId: NotRequired[GroupId | None]
     """
-    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]
@@ -4176,7 +4205,7 @@ class PlaceOrder(TypedDict):
     """An external reference by which the order can be found, such as the shop's order number."""
     rerouteGroupId: NotRequired[GroupId | None]
     """
-    Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+    Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
     are shipped: it needs `DEFERRED`, and every line must name this group.
     """
     ttlSeconds: NotRequired[int | None]

@@ -27,11 +27,15 @@ impl Client {
         parse(&self.call(&call).await?)
     }
 
-    /// Creates or replaces a group, with `stores` in order of preference.
+    /// Creates or replaces a group, with `stores` in order of preference. An existing group keeps its strategy.
     pub async fn set_group(&self, group: &GroupId, stores: &[StoreId]) -> Result<Group, Error> {
-        let body = GroupStores::new(stores.to_vec());
+        self.put_group(group, &GroupStores::new(stores.to_vec())).await
+    }
+
+    /// Like [`Self::set_group`], with a body that can also set the strategy.
+    pub async fn put_group(&self, group: &GroupId, body: &GroupStores) -> Result<Group, Error> {
         let command = body.clone().into_command(group.clone());
-        self.execute(at(GroupRoute::Set, &[group]), &body, command).await
+        self.execute(at(GroupRoute::Set, &[group]), body, command).await
     }
 
     /// Returns a group.

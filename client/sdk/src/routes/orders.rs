@@ -54,7 +54,7 @@ impl Client {
         self.execute(at(OrderRoute::Commit, &[&order]), body, command).await
     }
 
-    /// Moves the lines of an order that allows it off oversold rows, as the order service does by itself.
+    /// Moves the unpicked units of an order that allows it off oversold rows, as the order service does by itself.
     pub async fn reroute_order(&self, order: OrderId, mut body: RerouteOrder) -> Result<Order, Error> {
         body.hold_id.get_or_insert_with(new_hold_id);
         let command = body.clone().into_command(order);

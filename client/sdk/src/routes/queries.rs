@@ -180,8 +180,20 @@ impl Client {
         from: Option<&str>,
         to: Option<&str>,
     ) -> Result<Report, Error> {
-        self.get(&Url(path(ReportRoute::Get, &[])).with("storeId", store).with("from", from).with("to", to).0)
-            .await
+        self.report_in(None, store, from, to).await
+    }
+
+    /// Like [`Self::report`], with days in an IANA `time_zone` such as `Europe/London`, or in UTC without one. A node refuses a zone
+    /// that it does not know as `malformed`, and a node from before time zones refuses every one.
+    pub async fn report_in(
+        &self,
+        time_zone: Option<&str>,
+        store: Option<&StoreId>,
+        from: Option<&str>,
+        to: Option<&str>,
+    ) -> Result<Report, Error> {
+        let url = Url(path(ReportRoute::Get, &[])).with("storeId", store).with("from", from).with("to", to);
+        self.get(&url.with("timeZone", time_zone).0).await
     }
 
     /// Returns a page of a store's rows, in creation order.

@@ -16,7 +16,7 @@ pub struct ReportFigures {
     pub broken: i64,
     /// The part of `broken` for which the buyer got another item.
     pub substituted: i64,
-    /// The lines that went to another store for lack of goods. They are kept or broken there.
+    /// The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there.
     pub moved: i64,
     /// The counts of rows.
     pub counts: i64,
@@ -31,10 +31,13 @@ pub struct ReportFigures {
 open_responses! {
     /// Promises, counts and losses over a range of days.
     Report {
-        /// The first day, in UTC, such as `2026-11-24`.
+        /// The first day, such as `2026-11-24`.
         from: String,
         /// The last day.
         to: String,
+        /// The time zone of the days, if the request named one. Otherwise they are in UTC.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        time_zone: Option<String>,
         /// Whether the node has read its whole ledger. If not, the figures are partial: repeat the request.
         complete: bool,
         /// The ledger records that the node has yet to read.
@@ -54,7 +57,7 @@ open_responses! {
 
     /// One day of a report.
     ReportDay {
-        /// The day, in UTC.
+        /// The day, in the report's time zone.
         date: String,
         /// Its figures.
         #[serde(flatten)]
@@ -109,6 +112,7 @@ impl Report {
         Self {
             from,
             to,
+            time_zone: None,
             complete: true,
             unread_records: 0,
             ledger_starts_at: None,

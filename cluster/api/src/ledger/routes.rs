@@ -123,7 +123,11 @@ pub(crate) mod openapi {
                 "from",
                 "The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before `to`.",
             )
-            .query::<String>("to", "The last day. Defaults to today, in UTC.")
+            .query::<String>("to", "The last day. Defaults to today.")
+            .query::<String>(
+                "timeZone",
+                "The IANA time zone of the days, such as Europe/London. Defaults to UTC.",
+            )
             .looks()
             .answers::<Report>(200, "The report.")
             .refuses(&[Code::Overloaded])

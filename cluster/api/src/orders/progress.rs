@@ -22,7 +22,7 @@ open_requests! {
         if_version: Option<u64>,
     }
 
-    /// Moves the lines of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
+    /// Moves the unpicked units of an order with a `rerouteGroupId` off oversold rows. If none may or can move, the order stays as it is.
     RerouteOrder {
         ;
         /// The id of the replacement hold, which makes retries idempotent. Without it, one is generated.

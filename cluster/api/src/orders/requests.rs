@@ -61,7 +61,7 @@ open_requests! {
         /// The caller's labels, which the order keeps.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         metadata: Option<Metadata>,
-        /// Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders that
+        /// Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders that
         /// are shipped: it needs `DEFERRED`, and every line must name this group.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         reroute_group_id: Option<GroupId>,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
 use holdfast_model::{
-    Command, GroupId, GroupView, ItemId, MAX_TOTAL, PairAvailability, Refusal, StoreId, UtcMillis,
+    Command, GroupId, GroupView, ItemId, MAX_TOTAL, PairAvailability, Refusal, StoreId, Strategy, UtcMillis,
 };
 
 use crate::wire::macros::{open_requests, open_responses};
@@ -41,6 +41,10 @@ open_requests! {
         #[cfg_attr(feature = "openapi", schemars(length(min = 1, max = holdfast_model::Caps::LATEST.group_stores)))]
         store_ids: Vec<StoreId>,
         ;
+        /// How the group chooses among stores that can supply equally many lines. If absent, a new group is `ORDERED` and an existing
+        /// one keeps its strategy. It needs model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        strategy: Option<Strategy>,
     }
 }
 
@@ -108,6 +112,9 @@ open_responses! {
         group_id: GroupId,
         /// The stores in order of preference.
         store_ids: Vec<StoreId>,
+        /// `DEEPEST` if ties between stores go to the deepest stock. Absent for `ORDERED`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        strategy: Option<String>,
     }
 
     /// One page of groups.
@@ -256,6 +263,7 @@ impl GroupStores {
     #[must_use]
     pub fn into_command(self, group: GroupId) -> Command {
         Command::SetGroup { group, stores: self.store_ids }
+            .with_tagged(|tagged| tagged.strategy = self.strategy)
     }
 }
 
@@ -263,13 +271,20 @@ impl Group {
     /// Creates the body.
     #[must_use]
     pub const fn new(group_id: GroupId, store_ids: Vec<StoreId>) -> Self {
-        Self { group_id, store_ids }
+        Self { group_id, store_ids, strategy: None }
     }
 }
 
 impl From<&GroupView> for Group {
     fn from(view: &GroupView) -> Self {
-        Self::new(view.group.clone(), view.stores.clone())
+        view.clone().into()
+    }
+}
+
+impl From<GroupView> for Group {
+    fn from(view: GroupView) -> Self {
+        let strategy = view.strategy.unless_default().map(|strategy| strategy.name().to_owned());
+        Self { group_id: view.group, store_ids: view.stores, strategy }
     }
 }
 
@@ -291,6 +306,20 @@ mod tests {
 
     fn refusal(query: AvailabilityQuery) -> ErrorCode {
         query.resolve(|_| None).unwrap_err().code
+    }
+
+    #[test]
+    fn only_a_stated_strategy_needs_model_version_8() {
+        let command = |json| {
+            serde_json::from_str(json).map(|body: GroupStores| body.into_command("G".parse().unwrap()))
+        };
+        let released = Command::SetGroup { group: "G".parse().unwrap(), stores: ids([1]) };
+        assert_eq!(command(r#"{"storeIds":["1"]}"#).unwrap(), released);
+        let deepest = command(r#"{"storeIds":["1"],"strategy":"DEEPEST"}"#).unwrap();
+        assert_eq!(deepest.options().tagged.strategy, Some(Strategy::Deepest));
+        assert_eq!(deepest.properties().model_version, 8);
+        let error = command(r#"{"storeIds":["1"],"strategy":"NEAREST"}"#).unwrap_err().to_string();
+        assert!(error.contains("`ORDERED` or `DEEPEST`"), "{error}");
     }
 
     #[test]

@@ -138,6 +138,11 @@ open_requests! {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
         planned_safety_stock: Option<u64>,
+        /// The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+        /// sellable, and needs model version 8.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[cfg_attr(feature = "openapi", schemars(range(min = 0, max = crate::openapi::MAX_TOTAL)))]
+        ranking_buffer: Option<u64>,
     }
 }
 
@@ -236,6 +241,7 @@ impl RowPolicy {
         let Self { safety_stock, backorder_limit, low_stock_at, expected_version, .. } = self;
         let mut options = CommandOptions::default();
         (options.signal_basis, options.planned_safety_stock) = (self.signal_basis, self.planned_safety_stock);
+        options.tagged.ranking_buffer = self.ranking_buffer;
         let command = match low_stock_at {
             None => Command::SetPolicy { store, item, safety_stock, backorder_limit, expected_version },
             Some(low_stock_at) => Command::SetLowStock {

@@ -70,6 +70,9 @@ bodies! {
         /// The part of `safetyStock` that planning has added to what was set directly. Absent if it is 0.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         planned_buffer: Option<u64>,
+        /// The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        ranking_buffer: Option<u64>,
     }
 
     /// A page of stock rows.
@@ -111,6 +114,7 @@ impl From<&RowView> for Row {
             preordered: Some(row.detail.preordered).filter(|&qty| qty > 0),
             signal_basis: unless_default(row.detail.signal_basis),
             planned_buffer: Some(row.detail.planned_buffer).filter(|&qty| qty > 0),
+            ranking_buffer: Some(row.detail.ranking_buffer).filter(|&qty| qty > 0),
         }
     }
 }

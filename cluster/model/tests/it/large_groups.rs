@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use holdfast_model::{
     Admission, CatalogItem, Command, Entry, HoldId, Inventory, ItemId, MODEL_VERSION, Outcome, Quantity,
-    Refusal, Request, Source, SourcedLine, StoreId, Verdict,
+    Refusal, Request, Source, SourcedLine, StoreId, Strategy, Verdict, decode_replies, encode_replies,
 };
 use uuid::Uuid;
 
@@ -74,6 +74,74 @@ fn a_basket_within_the_budget_gets_the_greedy_cover_of_the_whole_group() {
             Ok(expected)
         );
     }
+}
+
+fn set_strategy(inventory: &mut Inventory, strategy: Strategy) {
+    let group = "all".parse().unwrap();
+    let command = Command::SetGroup { stores: inventory.group(&group).unwrap().to_vec(), group };
+    apply_and_encode(inventory, command.with_tagged(|tagged| tagged.strategy = Some(strategy)));
+}
+
+/// Applies a command, whose reply must survive the binary encoding.
+fn apply_and_encode(inventory: &mut Inventory, command: Command) {
+    let replies = inventory.apply(&entry([command])).replies;
+    assert!(replies[0].result.is_ok(), "{replies:?}");
+    assert_eq!(decode_replies::<1>(&encode_replies(&replies)).unwrap(), replies);
+}
+
+#[test]
+fn every_round_of_the_cover_breaks_its_tie_by_the_strategy_and_the_buffers() {
+    let mut random = fastrand::Rng::with_seed(1);
+    let sizes = [(1000, 3, 90), (1000, 40, 3)].into_iter().chain([(6, 8, 40); 50]);
+    for (stores, items, percent) in sizes {
+        for strategy in [Strategy::Ordered, Strategy::Deepest] {
+            // The units and the buffer of each row. Every item has a row.
+            let rows = Vec::from_iter((0..stores).map(|at| {
+                Vec::from_iter((0..items).map(|of| {
+                    (at == of % stores || random.u8(..100) < percent)
+                        .then(|| (random.u64(1..=6), random.u64(..5)))
+                }))
+            }));
+            let mut inventory = chain(stores, items, |at, of| rows[at][of].map(|(units, _)| units));
+            set_strategy(&mut inventory, strategy);
+            for (at, of) in (0..stores).flat_map(|at| (0..items).map(move |of| (at, of))) {
+                let Some((_, buffer)) = rows[at][of] else { continue };
+                let policy = Command::SetPolicy {
+                    store: store(at),
+                    item: item(of),
+                    safety_stock: None,
+                    backorder_limit: None,
+                    expected_version: None,
+                };
+                apply_and_encode(
+                    &mut inventory,
+                    policy.with_tagged(|tagged| tagged.ranking_buffer = Some(buffer)),
+                );
+            }
+            let cost = |(units, buffer): (u64, u64)| match strategy {
+                Strategy::Deepest if units > buffer => 60 / (units - buffer),
+                Strategy::Deepest => 60 * (buffer - units + 2),
+                _ => u64::from(units <= buffer),
+            };
+            let (mut expected, mut open) = (vec![store(0); items], Vec::from_iter(0..items));
+            while !open.is_empty() {
+                let rank = |&at: &usize| {
+                    let covered = open.iter().filter_map(|&of| rows[at][of]);
+                    (Reverse(covered.clone().count()), covered.map(cost).sum::<u64>())
+                };
+                let best = (0..stores).min_by_key(rank).unwrap();
+                open.extract_if(.., |of| rows[best][*of].is_some()).for_each(|of| expected[of] = store(best));
+            }
+            assert_eq!(reserve(&mut inventory, items), Ok(expected));
+        }
+    }
+}
+
+#[test]
+fn a_basket_beyond_the_budget_goes_to_the_deepest_store_of_its_first_window() {
+    let mut inventory = chain(1000, 200, |at, _| (at < 60).then_some(at as u64 + 1));
+    set_strategy(&mut inventory, Strategy::Deepest);
+    assert_eq!(reserve(&mut inventory, 200), Ok(vec![store(49); 200]));
 }
 
 #[test]

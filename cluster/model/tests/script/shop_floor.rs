@@ -120,6 +120,9 @@ pub fn options(args: &mut Args) -> Result<CommandOptions, Failure> {
         .take("basis")
         .map(|basis| if basis == "shelf" { SignalBasis::Shelf } else { SignalBasis::Sellable });
     options.tagged = super::actions::tagged_options(args)?;
+    options.tagged.ranking_buffer = args.parse("ranking")?;
+    options.tagged.strategy =
+        args.take("strategy").map(|name| serde_json::from_value(name.to_uppercase().into())).transpose()?;
     Ok(options)
 }
 

@@ -77,7 +77,7 @@ impl Shop {
         (&self.inventory.row(&"S1".parse().unwrap(), &"mug".parse().unwrap()).unwrap()).into()
     }
 
-    fn apply(&mut self, mut command: Command) {
+    pub fn apply(&mut self, mut command: Command) {
         command.assign_ids(|| {
             self.last_id += 1;
             Uuid::from_u128(self.last_id)

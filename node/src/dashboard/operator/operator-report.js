@@ -1,7 +1,7 @@
 // @ts-check
 // The panel of promises kept and broken, count accuracy and losses, from `GET /report`.
 
-import { ask } from "./api.js";
+import { ask, Failed } from "./api.js";
 import { byId, fill, h, note, number } from "./dom.js";
 import { dayChart } from "./operator-bars.js";
 import { PagedTable } from "./operator-table.js";
@@ -9,11 +9,12 @@ import { PagedTable } from "./operator-table.js";
 /**
  * @typedef {Record<"kept" | "broken" | "moved" | "counts" | "exactCounts" | "lostUnits" | "foundUnits", number>} Figures
  * @typedef {Figures & { storeId: string }} StoreFigures
- * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, total: Figures, days: (Figures & { date: string })[],
+ * @typedef {{ complete: boolean, unreadRecords: number, ledgerStartsAt?: string, timeZone?: string, total: Figures, days: (Figures & { date: string })[],
  *   stores: StoreFigures[], losses: { reason: string, units: number }[] }} Report
  */
 
 const PERIODS_DAYS = [7, 28, 91, 364];
+const MINUTE_MS = 60_000;
 const DAY_MS = 86_400_000;
 const TIMEOUT_MS = 30_000;
 /** The pause between requests while the node reads its ledger, which leaves it time for other work. */
@@ -48,6 +49,8 @@ const stores = new PagedTable("Stores, with the most broken promises first", [
 ]);
 /** Identifies the latest read. The response to an earlier one is dropped. */
 let turn = 0;
+/** The browser's time zone, until the node refuses it. The days are then in UTC. */
+let timeZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 export function startReport() {
   const show = h("button", { type: "button", class: "quiet", id: "report-show", onclick: refresh }, "Show report");
@@ -56,16 +59,22 @@ export function startReport() {
   byId("attention")?.after(h("section", { class: "panel", id: "report", "aria-labelledby": "report-title" }, head, controls, body));
 }
 
+/** @returns {Promise<unknown>} */
 async function refresh() {
   const own = ++turn;
-  const from = new Date(Date.now() - (Number(period.value) - 1) * DAY_MS).toISOString().slice(0, 10);
-  const query = new URLSearchParams({ from, consistency: "local", ...(store.value && { storeId: store.value }) });
+  const localNow = Date.now() - (timeZone ? new Date().getTimezoneOffset() * MINUTE_MS : 0);
+  const from = new Date(localNow - (Number(period.value) - 1) * DAY_MS).toISOString().slice(0, 10);
+  const query = new URLSearchParams({ from, consistency: "local", ...(timeZone && { timeZone }), ...(store.value && { storeId: store.value }) });
   fill(body);
   status.textContent = "Loading…";
   for (;;) {
     /** @type {Report | Error} */
     const report = await ask(`/report?${query}`, { patienceMs: TIMEOUT_MS }).catch((/** @type {Error} */ error) => error);
     if (own !== turn) return;
+    if (timeZone && report instanceof Failed && report.code === "malformed") {
+      timeZone = "";
+      return refresh();
+    }
     if (report instanceof Error) {
       status.textContent = "";
       return fill(body, note("The report cannot be shown", report.message, "error"));
@@ -79,7 +88,7 @@ async function refresh() {
 /** @param {Report} report */
 function draw(report) {
   const trimmed = report.ledgerStartsAt ? ` The ledger is trimmed, so figures before ${report.ledgerStartsAt} are missing.` : "";
-  status.textContent = `A promise is a line of a deferred order. Days are in UTC.${trimmed}`;
+  status.textContent = `A promise is a line of a deferred order. Days are in ${report.timeZone ?? "UTC"}.${trimmed}`;
   if (!store.value) fill(store, store.options[0], report.stores.map(({ storeId }) => h("option", { value: storeId }, storeId)));
   if (report.stores.length === 0) return fill(body, note("No promise, count or loss in this period", ""));
   const totals = Object.entries(MEASURES).map(([title, of]) => h("div", {}, h("dt", {}, title), h("dd", {}, text(of(report.total)))));

@@ -7,7 +7,7 @@ use holdfast_api::{Group, GroupPage, GroupStores, Problem, Retire};
 use holdfast_http::query::id;
 use holdfast_http::response::{HandlerResult, json};
 use holdfast_http::{Routes, endpoint};
-use holdfast_model::{Command, GroupId, GroupView, Refusal, StoreId};
+use holdfast_model::{Command, GroupId, GroupView, Refusal};
 
 use crate::auth::Principal;
 use crate::http::App;
@@ -44,7 +44,7 @@ fn first_page(views: impl Iterator<Item = GroupView>, limit: usize) -> GroupPage
             return GroupPage::new(groups, next);
         }
         stores += view.stores.len();
-        groups.push(Group::new(view.group, view.stores));
+        groups.push(view.into());
     }
     GroupPage::new(groups, None)
 }
@@ -58,10 +58,10 @@ async fn group(
     let group: GroupId = id(&group)?;
     let params = parse_query(&uri, &[])?;
     await_consistency(&app, &params).await?;
-    let found = app.replica().read(|inventory| inventory.group(&group).map(<[StoreId]>::to_vec));
-    let stores = found.ok_or_else(|| Problem::from(&Refusal::UnknownGroup { group: group.clone() }))?;
-    principal.may_see_stores(&stores)?;
-    Ok(json(200, &Group::new(group, stores)))
+    let found = app.replica().read(|inventory| inventory.group_view(&group));
+    let view = found.ok_or_else(|| Problem::from(&Refusal::UnknownGroup { group }))?;
+    principal.may_see_stores(&view.stores)?;
+    Ok(json(200, &Group::from(view)))
 }
 
 async fn set(State(app): State<App>, Path(group): Path<String>, request: Request) -> HandlerResult {

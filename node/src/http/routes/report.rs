@@ -10,7 +10,7 @@ use holdfast_api::{ErrorCode, Problem};
 use holdfast_http::response::{HandlerResult, json, malformed};
 use holdfast_http::{Routes, endpoint};
 use holdfast_model::StoreId;
-use holdfast_report::Day;
+use holdfast_report::{Day, Zone};
 
 use super::movements::read_ledger;
 use crate::auth::Principal;
@@ -25,12 +25,14 @@ pub fn routes() -> Routes<App> {
 }
 
 async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> HandlerResult {
-    let params = parse_query(&uri, &["storeId", "from", "to"])?;
+    let params = parse_query(&uri, &["storeId", "from", "to", "timeZone"])?;
+    let zone = params.text("timeZone").map_or(Ok(Zone::UTC), str::parse).map_err(malformed)?;
+    let zone_name = params.text("timeZone").map(|_| zone.name().to_owned());
     let store = params.id::<StoreId>("storeId")?;
     let stores = principal.listed_stores(store.as_ref())?.map(<[StoreId]>::to_vec);
     await_consistency(&app, &params).await?;
     let (from, to) =
-        range(params.text("from"), params.text("to"), Day::of(now(app.replica()))).map_err(malformed)?;
+        range(params.text("from"), params.text("to"), zone.day_of(now(app.replica()))).map_err(malformed)?;
     let (last, began) = (app.replica().applied_seq(), Instant::now());
     let turn = tokio::time::timeout(app.request_timeout(), app.ledger_summary().lock_owned()).await;
     let mut slot =
@@ -39,10 +41,11 @@ async fn report(State(app): State<App>, principal: Principal, uri: Uri) -> Handl
         let known = slot.take().filter(|known| known.serves(replica, from));
         let known = slot.insert(known.map_or_else(|| LedgerSummary::start(replica, from), Ok)?);
         known.catch_up(replica, last, began)?;
-        let mut report = known.summary.report(from..=to, stores.as_deref());
+        let mut report = known.summary.report_in(&zone, from..=to, stores.as_deref());
+        report.time_zone = zone_name;
         (report.complete, report.unread_records) =
             (known.through >= last, last.0.saturating_sub(known.through.0));
-        report.ledger_starts_at = known.trimmed_until.filter(|&at| Day::of(at) >= from).map(rfc3339);
+        report.ledger_starts_at = known.trimmed_until.filter(|&at| zone.day_of(at) >= from).map(rfc3339);
         Ok(report)
     });
     Ok(json(200, &report.await?))

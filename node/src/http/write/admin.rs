@@ -19,7 +19,7 @@ use crate::http::App;
 /// that a dead letter failed again, or replacing a group without enlarging it does not.
 pub fn adds_state(inventory: &Inventory, command: &Command) -> bool {
     command.properties().effect != Effect::Updates
-        && match command {
+        && match command.plain() {
             Command::Subscription { subscription, .. } => inventory.subscription(*subscription).is_none(),
             Command::DeadLetter { letter, .. } => inventory.dead_letter(*letter).is_none(),
             Command::SetGroup { group, stores } => {

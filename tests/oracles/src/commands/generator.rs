@@ -126,10 +126,16 @@ impl Generator {
         Request { command, key, actor: draw.maybe(3, |draw| draw.name("user", 2)) }
     }
 
+    fn begin(&mut self, story: Vec<Command>, state: &History<'_>) {
+        self.story = story.into();
+        self.story
+            .retain(|command| is_supported(command, state) && !self.excluded.contains(&Kind::of(command)));
+    }
+
     fn command(&mut self, state: &History<'_>, ledger: &[Record]) -> Command {
-        if state.model_version() >= VERSION_8 && self.story.is_empty() && self.chance(12) {
-            self.story = self.draw(state, ledger).story().into();
-            self.story.retain(|command| !self.excluded.contains(&Kind::of(command)));
+        if state.model_version() >= VERSION_8 && self.story.is_empty() && self.chance(9) {
+            let story = self.draw(state, ledger).story();
+            self.begin(story, state);
         }
         if !self.story.is_empty()
             && !self.chance(4)
@@ -140,6 +146,14 @@ impl Generator {
         loop {
             for _ in 0..self.deck.len() {
                 let kind = self.deck[self.rng.usize(..self.deck.len())];
+                // Single draws seldom meet all the conditions of a move.
+                if kind == Kind::Reroute
+                    && self.story.is_empty()
+                    && state.model_version() >= SHOP_FLOOR_VERSION
+                {
+                    let story = self.draw(state, ledger).short_pick_story();
+                    self.begin(story, state);
+                }
                 let command = self.draw(state, ledger).command(kind);
                 if is_supported(&command, state) && !self.excluded.contains(&Kind::of(&command)) {
                     return command;

@@ -117,6 +117,23 @@ fn tagged_options(command: &Command) -> Value {
 }
 
 #[test]
+fn many_seeds_reroute_partly_picked_orders_and_remove_letters() {
+    let (mut moves, mut removals) = (0, 0);
+    for seed in 0..100 {
+        let mut run = Run::new(seed, Rules::at(MODEL_VERSION));
+        assert_eq!(run.play(), Ok(()), "seed {seed}");
+        moves += run.checker.partly_picked_moves();
+        let results = run.log.iter().flat_map(|(entry, replies)| entry.requests.iter().zip(replies));
+        removals += results
+            .filter(|(request, reply)| {
+                Kind::of(&request.command) == Kind::RemoveLetter && reply.result.is_ok()
+            })
+            .count();
+    }
+    assert!(moves >= 8 && removals >= 20, "{moves} moves, {removals} removals");
+}
+
+#[test]
 fn many_seeds_settle_pending_matches_and_void_counts_and_voids() {
     let mut reached: BTreeMap<String, BTreeSet<u64>> = BTreeMap::new();
     for seed in 0..SEEDS / 4 {

@@ -1,34 +1,33 @@
 //! Plays a scenario's events under one policy. The shelves here are the truth, of which the centre knows only what is reported.
 
+mod counting;
 mod orders;
+mod picking;
+mod shelf;
 
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::time::Duration;
 
-use holdfast_api::RowPolicy;
+use fastrand::Rng;
+use holdfast_api::{GroupStores, RowPolicy};
 use holdfast_model::{
-    Command, Fact, FactKind, Heartbeat, ItemId, Occurred, OrderId, Quantity, ReceiptKind, StoreId,
+    Command, Fact, FactKind, Heartbeat, ItemId, Occurred, OrderId, Quantity, ReceiptKind, RowView, StoreId,
 };
 use holdfast_planner::RiskPolicy;
 
-use self::orders::OpenOrder;
+use self::orders::{OpenOrder, order_id};
+use self::shelf::{Shelf, opening_shelves};
 use crate::centre::{Centre, id, utc};
 use crate::outcome::Outcome;
 use crate::policy::{Policy, SafetyStock};
-use crate::scenario::{DAY, Event, HOUR, MINUTE, STORES, Scenario, Supply};
+use crate::scenario::{DAY, Event, HOUR, MINUTE, STORES, Scenario, Supply, TimedEvent};
 
 /// The interval of heartbeats, and of the check whether an upload is due.
 const TICK: i64 = 5 * MINUTE;
 /// The nightly upload and the nightly plan follow the morning's deliveries and counts, which favours both.
 const NIGHTLY_AT: i64 = 7 * HOUR + 30 * MINUTE;
-
-#[derive(Clone, Copy, Default)]
-struct Shelf {
-    units: i64,
-    /// The units by which the store's own records are too high, through losses and through wrong deliveries.
-    lost: i64,
-    undelivered: i64,
-}
+/// The withheld stock is sampled in the middle of the trading day.
+const SAMPLE_AT: i64 = 15 * HOUR;
 
 #[derive(Default)]
 struct Store {
@@ -36,8 +35,7 @@ struct Store {
     unsent: Vec<Command>,
     offline_until: i64,
     is_upload_due: bool,
-    /// The next item in the rotation of counts.
-    next_count: usize,
+    planned_counts: Vec<usize>,
 }
 
 pub struct Chain {
@@ -48,32 +46,33 @@ pub struct Chain {
     item_ids: Vec<ItemId>,
     stores: [Store; STORES],
     orders: HashMap<OrderId, OpenOrder>,
+    /// When the lines that moved after a short pick are picked in their new stores.
+    later_picks: BTreeSet<(i64, OrderId)>,
+    /// Draws whatever depends on the policy, so that the scenario's events do not.
+    staff_rng: Rng,
+    next_tick: i64,
     outcome: Outcome,
 }
 
 /// # Panics
 /// If the ledger's report disagrees with the shelves about the promises that were kept and broken.
-pub fn simulate(scenario: Scenario, events: &[(i64, usize, Event)], policy: Policy) -> Outcome {
-    let (mut chain, mut next_tick, measured_from) =
-        (Chain::open(scenario, policy), 0, scenario.days / 2 * DAY);
+pub fn simulate(scenario: Scenario, seed: u64, events: &[TimedEvent], policy: Policy) -> Outcome {
+    let (prior, events) = events.split_at(events.partition_point(|&(time, ..)| time < 0));
+    let mut chain = Chain::open(scenario, seed, policy, opening_shelves(scenario, prior));
     for (time, store, event) in events {
-        while next_tick <= *time {
-            if next_tick == measured_from {
-                chain.outcome = Outcome::default();
-            }
-            chain.centre.now = next_tick;
-            chain.tick();
-            next_tick += TICK;
-        }
-        chain.centre.now = *time;
+        chain.pick_moved_lines(*time);
+        chain.advance(*time);
         chain.happen(*store, event);
         chain.upload(*store);
         chain.reroute();
     }
-    let reported = chain.centre.report(measured_from).total;
+    chain.pick_moved_lines(i64::MAX);
+    assert!(chain.orders.is_empty(), "every order is shipped or cancelled");
+    let reported = chain.centre.report(scenario.warm_up_days * DAY).total;
     assert_eq!(
         [reported.kept, reported.broken],
-        [chain.outcome.kept, chain.outcome.all_broken()].map(u64::cast_signed)
+        [chain.outcome.kept, chain.outcome.undelivered].map(u64::cast_signed),
+        "seed {seed} of {scenario:?} under {policy:?}"
     );
     chain.outcome
 }
@@ -88,13 +87,14 @@ fn quantity(units: i64) -> Option<Quantity> {
 }
 
 impl Chain {
-    fn open(scenario: Scenario, policy: Policy) -> Self {
+    fn open(scenario: Scenario, seed: u64, policy: Policy, shelves: [Vec<Shelf>; STORES]) -> Self {
         let store_ids: Vec<StoreId> = (0..STORES).map(|store| id(&format!("S{store}"))).collect();
         let item_ids: Vec<ItemId> = (0..scenario.items).map(|item| id(&format!("I{item}"))).collect();
         let mut centre = Centre::new();
         for (home, store) in store_ids.iter().enumerate() {
-            for item in &item_ids {
-                centre.apply(Command::CreateSku { store: store.clone(), item: item.clone(), opening: 0 });
+            for (item, shelf) in item_ids.iter().zip(&shelves[home]) {
+                let opening = shelf.on_record().cast_unsigned();
+                centre.apply(Command::CreateSku { store: store.clone(), item: item.clone(), opening });
                 if let SafetyStock::Flat(units) = policy.safety_stock {
                     let mut body = RowPolicy::new();
                     body.safety_stock = Some(units);
@@ -104,15 +104,11 @@ impl Chain {
             // A customer's group starts with their own store.
             let stores =
                 store_ids.iter().cycle().skip(home).take(if scenario.is_grouped { STORES } else { 1 });
-            centre.apply(Command::SetGroup {
-                group: id(&format!("G{home}")),
-                stores: stores.cloned().collect(),
-            });
+            let mut group = GroupStores::new(stores.cloned().collect());
+            group.strategy = Some(policy.strategy);
+            centre.apply(group.into_command(id(&format!("G{home}"))));
         }
-        let stores = std::array::from_fn(|_| Store {
-            shelves: vec![Shelf::default(); scenario.items],
-            ..Store::default()
-        });
+        let stores = shelves.map(|shelves| Store { shelves, ..Store::default() });
         Self {
             scenario,
             policy,
@@ -121,12 +117,39 @@ impl Chain {
             item_ids,
             stores,
             orders: HashMap::new(),
+            later_picks: BTreeSet::new(),
+            staff_rng: Rng::with_seed(seed).fork(),
+            next_tick: 0,
             outcome: Outcome::default(),
         }
     }
 
+    fn pick_moved_lines(&mut self, until: i64) {
+        while let Some(&(time, order)) = self.later_picks.first().filter(|(time, _)| *time <= until) {
+            self.later_picks.pop_first();
+            self.advance(time);
+            self.pick(order);
+        }
+    }
+
+    fn advance(&mut self, time: i64) {
+        while self.next_tick <= time {
+            self.centre.now = self.next_tick;
+            self.tick();
+            self.next_tick += TICK;
+        }
+        self.centre.now = time;
+    }
+
     fn tick(&mut self) {
         let now = self.centre.now;
+        let measured_from = self.scenario.warm_up_days * DAY;
+        if now == measured_from {
+            self.outcome = Outcome::default();
+        }
+        if now % DAY == SAMPLE_AT && (0..self.scenario.measured_days * DAY).contains(&(now - measured_from)) {
+            self.sample_stock();
+        }
         for store in 0..STORES {
             self.stores[store].is_upload_due |=
                 self.policy.upload_every.is_some_and(|every| (now - NIGHTLY_AT) % every == 0);
@@ -136,11 +159,19 @@ impl Chain {
                 self.centre.apply(Command::Heartbeat(Box::new(heartbeat)));
             }
         }
-        if let SafetyStock::Planned(risk) = self.policy.safety_stock
+        if let SafetyStock::Planned { risk, max_withheld } = self.policy.safety_stock
             && now % DAY == NIGHTLY_AT
         {
             let time_to_pick = Duration::from_millis(self.scenario.time_to_pick as u64);
-            self.centre.plan_safety_stock(&self.store_ids, RiskPolicy { risk, time_to_pick });
+            self.centre.plan_safety_stock(&self.store_ids, RiskPolicy { risk, time_to_pick, max_withheld });
+        }
+    }
+
+    fn sample_stock(&mut self) {
+        self.outcome.store_days += STORES as u64;
+        for row in self.centre.rows(&self.store_ids) {
+            self.outcome.available_units += row.available.max(0).cast_unsigned();
+            self.outcome.withheld_units += (row.available.max(0) - row.sellable().max(0)).cast_unsigned();
         }
     }
 
@@ -160,34 +191,22 @@ impl Chain {
         match event {
             Event::WalkIn(basket) => {
                 for &(item, wanted) in basket {
-                    if let Some(qty) = quantity(self.take(store, item, wanted)) {
+                    if let Some(qty) = quantity(self.stores[store].shelves[item].take(wanted)) {
                         self.record(store, item, FactKind::Sale(qty));
                     }
                 }
             }
             Event::Order { number, basket } => self.order(store, *number, basket),
-            Event::Pick { number } => self.pick(*number),
-            &Event::Loss { item, qty } => {
-                self.stores[store].shelves[item].lost += self.take(store, item, qty);
-            }
+            Event::Pick { number } => self.pick(order_id(*number)),
+            &Event::Loss { item, qty } => self.stores[store].shelves[item].lose(qty),
             Event::Delivery(supplies) => self.deliver(store, supplies),
-            Event::Count => {
-                for item in self.rows_to_count(store) {
-                    let count = self.count(store, item);
-                    self.record(store, item, count);
-                    self.outcome.counts += 1;
-                }
-            }
+            Event::Count => self.count_in_the_morning(store),
             Event::Outage { until } => self.stores[store].offline_until = *until,
         }
     }
 
-    /// Takes up to `wanted` units off a shelf, even if they are reserved.
-    fn take(&mut self, store: usize, item: usize, wanted: u64) -> i64 {
-        let shelf = &mut self.stores[store].shelves[item];
-        let taken = shelf.units.min(wanted.cast_signed());
-        shelf.units -= taken;
-        taken
+    fn row(&self, store: usize, item: usize) -> RowView {
+        self.centre.inventory.row(&self.store_ids[store], &self.item_ids[item]).expect("the row exists")
     }
 
     fn fact(&self, store: usize, item: usize, kind: FactKind) -> Fact {
@@ -205,33 +224,10 @@ impl Chain {
     }
 
     fn deliver(&mut self, store: usize, supplies: &[Supply]) {
-        for (item, &Supply { level, case, error }) in supplies.iter().enumerate() {
-            let shelf = &mut self.stores[store].shelves[item];
-            let missing = level - (shelf.units + shelf.lost + shelf.undelivered).max(0);
-            let ordered = (missing + case - 1) / case * case;
-            if let Some(qty) = quantity(ordered) {
-                shelf.units += ordered + error * case;
-                shelf.undelivered -= error * case;
+        for (item, supply) in supplies.iter().enumerate() {
+            if let Some(qty) = quantity(self.stores[store].shelves[item].replenish(supply)) {
                 self.record(store, item, FactKind::Receipt(qty, ReceiptKind::Delivery));
             }
         }
-    }
-
-    fn rows_to_count(&mut self, store: usize) -> Vec<usize> {
-        let rows = self.scenario.counts_per_day();
-        if self.policy.plans_counts {
-            let planned = self.centre.planner(&self.store_ids).counts(rows);
-            let own = planned.iter().flatten().filter(|count| position(count.store_id) == store);
-            return own.map(|count| position(count.item_id)).collect();
-        }
-        let first = self.stores[store].next_count;
-        self.stores[store].next_count += rows;
-        (first..first + rows).map(|item| item % self.scenario.items).collect()
-    }
-
-    fn count(&mut self, store: usize, item: usize) -> FactKind {
-        let shelf = &mut self.stores[store].shelves[item];
-        (shelf.lost, shelf.undelivered) = (0, 0);
-        FactKind::Count { counted: shelf.units.cast_unsigned(), as_of_seq: None }
     }
 }

@@ -1,9 +1,9 @@
-//! The web shop, the order service and the pickers of the simulated chain.
+//! The web shop and the order service of the simulated chain.
 
 use std::collections::BTreeMap;
 
 use holdfast_api::{CommitOrder, NewOrder, RerouteOrder, SourcedLineBody};
-use holdfast_model::{Command, GroupId, Line, OrderAction, OrderId, OrderQuery, OrderSelection};
+use holdfast_model::{GroupId, OrderId, OrderQuery, OrderSelection};
 use uuid::Uuid;
 
 use super::{Chain, position, quantity};
@@ -13,11 +13,12 @@ use crate::scenario::Basket;
 
 pub struct OpenOrder {
     /// By store and item, the promised units, and what is to blame if they are not there.
-    lines: BTreeMap<(usize, usize), (u64, Cause)>,
-    has_every_line: bool,
+    pub lines: BTreeMap<(usize, usize), (u64, Cause)>,
+    pub home: usize,
+    pub parcels: u64,
 }
 
-fn order_id(number: u64) -> OrderId {
+pub fn order_id(number: u64) -> OrderId {
     OrderId::from_uuid(Uuid::from_u128(number.into()))
 }
 
@@ -36,11 +37,12 @@ impl Chain {
             Some(SourcedLineBody::of_group(group.clone(), item.clone(), quantity(qty)?))
         };
         let lines = Vec::from_iter(basket.iter().filter_map(offered));
+        self.outcome.wanted += basket.len() as u64;
+        self.outcome.refused += (basket.len() - lines.len()) as u64;
         if lines.is_empty() {
             return;
         }
-        self.orders
-            .insert(order, OpenOrder { lines: BTreeMap::new(), has_every_line: lines.len() == basket.len() });
+        self.orders.insert(order, OpenOrder { lines: BTreeMap::new(), home, parcels: 0 });
         let mut body = NewOrder::of_lines(lines).deferred();
         (body.order_id, body.reroute_group_id) = (Some(order), self.policy.reroutes.then_some(group));
         self.centre.apply(body.into_command().expect("the order is valid"));
@@ -48,8 +50,11 @@ impl Chain {
         self.note_promises(order);
     }
 
-    /// Does what the order service does. A moved line is still picked at its order's time.
+    /// Does what the order service does. A line that moves before its pick is still picked at its order's time.
     pub(super) fn reroute(&mut self) {
+        if !self.policy.reroutes {
+            return;
+        }
         let mut query = OrderQuery::default();
         query.selection = OrderSelection::Reroutable;
         for (_, listed) in self.centre.inventory.scan_orders(&query, None, usize::MAX).items.iter().rev() {
@@ -58,7 +63,7 @@ impl Chain {
         }
     }
 
-    fn note_promises(&mut self, order: OrderId) {
+    pub(super) fn note_promises(&mut self, order: OrderId) {
         let inventory = &self.centre.inventory;
         let open = self.orders.get_mut(&order).expect("the order is open");
         let earlier = std::mem::take(&mut open.lines);
@@ -88,47 +93,6 @@ impl Chain {
                 (store, item),
                 (line.reserved, earlier.get(&(store, item)).map_or(cause, |known| known.1)),
             );
-        }
-    }
-
-    /// A line that is short at the pick is broken, even if another store could still supply it. The picker counts its empty shelf.
-    pub(super) fn pick(&mut self, number: u64) {
-        let order = order_id(number);
-        let Some(open) = self.orders.remove(&order) else { return };
-        let (mut found, mut short) = (Vec::new(), Vec::new());
-        for ((store, item), (qty, cause)) in open.lines {
-            let taken = self.take(store, item, qty);
-            found.extend(quantity(taken).map(|qty| Line {
-                store: self.store_ids[store].clone(),
-                item: self.item_ids[item].clone(),
-                qty,
-            }));
-            if taken == qty.cast_signed() {
-                self.outcome.kept += 1;
-            } else {
-                self.outcome.broken[cause as usize] += 1;
-                short.push((store, item));
-            }
-        }
-        if !found.is_empty() {
-            self.centre.apply(Command::Order {
-                order,
-                action: OrderAction::Fulfil { fulfillment: id("parcel"), lines: Some(found) },
-            });
-        }
-        for &(store, item) in &short {
-            let count = self.count(store, item);
-            let mut fact = self.fact(store, item, count);
-            fact.reason = Some(id("short pick"));
-            self.centre.apply(fact.into_command());
-        }
-        if short.is_empty() {
-            self.outcome.complete_orders += u64::from(open.has_every_line);
-        } else {
-            self.centre.apply(Command::Order {
-                order,
-                action: OrderAction::Cancel { reason: Some(id("short pick")) },
-            });
         }
     }
 }

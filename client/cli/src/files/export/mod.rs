@@ -75,6 +75,7 @@ const ROW: &[Column] = &[
     ("plannedBuffer", Number),
     ("plannedSafetyStock", Number),
     ("onHandInUnit", Text),
+    ("rankingBuffer", Number),
 ];
 
 /// The columns of a row at a past time.

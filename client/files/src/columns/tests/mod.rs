@@ -4,6 +4,8 @@ mod ambiguity;
 mod catalog;
 mod counts;
 mod languages;
+mod past_sales;
+mod sales_log;
 mod units;
 mod vendors;
 

@@ -8,6 +8,7 @@ from typing import Any
 from holdfast import types
 
 EMPTY_LISTS: dict[object, tuple[str, ...]] = {
+    types.ApiKey: ("limitedRoles",),
     types.Movement: ("signals",),
     types.Order: (
         "cancellations",
@@ -22,6 +23,7 @@ EMPTY_LISTS: dict[object, tuple[str, ...]] = {
     types.OrderEvent: ("lines",),
     types.StoreAvailability: ("incoming",),
     types.StoreStatus: ("agents", "silences"),
+    types.WhoAmI: ("limitedRoles",),
 }
 
 

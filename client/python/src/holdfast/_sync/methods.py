@@ -87,7 +87,7 @@ class Methods(Base):
     def set_policy(
         self, store_id: Id, item_id: Id, body: types.Policy, *, idempotency_key: Id | None = None
     ) -> types.Row:
-        """Sets a row's safety stock, backorder limit, low-stock level and signal basis.
+        """Sets a row's safety stock, backorder limit, low-stock level, signal basis and ranking buffer.
 
         An absent field stays unchanged.
         """
@@ -112,10 +112,23 @@ class Methods(Base):
         return self._send(types.Row, call)
 
     def set_group(
-        self, group_id: Id, store_ids: Id | Iterable[Id], *, idempotency_key: Id | None = None
+        self,
+        group_id: Id,
+        store_ids: Id | Iterable[Id],
+        *,
+        strategy: Literal["ORDERED", "DEEPEST"] | None = None,
+        idempotency_key: Id | None = None,
     ) -> types.Group:
-        """Creates or replaces a group, with its stores in order of preference."""
-        call = write("PUT", route("/groups/{}", group_id), {"storeIds": as_list(store_ids)}, idempotency_key)
+        """Creates or replaces a group, with its stores in order of preference.
+
+        An absent `strategy` stays unchanged.
+        """
+        call = write(
+            "PUT",
+            route("/groups/{}", group_id),
+            {"storeIds": as_list(store_ids)} | ({} if strategy is None else {"strategy": strategy}),
+            idempotency_key,
+        )
         return self._send(types.Group, call)
 
     def group(self, group_id: Id) -> types.Group:
@@ -701,12 +714,15 @@ class Methods(Base):
         store_id: Id | None = None,
         first_day: str | date | None = None,
         last_day: str | date | None = None,
+        time_zone: str | None = None,
     ) -> types.Report:
         """Reports promises, counts and losses by store and day.
 
         Repeat the call until the report is `complete`.
         """
-        call = self._read("/report", {"storeId": store_id, "from": first_day, "to": last_day})
+        call = self._read(
+            "/report", {"storeId": store_id, "from": first_day, "to": last_day, "timeZone": time_zone}
+        )
         return self._send(types.Report, call)
 
     def add_subscription(

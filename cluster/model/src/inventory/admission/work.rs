@@ -155,13 +155,15 @@ impl Admission<'_> {
                 }
                 OrderAction::ReplaceLines { .. }
                 | OrderAction::ReplaceSourced { .. }
-                | OrderAction::Reroute { .. }
                 | OrderAction::Edit(_) => Access {
                     changes: ready(lines.stores),
                     movements: 5,
                     sets_lines: true,
                     is_recorded: matches!(action, OrderAction::Edit(_)),
                 },
+                OrderAction::Reroute { .. } => {
+                    Access { changes: ready(size.stores), movements: 5, sets_lines: true, ..once }
+                }
                 OrderAction::Pay { .. }
                 | OrderAction::PayForHold { .. }
                 | OrderAction::Extend { .. }

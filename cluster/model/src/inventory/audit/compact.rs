@@ -242,6 +242,7 @@ fn low_stock_checksum(extra: RowExtra) -> u32 {
         extra.low_stock_at.unwrap_or_default(),
         extra.signal_basis as u64,
         extra.planned_buffer,
+        extra.ranking_buffer,
     ])
 }
 

@@ -143,6 +143,7 @@ pub(super) fn extra_after(movement: &Movement) -> RowExtra {
         preordered: movement.preordered(),
         signal_basis: movement.signal_basis(),
         planned_buffer: movement.planned_buffer(),
+        ranking_buffer: movement.tagged().map_or(0, |tagged| tagged.ranking_buffer),
     };
     movement.detail.as_deref().map(extra).unwrap_or_default()
 }
@@ -152,8 +153,8 @@ fn is_possible_change(before: RowExtra, after: RowExtra, movement: &Movement) ->
     let difference = |after: u64, before: u64| i128::from(after) - i128::from(before);
     let change = (difference(after.committed, before.committed), difference(after.blocked, before.blocked));
     extra_changes(movement).any(|possible| possible == change)
-        && ((before.low_stock_at, before.signal_basis, before.planned_buffer)
-            == (after.low_stock_at, after.signal_basis, after.planned_buffer)
+        && ((before.low_stock_at, before.signal_basis, before.planned_buffer, before.ranking_buffer)
+            == (after.low_stock_at, after.signal_basis, after.planned_buffer, after.ranking_buffer)
             || may_change_low_stock_level(movement))
 }
 

@@ -135,7 +135,7 @@ impl Inventory {
             Op::Order(_, OrderOp::ReplaceLines(_, basket), _) if subject.is_some() => {
                 basket.fixed.merged().map(drop)
             }
-            Op::SetGroup(_, stores) if !(1..=self.caps().group_stores).contains(&stores.len()) => {
+            Op::SetGroup(_, stores, _) if !(1..=self.caps().group_stores).contains(&stores.len()) => {
                 Err(Refusal::GroupSize { got: stores.len() as u64 })
             }
             _ => Ok(()),
@@ -238,7 +238,7 @@ impl Inventory {
             Op::Stocktake(id, action) => self.act_on_stocktake(step, by, id, action),
             Op::PutCatalogItem(entry, options) => self.put_catalog_item(entry, options),
             Op::DeleteCatalogItem(item, is_correction) => self.delete_catalog_item(item, is_correction),
-            Op::SetGroup(group, stores) => self.set_group(group, stores),
+            Op::SetGroup(group, stores, strategy) => self.set_group(group, stores, strategy),
             Op::DeleteGroup(group) => self.delete_group(group),
             Op::Heartbeat(heartbeat) => self.heartbeat(heartbeat, tagged),
             Op::StopMonitoring(store) => self.stop_monitoring(store),

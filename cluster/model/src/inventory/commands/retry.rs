@@ -18,9 +18,9 @@ use crate::inventory::tables::stocktakes::Stocktake;
 use crate::inventory::tables::transfers::Transfer;
 use crate::types::commands::key::reversal_id;
 use crate::{
-    Action, ApiKeyAction, EnrolmentAction, GroupView, HoldKind, LetterAction, LetterStatus, OrderPart,
-    OrderStatus, Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq,
-    StocktakeAction, StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
+    Action, ApiKeyAction, EnrolmentAction, HoldKind, LetterAction, LetterStatus, OrderPart, OrderStatus,
+    Outcome, PaymentOutcome, PaymentState, Refusal, ReversalLookup, Reverse, Seq, StocktakeAction,
+    StocktakeRefusal, StocktakeStatus, StocktakeView, TransferStatus,
 };
 
 /// If an operation is a retry, the last ledger record of its first attempt. The refusal is for an id that is reused with other content.
@@ -95,9 +95,11 @@ impl Inventory {
                     !options.correction && self.catalog.get(&entry.item).as_ref() == Some(&entry);
                 (by_state(is_reached, 0), Outcome::CatalogItem(Box::new(entry)).into())
             }
-            (Op::SetGroup(id, stores), _) => {
-                let view = GroupView::new(id, stores);
-                (by_state(self.group(id) == Some(&view.stores), 0), Outcome::Group(view).into())
+            (&Op::SetGroup(id, stores, strategy), _) => {
+                let view = self.group_after_set(id, stores, strategy);
+                let is_reached =
+                    self.group(id) == Some(&view.stores) && self.strategy_of(id) == view.strategy;
+                (by_state(is_reached, 0), Outcome::Group(view).into())
             }
             (&Op::Subscribe(id, request), Some(ix)) => {
                 let Subscription { store, url, description, signals, secrets, .. } =

@@ -18,7 +18,7 @@ use crate::inventory::tables::catalog::{CatalogPages, labels_digest};
 use crate::inventory::tables::catalog_revisions::{self, RevisionPages};
 use crate::inventory::tables::clock::Clock;
 use crate::inventory::tables::digest::{DigestKind, Sums};
-use crate::inventory::tables::groups::{self, Groups};
+use crate::inventory::tables::groups::Groups;
 use crate::inventory::tables::holds::{self, BlockReason, Hold, HoldLine};
 use crate::inventory::tables::monitors::{Monitor, MonitorMap, TaggedMonitor};
 use crate::inventory::tables::orders::{Order, OrderExtension, OrderTags};
@@ -32,9 +32,9 @@ use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::types::replies::detail::TransferExtension;
 use crate::version::ARCHIVE_VERSION;
 use crate::{
-    Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupView, HoldId,
-    HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView,
-    ScaleLabel, Seq, SignalBasis, Signals, StoreId, SubscriptionId, TaggedItem, TaggedTransfer,
+    Actor, ArchiveBounds, ArchivedRecord, CatalogItem, Config, DeadLetterId, Digest, GroupId, GroupView,
+    HoldId, HoldKind, HoldView, Incoming, ItemId, OrderDetail, OrderId, Reason, Retention, RowKey, RowView,
+    ScaleLabel, Seq, SignalBasis, Signals, StoreId, Strategy, SubscriptionId, TaggedItem, TaggedTransfer,
     TransferDetail, TransferId, UtcMillis, codec,
 };
 
@@ -138,6 +138,8 @@ pub(super) enum Chunk {
     /// Takes the place of a `Catalog` chunk in which some entry has tagged fields.
     TaggedCatalog(Vec<(Result<CatalogItem, ItemId>, TaggedItem)>),
     ScaleLabels(Vec<ScaleLabel>),
+    RankingBuffers(Vec<(u32, u64)>),
+    GroupStrategies(Vec<(GroupId, Strategy)>),
 }
 
 #[derive(Serialize, Deserialize)]
@@ -249,6 +251,9 @@ impl Frozen {
         let transfers = self.transfers().filter_map(|it| Some((it.id, it.tagged.if_any()?.clone())));
         let monitors =
             self.monitors.iter().filter_map(|(store, it)| Some((store.clone(), it.tagged.if_any()?.clone())));
+        let buffers = self.extras.iter().map(|(row, extra)| (row, extra.ranking_buffer));
+        let strategies =
+            self.groups.iter().filter_map(|(id, group)| Some((id.clone(), group.strategy.unless_default()?)));
         in_turn([
             batches(orders, encoded_bytes, Chunk::TaggedOrders),
             batches(transfers, encoded_bytes, Chunk::TaggedTransfers),
@@ -256,6 +261,8 @@ impl Frozen {
             batches(monitors, encoded_bytes, Chunk::TaggedMonitors),
             batches(self.catalog_revisions.iter().copied(), size_of_val, Chunk::CatalogRevisions),
             batches(self.scale_labels.iter().cloned(), encoded_bytes, Chunk::ScaleLabels),
+            batches(buffers.filter(|&(_, units)| units > 0), size_of_val, Chunk::RankingBuffers),
+            batches(strategies, encoded_bytes, Chunk::GroupStrategies),
         ])
     }
 
@@ -306,10 +313,7 @@ impl Frozen {
             .subscriptions()
             .filter(|known| !known.signals.is_empty())
             .map(|known| (known.id, known.signals));
-        let groups = self
-            .groups
-            .iter()
-            .map(|(group, stores)| GroupView { group: group.clone(), stores: stores.to_vec() });
+        let groups = self.groups.iter().map(|(id, group)| group.view(id));
         in_turn([
             batches(self.extras.iter(), size_of_val, Chunk::RowExtras),
             batches(committed, size_of_val, Chunk::CommittedHolds),
@@ -557,8 +561,8 @@ impl Frozen {
         for (store, monitor) in self.monitors.iter() {
             add(&mut sums.registry, monitor.digest(store));
         }
-        for (group, stores) in self.groups.iter() {
-            add(&mut sums.registry, groups::digest(group, stores));
+        for (id, group) in self.groups.iter() {
+            add(&mut sums.registry, group.digest(id));
         }
         sums
     }

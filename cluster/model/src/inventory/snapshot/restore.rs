@@ -12,6 +12,7 @@ use crate::inventory::state::Inventory;
 use crate::inventory::tables::api_keys::ApiKey;
 use crate::inventory::tables::archive_tail::ArchiveTail;
 use crate::inventory::tables::digest::Sums;
+use crate::inventory::tables::groups::Group;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::inventory::tables::registry::{DeadLetter, Subscription};
@@ -20,7 +21,7 @@ use crate::inventory::tables::rows::{self, Row};
 use crate::inventory::tables::timeline::RowTimes;
 use crate::inventory::tables::transfers::{ItemSums, Transfer};
 use crate::version::MODEL_VERSION;
-use crate::{CatalogItem, GroupView, HoldId, HoldKind, ItemId, OrderSelection, StoreId};
+use crate::{CatalogItem, HoldId, HoldKind, ItemId, OrderSelection, StoreId};
 
 /// An error in restoring a snapshot.
 #[derive(Debug, thiserror::Error)]
@@ -239,6 +240,9 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::PlannedBuffers(rows) => rows.into_iter().try_for_each(|(row, planned_buffer)| {
                 self.load_extra(row, RowExtra { planned_buffer, ..self.inventory.extras.get(row) })
             }),
+            Chunk::RankingBuffers(rows) => rows.into_iter().try_for_each(|(row, ranking_buffer)| {
+                self.load_extra(row, RowExtra { ranking_buffer, ..self.inventory.extras.get(row) })
+            }),
             Chunk::DefaultOrderTtl(ttl_ms) => {
                 self.inventory.config.retention.unpaid_order_ms = ttl_ms;
                 Ok(())
@@ -261,11 +265,17 @@ impl<T: LargeTables> Restorer<T> {
             Chunk::Monitors(monitors) => monitors.into_iter().try_for_each(|(store, monitor)| {
                 check(self.inventory.monitors.set(&store, Some(monitor)).is_none(), "a store's heartbeat")
             }),
-            Chunk::Groups(groups) => groups.into_iter().try_for_each(|GroupView { group, stores }| {
+            Chunk::Groups(groups) => groups.into_iter().try_for_each(|view| {
+                let group = Group::of(&view);
                 check(
-                    Arc::make_mut(&mut self.inventory.groups).insert(group, stores.into()).is_none(),
+                    Arc::make_mut(&mut self.inventory.groups).insert(view.group, group).is_none(),
                     "a group",
                 )
+            }),
+            Chunk::GroupStrategies(groups) => groups.into_iter().try_for_each(|(id, strategy)| {
+                let group = Arc::make_mut(&mut self.inventory.groups).get_mut(&id);
+                group.ok_or_else(|| invalid("a group's strategy"))?.strategy = strategy;
+                Ok(())
             }),
         }
     }

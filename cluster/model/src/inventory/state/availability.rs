@@ -178,7 +178,13 @@ impl Inventory {
     /// The stores of a group, in order of preference.
     #[must_use]
     pub fn group(&self, group: &GroupId) -> Option<&[StoreId]> {
-        self.groups.get(group).map(|stores| &**stores)
+        self.groups.get(group).map(|known| &*known.stores)
+    }
+
+    /// A group's stores and its strategy.
+    #[must_use]
+    pub fn group_view(&self, group: &GroupId) -> Option<GroupView> {
+        self.groups.get(group).map(|known| known.view(group))
     }
 
     /// The groups whose ids sort after `after`, in that order.
@@ -186,6 +192,6 @@ impl Inventory {
         let later = self
             .groups
             .range::<GroupId, _>((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
-        later.map(|(group, stores)| GroupView { group: group.clone(), stores: stores.to_vec() })
+        later.map(|(id, group)| group.view(id))
     }
 }

@@ -1,18 +1,14 @@
-//! Decides where an order goes when one of its rows is oversold. The list of reroutable orders and the command both use it, so an
-//! order is listed only if it would move.
+//! Decides where the unpicked units of an order go when their row is oversold. The list of reroutable orders and the command both
+//! use it, so an order is listed only if it would move.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::Inventory;
+use super::movable::{MovableUnits, Units};
+use super::ranking::Penalty;
 use crate::inventory::tables::holds::Hold;
 use crate::inventory::tables::orders::Order;
 use crate::{GroupId, MAX_RECORDED_LINES, Rerouting, StoreId};
-
-/// By row slot, an order's open units.
-type Units = BTreeMap<u32, u64>;
-
-/// The row slots and open units of lines that move together.
-type Bundle = Vec<(u32, u64)>;
 
 /// The slots of the rows that units leave and go to, and their number.
 type Move = (u32, u32, u64);
@@ -20,11 +16,13 @@ type Move = (u32, u32, u64);
 impl Order {
     /// The order's permission to move, if its progress allows that now.
     ///
-    /// A move replaces the hold. That would void the payment of an unpaid order, and the work of a picker who has begun.
-    pub(super) fn active_rerouting(&self) -> Option<&Rerouting> {
+    /// A move replaces the hold, which would void the payment of an unpaid order. The list index uses this and is not rebuilt when
+    /// the model version rises, so it must not depend on the rules.
+    pub(super) fn active_rerouting(&self, hold: &Hold) -> Option<&Rerouting> {
         self.progress().rerouting.as_ref().filter(|_| {
+            let picked: u128 = self.progress().picks.iter().map(|line| u128::from(line.qty.get())).sum();
             self.awaits_fulfillment()
-                && self.progress().picks.is_empty()
+                && picked < hold.reserved_lines().map(|(_, qty)| u128::from(qty)).sum()
                 && (self.replacements().len() as u64) < MAX_RECORDED_LINES
         })
     }
@@ -62,8 +60,12 @@ impl RerouteSearches {
             GroupSearches { stores: inventory.live_stores(&rerouting.group), results: BTreeMap::new() }
         });
         let open: Units = hold.reserved_lines().collect();
+        let movable = MovableUnits::of(inventory, order, hold, work);
         for row in short {
-            let bundle = inventory.bundle(row, &open, work);
+            let bundle = movable.bundle(row, &open, work);
+            if bundle.is_empty() {
+                continue;
+            }
             let items = bundle.iter().map(|&(row, qty)| (inventory.rows.get(row).item, qty)).collect();
             let known = results.len();
             let can_move = *results.entry((items, rerouting.allow_split)).or_insert_with(|| {
@@ -90,14 +92,18 @@ impl Inventory {
         let (rerouting, short) = self.rows_to_leave(order, hold)?;
         let before: Units = hold.reserved_lines().collect();
         let (mut stores, mut after) = (self.live_stores(&rerouting.group), before.clone());
+        let movable = MovableUnits::of(self, order, hold, &mut 0);
         for row in short {
+            let bundle = movable.bundle(row, &after, &mut 0);
+            if bundle.is_empty() {
+                continue;
+            }
             // A store that ships a part of the order anyway adds no parcel.
             let used: BTreeSet<u32> = after.keys().map(|&row| self.rows.get(row).store).collect();
             stores.sort_by_cached_key(|store| !used.contains(store));
             let offer = |from, store| self.offer(from, store, &before, &after);
-            for (from, to, qty) in
-                self.moves(&self.bundle(row, &after, &mut 0), rerouting.allow_split, &stores, offer)
-            {
+            let ranked = self.ranked_targets(&bundle, &rerouting.group, &stores, &used, offer);
+            for (from, to, qty) in self.moves(&bundle, rerouting.allow_split, &ranked, offer) {
                 *after.entry(from).or_default() -= qty;
                 *after.entry(to).or_default() += qty;
             }
@@ -109,10 +115,12 @@ impl Inventory {
 
     /// The order's permission and its oversold rows, if it has any and may leave them.
     fn rows_to_leave<'a>(&self, order: &'a Order, hold: &Hold) -> Option<(&'a Rerouting, Vec<u32>)> {
-        let (rerouting, rows) = (order.active_rerouting()?, || hold.reserved_lines().map(|(row, _)| row));
-        let short = Vec::from_iter(rows().filter(|&row| self.oversold_by(row) > 0));
-        // A silent store may have picked the order without our knowing.
-        let stays = short.is_empty() || rows().any(|row| self.is_silent(self.store_of(row)));
+        let (rerouting, rows) = (order.active_rerouting(hold)?, || hold.reserved_lines().map(|(row, _)| row));
+        // A silent store may have picked its lines without our knowing.
+        let is_silent = |row| self.is_silent(self.store_of(row));
+        let short = Vec::from_iter(rows().filter(|&row| self.oversold_by(row) > 0 && !is_silent(row)));
+        let may_be_begun = || !order.progress().picks.is_empty() || rows().any(is_silent);
+        let stays = short.is_empty() || (!self.rules().reroutes_by_line && may_be_begun());
         (!stays).then_some((rerouting, short))
     }
 
@@ -120,6 +128,27 @@ impl Inventory {
     fn live_stores(&self, group: &GroupId) -> Vec<u32> {
         let live = self.group(group).unwrap_or_default().iter().filter(|store| !self.is_silent(store));
         live.filter_map(|store| self.stores.find(store.as_str())).collect()
+    }
+
+    /// Those of `stores` that offer some of each line of `bundle`. The `used` ones come first, and then the group's ranking decides.
+    fn ranked_targets(
+        &self,
+        bundle: &[(u32, u64)],
+        group: &GroupId,
+        stores: &[u32],
+        used: &BTreeSet<u32>,
+        offer: impl Fn(u32, u32) -> Option<(u32, u64)>,
+    ) -> Vec<u32> {
+        let strategy = self.strategy_of(group);
+        let mut ranked = Vec::from_iter(stores.iter().filter_map(|&store| {
+            let penalties = bundle.iter().map(|&(from, qty)| {
+                let (to, free) = offer(from, store).filter(|&(_, free)| free > 0)?;
+                Some(self.penalty(strategy, to, free, qty))
+            });
+            Some(((!used.contains(&store), penalties.sum::<Option<Penalty>>()?), store))
+        }));
+        ranked.sort_by_key(|&(rank, _)| rank);
+        ranked.into_iter().map(|(_, store)| store).collect()
     }
 
     /// Moves `bundle` to the first of `stores` that offers all of it. Failing that, a single line may share out what its row lacks.
@@ -151,26 +180,6 @@ impl Inventory {
         }
     }
 
-    /// The lines that move with that of `row`. An order does not record its kits, so any lines of a store that make up one stay together.
-    fn bundle(&self, row: u32, open: &Units, work: &mut usize) -> Bundle {
-        let ordered = |item| self.find_row(self.store_of(row), item).filter(|found| open.contains_key(found));
-        let (mut bundle, mut pending) = (Units::new(), vec![row]);
-        while let Some(next) = pending.pop() {
-            if open.get(&next).is_some_and(|&qty| bundle.insert(next, qty).is_none()) {
-                for kit in self.catalog.kits_with(self.items.text(self.rows.get(next).item)) {
-                    *work += 1;
-                    pending.extend(
-                        kit.iter()
-                            .map(|(item, _)| ordered(item))
-                            .collect::<Option<Vec<_>>>()
-                            .unwrap_or_default(),
-                    );
-                }
-            }
-        }
-        bundle.into_iter().collect()
-    }
-
     /// The row that `store` has for the item of `from`, and the units on its shelf that the moves so far have left.
     fn offer(&self, from: u32, store: u32, before: &Units, after: &Units) -> Option<(u32, u64)> {
         let to = self.find_interned_row(store, self.rows.get(from).item)?;
@@ -185,7 +194,7 @@ impl Inventory {
         row.shortage().saturating_sub(row.backorder_limit.get() + self.extras.get(ix).preordered)
     }
 
-    fn store_of(&self, row: u32) -> &StoreId {
+    pub(super) fn store_of(&self, row: u32) -> &StoreId {
         self.stores.text(self.rows.get(row).store)
     }
 }

@@ -55,6 +55,7 @@ pub enum DigestKind {
     Recent,
     CatalogRevision,
     ScaleLabels,
+    RankingBuffer,
 }
 
 /// The maximum size in bytes of one record's hash input. A stock row is the largest.

@@ -18,7 +18,7 @@ use crate::collections::slab::{Identified, Slab};
 use crate::inventory::tables::catalog::Components;
 use crate::version::Rules;
 use crate::{
-    ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, OrderDetail, OrderId, OrderPart,
+    ClusterTime, Fulfillment, FulfillmentMode, HoldId, ItemId, Line, OrderDetail, OrderId, OrderPart,
     OrderProgress, OrderStatus, Owed, Payment, PaymentId, PaymentState, Reference, Refund, RefundId,
     RefundKey, Refusal, Return, Seq, UtcMillis, codec,
 };
@@ -91,6 +91,10 @@ tagged! {
         5 => pub has_early_returns: bool,
         /// Whether paid units were cancelled without an amount. Their refund does not show that once it has been given one.
         6 => pub was_unpriced: bool,
+        /// Whether the order may be rerouted and has recorded `kits` since it was placed, so that its other lines are loose items.
+        7 => pub records_all_kits: bool,
+        /// What stores have packed in place of ordered units, if the order may be rerouted. Those goods stay even without a pick.
+        8 => pub substitutes: Vec<Line>,
     }
 }
 
@@ -298,7 +302,8 @@ impl Order {
             144 + 32 * it.replacements.len() + 96 * it.refund_keys.len() + 24 * it.row_places.len() + progress
         });
         let kits: usize = self.tagged.kits.iter().map(|(_, parts)| 48 + 32 * parts.len()).sum();
-        (384 + kits + 256 * parts + 48 * self.recorded_lines() + extension) as u64
+        let lines = self.recorded_lines() + self.tagged.substitutes.len();
+        (384 + kits + 256 * parts + 48 * lines + extension) as u64
     }
 
     /// The order's contribution to the digest: one hash for the order and one for each payment.

@@ -1,5 +1,5 @@
 //! The fields that only some stock rows have: committed, blocked and pre-ordered quantities, a low-stock level, a signal basis
-//! and a planned buffer.
+//! and planned and ranking buffers.
 //!
 //! They are kept apart from the rows, so that a row that has none takes at most four more bytes and keeps its digest.
 
@@ -23,6 +23,8 @@ pub struct RowExtra {
     pub signal_basis: SignalBasis,
     #[serde(skip)]
     pub planned_buffer: u64,
+    #[serde(skip)]
+    pub ranking_buffer: u64,
 }
 
 impl RowExtra {
@@ -44,7 +46,13 @@ impl RowExtra {
         let released = [committed, blocked, u64::from(level.is_some()), level.unwrap_or_default()];
         let promises = [self.preordered, self.signal_basis as u64, self.planned_buffer];
         let released = if released == [0; 4] { 0 } else { hash(DigestKind::RowExtra, &released) };
-        released.wrapping_add(if promises == [0; 3] { 0 } else { hash(DigestKind::RowPromises, &promises) })
+        let promises = if promises == [0; 3] { 0 } else { hash(DigestKind::RowPromises, &promises) };
+        let ranking = if self.ranking_buffer == 0 {
+            0
+        } else {
+            hash(DigestKind::RankingBuffer, &[self.ranking_buffer])
+        };
+        released.wrapping_add(promises).wrapping_add(ranking)
     }
 
     /// The pre-ordered units and the signal basis, unless they have their defaults.
@@ -66,6 +74,8 @@ pub struct RowExtras {
     /// For each row slot, its position in `extras` plus one, or 0. It ends with the last row that has ever had a position.
     positions: Paged<u32, 508>,
     extras: Paged<RowExtra>,
+    /// The number of rows that have a ranking buffer.
+    ranked_rows: u32,
 }
 
 impl RowExtras {
@@ -79,9 +89,15 @@ impl RowExtras {
         self.position(row).map(|position| *self.extras.get(position)).unwrap_or_default()
     }
 
+    pub const fn has_ranking_buffers(&self) -> bool {
+        self.ranked_rows > 0
+    }
+
     pub fn set(&mut self, row: u32, extra: RowExtra) {
+        self.ranked_rows += u32::from(extra.ranking_buffer > 0);
         if let Some(position) = self.position(row) {
-            *self.extras.get_mut(position) = extra;
+            let old = std::mem::replace(self.extras.get_mut(position), extra);
+            self.ranked_rows -= u32::from(old.ranking_buffer > 0);
         } else if extra != RowExtra::default() {
             while self.positions.len() <= row as usize {
                 self.positions.push(0);

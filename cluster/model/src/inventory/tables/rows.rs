@@ -411,7 +411,15 @@ fn list_of<T: Default>(lists: &mut Vec<T>, number: u32) -> &mut T {
 
 /// Builds the public view of a row.
 pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView {
-    let RowExtra { committed, blocked, low_stock_at, preordered, signal_basis, planned_buffer } = extra;
+    let RowExtra {
+        committed,
+        blocked,
+        low_stock_at,
+        preordered,
+        signal_basis,
+        planned_buffer,
+        ranking_buffer,
+    } = extra;
     let incoming = u64::try_from(incoming).unwrap_or(MAX_TOTAL).min(MAX_TOTAL);
     RowView {
         row: key,
@@ -436,6 +444,7 @@ pub fn view(row: &Row, key: RowKey, extra: RowExtra, incoming: u128) -> RowView 
             preordered,
             signal_basis,
             planned_buffer,
+            ranking_buffer,
         },
     }
 }

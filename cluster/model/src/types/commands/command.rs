@@ -519,7 +519,7 @@ pub enum OrderAction {
         /// The rows on which nothing is picked any more.
         cleared: Vec<RowKey>,
     },
-    /// Moves the lines on oversold rows to other stores, as far as the order allows it. Otherwise it changes nothing.
+    /// Moves the unpicked units on oversold rows to other stores, as far as the order allows it. Otherwise it changes nothing.
     Reroute {
         /// The id of the replacement hold.
         hold: HoldId,

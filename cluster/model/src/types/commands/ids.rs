@@ -151,7 +151,7 @@ impl Command {
             Self::Stocktake { action, .. } => visit_stocktake(action, &mut visit),
             Self::Enrolment { action, .. } => match &**action {
                 EnrolmentAction::Create { store, .. } | EnrolmentAction::CreateWithRoles { store, .. } => {
-                    visit(store.as_str())
+                    visit(store.as_str());
                 }
                 EnrolmentAction::Redeem { .. } => {}
             },

@@ -12,7 +12,7 @@ use crate::codec::CodecError;
 use crate::codec::tagged::tagged;
 use crate::{
     Amount, Command, Description, HoldId, LetterBody, Metadata, PaymentId, Reference, Request, Rerouting,
-    RowKey, RunId, SignalBasis, StoreId, Target, Unit, UtcMillis, codec,
+    RowKey, RunId, SignalBasis, StoreId, Strategy, Target, Unit, UtcMillis, codec,
 };
 
 /// The position of [`Command::Qualified`] in its enum, which is the first byte of its encoding.
@@ -66,7 +66,7 @@ pub struct CommandOptions {
 }
 
 tagged! {
-    /// The options from model version 8 on. A fact, a new row, a heartbeat and a change of the catalog take only these.
+    /// The options from model version 8 on. A fact, a new row, a heartbeat, a group and a change of the catalog take only these.
     pub struct TaggedOptions {
         /// If set, a command on an order is refused unless the order has this version.
         1 => pub if_version: Option<u64>,
@@ -91,6 +91,10 @@ tagged! {
         10 => pub keep_quantities: bool,
         /// What needs an operator in the store that sends a heartbeat.
         11 => pub warning: Option<Reference>,
+        /// If set, a group's strategy from now on.
+        12 => pub strategy: Option<Strategy>,
+        /// If set, a row's ranking buffer from now on.
+        13 => pub ranking_buffer: Option<u64>,
         /// The name of the person who used the caller's device. The leader adds it after it has taken the fingerprint.
         20 => pub staff: Option<Description>,
         /// A guard: a reversal or a void is refused unless the same caller booked what it undoes.
@@ -267,6 +271,7 @@ impl Command {
                 | Self::Fact(_)
                 | Self::StoreEvent(_)
                 | Self::Heartbeat(_)
+                | Self::SetGroup { .. }
                 | Self::PutCatalogItem(_)
                 | Self::DeleteCatalogItem { .. }
         )

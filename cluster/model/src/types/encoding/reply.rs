@@ -15,8 +15,8 @@ use crate::codec::{self, AtMost, BorrowDecode, CodecError};
 use crate::types::replies::detail::TransferExtension;
 use crate::{
     Backorder, CatalogRefusal, HoldDetail, HoldStatus, MergeRefusal, OrderDetail, OrderProgress, OrderStatus,
-    Outcome, RefundKey, Refusal, Reply, RowDetail, SignalBasis, TaggedItem, TaggedOrder, TaggedTransfer,
-    TransferDetail, UtcMillis,
+    Outcome, RefundKey, Refusal, Reply, RowDetail, SignalBasis, Strategy, TaggedItem, TaggedOrder,
+    TaggedTransfer, TransferDetail, UtcMillis,
 };
 
 /// The fields of an outcome that its released encoding omits.
@@ -37,6 +37,8 @@ pub(crate) enum TaggedOutcome {
     Order(TaggedOrder),
     Transfer(TaggedTransfer),
     CatalogItem(TaggedItem),
+    RankingBuffer(u64),
+    Strategy(Strategy),
 }
 
 impl TaggedOutcome {
@@ -45,6 +47,10 @@ impl TaggedOutcome {
             Outcome::Order(order) => order.detail.as_ref()?.tagged.if_any().cloned().map(Self::Order),
             Outcome::Transfer(transfer) => transfer.detail.tagged.if_any().cloned().map(Self::Transfer),
             Outcome::CatalogItem(item) => item.tagged.if_any().cloned().map(Self::CatalogItem),
+            Outcome::Row(row) | Outcome::Removed(row) if row.detail.ranking_buffer > 0 => {
+                Some(Self::RankingBuffer(row.detail.ranking_buffer))
+            }
+            Outcome::Group(group) => group.strategy.unless_default().map(Self::Strategy),
             _ => None,
         }
     }
@@ -54,6 +60,10 @@ impl TaggedOutcome {
             (Self::Order(tagged), Outcome::Order(order)) => order.detail.as_mut()?.tagged = tagged,
             (Self::Transfer(tagged), Outcome::Transfer(transfer)) => transfer.detail.tagged = tagged,
             (Self::CatalogItem(tagged), Outcome::CatalogItem(item)) => item.tagged = tagged,
+            (Self::RankingBuffer(units), Outcome::Row(row) | Outcome::Removed(row)) => {
+                row.detail.ranking_buffer = units;
+            }
+            (Self::Strategy(strategy), Outcome::Group(group)) => group.strategy = strategy,
             _ => return None,
         }
         Some(())

@@ -28,6 +28,8 @@ tagged! {
         9 => pub continues: Option<Seq>,
         /// Whether a reversal's original is on a row that was merged into this one. Its units are part of `adjusted` here.
         10 => pub corrects_merged_row: bool,
+        /// The row's ranking buffer after the movement.
+        11 => pub ranking_buffer: u64,
         /// The name that the person at the actor's device gave.
         20 => pub staff: Option<Description>,
     }
@@ -77,6 +79,10 @@ pub enum ReasonCode {
     DidNotArrive,
     /// Staff undid their entry.
     Mistake,
+    /// A picker counted what was left after a pick.
+    PickCheck,
+    /// Staff found a shelf empty, and counted the rest of the store.
+    EmptyShelf,
 }
 
 impl ReasonCode {
@@ -87,6 +93,8 @@ impl ReasonCode {
             |start: &str| reason.get(..start.len()).is_some_and(|found| found.eq_ignore_ascii_case(start));
         Some(match reason {
             "shelf count" => Self::ShelfCount,
+            "pick check" => Self::PickCheck,
+            "empty shelf" => Self::EmptyShelf,
             "Damaged" => Self::Damaged,
             "Damaged on delivery" => Self::DamagedOnDelivery,
             "Returned damaged" => Self::ReturnedDamaged,
@@ -125,6 +133,8 @@ impl ReasonCode {
             Self::StoreUse => "STORE_USE",
             Self::DidNotArrive => "DID_NOT_ARRIVE",
             Self::Mistake => "MISTAKE",
+            Self::PickCheck => "PICK_CHECK",
+            Self::EmptyShelf => "EMPTY_SHELF",
         }
     }
 }

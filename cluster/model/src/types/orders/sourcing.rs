@@ -75,6 +75,35 @@ pub struct UnsourcedLine {
     pub available: i64,
 }
 
+/// How a group chooses among stores that can supply equally many lines.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "UPPERCASE")]
+#[non_exhaustive]
+pub enum Strategy {
+    /// The earliest of the stores in which the fewest lines reach into a ranking buffer.
+    #[default]
+    Ordered,
+    /// The store with the lowest sum of 1 / (units left + 1) over the lines.
+    Deepest,
+}
+
+impl Strategy {
+    /// The name in JSON.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Ordered => "ORDERED",
+            Self::Deepest => "DEEPEST",
+        }
+    }
+
+    /// The strategy, unless it is the default, which encodings and responses omit.
+    #[must_use]
+    pub fn unless_default(self) -> Option<Self> {
+        (self != Self::default()).then_some(self)
+    }
+}
+
 /// An ordered list of stores.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
@@ -83,15 +112,19 @@ pub struct GroupView {
     pub group: GroupId,
     /// The stores in order of preference.
     pub stores: Vec<StoreId>,
+    /// How ties between the stores are broken.
+    #[serde(skip)]
+    pub strategy: Strategy,
 }
 
 impl GroupView {
     /// The group that `stores` defines. A repeated store keeps its first position.
-    pub(crate) fn new(group: &GroupId, stores: &[StoreId]) -> Self {
+    pub(crate) fn new(group: &GroupId, stores: &[StoreId], strategy: Strategy) -> Self {
         let mut seen = BTreeSet::new();
         Self {
             group: group.clone(),
             stores: stores.iter().filter(|store| seen.insert(*store)).cloned().collect(),
+            strategy,
         }
     }
 }

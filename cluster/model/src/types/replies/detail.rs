@@ -33,6 +33,9 @@ pub struct RowDetail {
     /// The part of the safety stock that planning has added.
     #[serde(skip)]
     pub planned_buffer: u64,
+    /// The units that sourcing treats as doubtful when it ranks stores. They stay sellable.
+    #[serde(skip)]
+    pub ranking_buffer: u64,
 }
 
 /// Why a hold reserves its units.

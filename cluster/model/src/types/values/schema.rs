@@ -14,8 +14,8 @@ use crate::types::values::registry::{MAX_URL_BYTES, SECRET_LENGTHS, SECRET_PREFI
 use crate::{
     Actor, Code, CounterId, Currency, DeadLetterId, Description, EditId, EventId, FulfillmentId, GroupId,
     HoldId, ItemId, ItemName, MAX_TOTAL, MergeBalances, Metadata, OrderId, Owner, PaymentId, Place, Quantity,
-    Reason, Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, SubscriptionId,
-    TallyId, TransferId, WebhookUrl,
+    Reason, Reference, RefundId, ReturnId, RunId, Secret, SignalBasis, StocktakeId, StoreId, Strategy,
+    SubscriptionId, TallyId, TransferId, WebhookUrl,
 };
 
 macro_rules! schemas {
@@ -80,6 +80,10 @@ schemas! {
     SignalBasis = json_schema!({
         "description": "The quantity that a row's signals follow.",
         "type": "string", "enum": ["SELLABLE", "SHELF"],
+    });
+    Strategy = json_schema!({
+        "description": "How a group chooses among stores that can supply equally many lines.",
+        "type": "string", "enum": ["ORDERED", "DEEPEST"],
     });
     Currency = json_schema!({
         "description": "A currency's code (ISO 4217), in either case. Responses have capitals.",

@@ -3,6 +3,7 @@
 use holdfast_model::{
     BlockedGoods, Booked, GroupView, HoldDetail, HoldKind, Line, MovementDetail, OrderDetail,
     OrderEventDetail, OrderPart, PairAvailability, Reversal, RowDetail, Signal, SignalBasis, Signals,
+    Strategy,
 };
 
 use super::order_life::progress_lines;
@@ -22,7 +23,8 @@ impl Show for Signals {
 
 impl Show for GroupView {
     fn show(&self) -> String {
-        format!("group {}: {}", self.group, joined(&self.stores, " "))
+        let strategy = if_some("strategy", self.strategy.unless_default().map(Strategy::name));
+        joined([format!("group {}: {}", self.group, joined(&self.stores, " ")), strategy], "; ")
     }
 }
 
@@ -36,6 +38,7 @@ impl Show for RowDetail {
             unless_zero("blocked", self.blocked),
             unless_zero("preordered", self.preordered),
             unless_zero("planned", self.planned_buffer),
+            unless_zero("ranking", self.ranking_buffer),
             low,
             basis,
         ];

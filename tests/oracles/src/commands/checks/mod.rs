@@ -2,6 +2,7 @@
 
 mod encodings;
 mod json;
+mod picks;
 mod retry;
 
 use std::fmt::{self, Debug};
@@ -11,6 +12,7 @@ use holdfast_model::{
     Applied, CompactReplay, Digest, Entry, Inventory, MAX_TOTAL, Movement, Record, Replay,
     SHOP_FLOOR_VERSION, STRANDED_UNITS, Seq, Violation,
 };
+use picks::PickCheck;
 pub use retry::{check_replayed, check_retry, is_stored};
 
 /// A check that failed.
@@ -64,6 +66,7 @@ pub struct Checker {
     has_old_excess: bool,
     replay: Replay,
     compact: CompactReplay,
+    picks: PickCheck,
 }
 
 impl Default for Checker {
@@ -73,6 +76,7 @@ impl Default for Checker {
             has_old_excess: false,
             replay: Replay::default(),
             compact: CompactReplay::starting_at(Seq(1)),
+            picks: PickCheck::default(),
         }
     }
 }
@@ -118,7 +122,13 @@ impl Checker {
         check_encodings(entry, applied)?;
         json::check(applied)?;
         self.check_balances(state, applied)?;
+        self.picks.check(state, entry, applied)?;
         Ok(loaded)
+    }
+
+    /// How often a partly picked order was rerouted and its picks were checked.
+    pub const fn partly_picked_moves(&self) -> usize {
+        self.picks.checked_moves
     }
 
     fn check_balances(&mut self, state: &Inventory, applied: &Applied) -> Result<(), Failure> {

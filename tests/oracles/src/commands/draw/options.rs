@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use holdfast_model::{
     Command, CommandOptions, HoldView, Line, MAX_METADATA_ENTRIES, Metadata, OrderView, PaymentState,
-    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Target, Unit, VERSION_8,
+    Rerouting, RowKey, RunId, SignalBasis, SourcedLine, Strategy, Target, Unit, VERSION_8,
 };
 use uuid::Uuid;
 
@@ -105,6 +105,9 @@ impl Draw<'_> {
             tagged.unit =
                 on(&[K::PutCatalogItem]).then(|| Unit::new("kg", 3).ok().filter(|_| self.rng.bool()));
             tagged.keep_quantities = tagged.unit.is_some() && self.rng.bool();
+            tagged.strategy = (on(&[K::SetGroup]) || on(&[K::SetGroup]))
+                .then(|| self.one_of(&[Strategy::Ordered, Strategy::Deepest, Strategy::Deepest]));
+            tagged.ranking_buffer = on(POLICIES).then(|| self.number(40));
             tagged.refunded = (on(&[K::RefundLines]) || on(&[K::RefundLines])).then(|| self.amount());
             tagged.staff = (on(MOVING) || on(COUNTING)).then(|| self.text());
             tagged.own_only = on(&[K::Reverse, K::Void]) && self.chance(4);

@@ -3,7 +3,7 @@
 use holdfast_model::{
     Action, CatalogItem, Command, Fact, FactKind, ItemId, MAX_TOTAL, Merge, MergeBalances, MovementKind,
     Occurred, OrderEventKind, ReceiptKind, Record, Reverse, RowKey, RowView, ScaleLabel, StoreEventKind,
-    Unit,
+    Strategy, Unit, VERSION_8,
 };
 
 use super::{Draw, Drawn, ITEMS, Kind, parsed};
@@ -27,7 +27,10 @@ impl Draw<'_> {
 
     pub fn opening(&mut self) -> Vec<Command> {
         let (stores, items) = (&STORES[..self.habits.stores], &ITEMS[..self.habits.items]);
-        let mut commands = vec![Command::SetGroup { group: parsed("G0"), stores: STORES.map(parsed).into() }];
+        let strategy =
+            (self.state.model_version() >= VERSION_8 && self.rng.bool()).then_some(Strategy::Deepest);
+        let all = Command::SetGroup { group: parsed("G0"), stores: STORES.map(parsed).into() };
+        let mut commands = vec![all.with_tagged(|tagged| tagged.strategy = strategy)];
         commands
             .extend(self.maybe(2, |draw| Command::SetGroup { group: parsed("G1"), stores: draw.stores() }));
         for (store, item) in stores.iter().flat_map(|store| items.iter().map(move |item| (store, item))) {

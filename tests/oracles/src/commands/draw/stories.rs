@@ -2,9 +2,9 @@
 //! could not name a document or an event that is still to come.
 
 use holdfast_model::{
-    Action, Checkout, Command, Direction, Event, Fact, FactKind, FulfillmentMode, Goods, LetterAction,
-    LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference, ReturnRequest,
-    StoreEvent, StoreEventKind, StoreId, notice_id,
+    Action, Checkout, Command, CommandOptions, Direction, Event, Fact, FactKind, FulfillmentMode, Goods,
+    LetterAction, LetterBody, Line, Occurred, OrderAction, OrderId, PaymentOutcome, ReceiptKind, Reference,
+    Rerouting, ReturnRequest, RowKey, StoreEvent, StoreEventKind, StoreId, notice_id,
 };
 
 use super::values::quantity;
@@ -13,12 +13,14 @@ use super::{Draw, ITEMS, parsed};
 impl Draw<'_> {
     /// The commands of a story, in their order of arrival.
     pub fn story(&mut self) -> Vec<Command> {
-        let mut commands = match self.rng.u8(..8) {
+        let mut commands = match self.rng.u8(..10) {
             0..3 => self.order_story(),
             3 | 4 => self.delivery_story(),
             5 => self.block_story(),
             6 => self.count_story(),
-            _ => self.catalog_story(),
+            7 => self.catalog_story(),
+            8 => return self.short_pick_story(),
+            _ => return self.letter_story(),
         };
         if self.chance(4) {
             commands.insert(self.rng.usize(..=commands.len()), self.merge());
@@ -110,6 +112,46 @@ impl Draw<'_> {
                 .insert(position, self.new_store_event(&store, StoreEventKind::Return { order, item, qty }));
         }
         commands
+    }
+
+    /// A picker finds fewer units of a line than an order needs and counts them, and the order is rerouted.
+    pub fn short_pick_story(&mut self) -> Vec<Command> {
+        let (order, RowKey { store, item }) = (OrderId::from_uuid(self.uuid()), self.row_with(6));
+        let part = |units| Line { store: store.clone(), item: item.clone(), qty: quantity(units) };
+        let (found, on) = (self.rng.u64(..3), |action| Command::Order { order, action });
+        let other = self.maybe(2, Self::line);
+        let lines = [part(found + self.rng.u64(1..3))].into_iter().chain(other.clone()).map(Into::into);
+        let goods = Goods::Lines { hold: self.new_hold(), lines: lines.collect() };
+        let mut options = CommandOptions::default();
+        options.rerouting = Some(Rerouting::new(self.group(), self.rng.bool()));
+        let checkout = OrderAction::Checkout(Box::new(Checkout::new(goods, FulfillmentMode::Deferred)));
+        let mut commands = vec![on(checkout).with_options(options), on(OrderAction::Commit)];
+        let picked = Vec::from_iter(
+            (found > 0).then(|| part(found)).into_iter().chain(other.filter(|_| self.rng.bool())),
+        );
+        if !picked.is_empty() {
+            commands.push(on(OrderAction::Pick { lines: Some(picked), cleared: Vec::new() }));
+        }
+        // A count that leaves out the picked units makes those oversold too.
+        let count = FactKind::Count { counted: self.one_of(&[found, found, 0]), as_of_seq: None };
+        commands.push(Fact::new(store.clone(), item.clone(), count, Occurred::Unstated).into_command());
+        if found > 0 && self.chance(5) {
+            commands.push(on(OrderAction::Fulfil {
+                fulfillment: self.label("f", 4),
+                lines: Some(vec![part(1)]),
+            }));
+        }
+        commands.push(on(OrderAction::Reroute { hold: self.new_hold() }));
+        commands
+    }
+
+    /// A dead letter is kept, perhaps requeued, and deleted.
+    fn letter_story(&mut self) -> Vec<Command> {
+        let kept = self.keep_letter();
+        let Command::DeadLetter { letter, .. } = kept else { unreachable!("`keep_letter` draws a letter") };
+        let actions =
+            self.chance(3).then_some(LetterAction::Requeue).into_iter().chain([LetterAction::Remove]);
+        [kept].into_iter().chain(actions.map(|action| Command::DeadLetter { letter, action })).collect()
     }
 
     fn delivery_story(&mut self) -> Vec<Command> {

@@ -106,6 +106,9 @@ impl Inventory {
             reference: by.reference.cloned(),
             detail,
         }));
+        if extra.ranking_buffer > 0 {
+            self.tag_last(step, |tagged| tagged.ranking_buffer = extra.ranking_buffer);
+        }
         if by.code.is_some() {
             self.tag_last(step, |tagged| tagged.reason_code = by.code);
         }

@@ -4,26 +4,41 @@ use std::sync::Arc;
 
 use crate::inventory::commands::booking::success::{Decision, Success};
 use crate::inventory::state::Inventory;
-use crate::inventory::tables::groups;
-use crate::{GroupId, GroupView, MAX_GROUPS, Outcome, Refusal, StoreId};
+use crate::inventory::tables::groups::Group;
+use crate::{GroupId, GroupView, MAX_GROUPS, Outcome, Refusal, StoreId, Strategy};
 
 impl Inventory {
-    pub(crate) fn set_group(&mut self, id: &GroupId, stores: &[StoreId]) -> Decision {
-        let view = GroupView::new(id, stores);
-        let before = match self.group(id) {
-            Some(old) => groups::digest(id, old),
+    /// A request without a strategy keeps the group's, so that a client that only knows about stores cannot reset it.
+    pub(crate) fn group_after_set(
+        &self,
+        id: &GroupId,
+        stores: &[StoreId],
+        strategy: Option<Strategy>,
+    ) -> GroupView {
+        GroupView::new(id, stores, strategy.unwrap_or_else(|| self.strategy_of(id)))
+    }
+
+    pub(crate) fn set_group(
+        &mut self,
+        id: &GroupId,
+        stores: &[StoreId],
+        strategy: Option<Strategy>,
+    ) -> Decision {
+        let view = self.group_after_set(id, stores, strategy);
+        let group = Group::of(&view);
+        let before = match self.groups.get(id) {
+            Some(old) => old.digest(id),
             None if self.groups.len() as u64 >= MAX_GROUPS => return Err(Refusal::GroupsFull),
             None => 0,
         };
-        self.sums.registry =
-            self.sums.registry.wrapping_sub(before).wrapping_add(groups::digest(id, &view.stores));
-        Arc::make_mut(&mut self.groups).insert(id.clone(), view.stores.as_slice().into());
+        self.sums.registry = self.sums.registry.wrapping_sub(before).wrapping_add(group.digest(id));
+        Arc::make_mut(&mut self.groups).insert(id.clone(), group);
         Ok(Success::applied(Outcome::Group(view)))
     }
 
     pub(crate) fn delete_group(&mut self, id: &GroupId) -> Decision {
-        let stores = self.group(id).ok_or_else(|| Refusal::UnknownGroup { group: id.clone() })?;
-        self.sums.registry = self.sums.registry.wrapping_sub(groups::digest(id, stores));
+        let group = self.groups.get(id).ok_or_else(|| Refusal::UnknownGroup { group: id.clone() })?;
+        self.sums.registry = self.sums.registry.wrapping_sub(group.digest(id));
         Arc::make_mut(&mut self.groups).remove(id);
         Ok(Success::applied(Outcome::GroupDeleted(id.clone())))
     }

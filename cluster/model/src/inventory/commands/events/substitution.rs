@@ -11,7 +11,10 @@ use crate::inventory::commands::op::lines::part_of;
 use crate::inventory::commands::op::requests::{Conditions, Terms};
 use crate::inventory::state::Inventory;
 use crate::inventory::tables::followed::Report;
-use crate::{EditId, HoldId, Line, Metadata, OrderId, RowKey, codec};
+use crate::{EditId, HoldId, Line, Metadata, OrderId, Reason, RowKey, codec};
+
+/// The reason of a substitute that states none. Reports and plans know by it that the ordered goods were missing.
+const SUBSTITUTE: &str = "substitute";
 
 impl Inventory {
     /// Puts the goods of `report` in place of the `replaced` units. Returns `None`, and changes nothing, if those are not open or the
@@ -30,7 +33,8 @@ impl Inventory {
         let row = self.row_slot(&replaced.store, &replaced.item)?;
         let rest = before.get(&row)?.checked_sub(replaced.qty.get())?;
         // A weight stands for the whole line. If that has grown, somebody else has weighed or changed it.
-        if rest > 0 && report.goods.iter().any(|(item, _)| *item == replaced.item) {
+        let is_weight = report.goods.iter().any(|(item, _)| *item == replaced.item);
+        if rest > 0 && is_weight {
             return None;
         }
         let kept = self.holds.get(self.hold_of(ix)).reserved_lines().filter_map(|(other, qty)| {
@@ -51,8 +55,13 @@ impl Inventory {
         let id = unused_id(report, EditId::new, |id| known.progress().edits.iter().any(|it| it.id == *id));
         let hash = xxh3_128(&codec::encode(&(order, &id, self.clock.last_seq)));
         let hold = HoldId::from_uuid(uuid::Builder::from_custom_bytes(hash.to_le_bytes()).into_uuid());
-        let (by, content) = (report.by(), hash_of(&(order, hold)));
+        let (mut by, content) = (report.by(), hash_of(&(order, hold)));
+        let reason = Reason::new(SUBSTITUTE).ok().filter(|_| !is_weight);
+        by.reason = by.reason.or(reason.as_ref());
         self.swap_hold(step, by, ix, (hold, &content), &lines, &terms).ok()?;
+        if self.orders.get(ix).progress().rerouting.is_some() {
+            self.change_order(ix, |order| order.tagged.substitutes.extend(report.lines()));
+        }
         self.record_edit(step, by, ix, (id, content), &before, None);
         self.update_picks(step, by, ix, &[]);
         Some(())

@@ -15,7 +15,11 @@
 //!
 //! From model version 8 on, a command has a budget of pairs to examine. If that does not cover every line in every store, step 2 runs
 //! on one window of stores after another, and a window examines only the lines that the earlier ones have left.
+//!
+//! In each step, a tie goes to the lowest [`Penalty`] before it goes to the earlier store. Ranking must never cost a sale, so a command
+//! that it may have harmed is sourced once more without it, and gets the better result.
 
+use std::cell::Cell;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 use std::ops::Range;
@@ -24,9 +28,12 @@ use std::sync::Arc;
 use crate::inventory::commands::op::lines::{MergedLine, merge};
 use crate::inventory::commands::op::requests::Terms;
 use crate::inventory::state::Inventory;
+use crate::inventory::state::ranking::Penalty;
 use crate::inventory::tables::catalog::Components;
 use crate::inventory::tables::rows::signed;
-use crate::{ItemId, Line, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, UnsourcedLine};
+use crate::{
+    ItemId, Line, MAX_TOTAL, Quantity, Refusal, Source, SourcedLine, StoreId, Strategy, UnsourcedLine,
+};
 
 /// Stores are examined in stages that end at these positions, in the hope that an early one has everything. The rest are examined
 /// together, which is cheaper per store.
@@ -48,6 +55,7 @@ struct Demand<'a> {
     item_number: Option<u32>,
     /// The position of the demand's group in [`Plan::groups`].
     group: usize,
+    strategy: Strategy,
     qty: u64,
     /// The components, if the item is a kit.
     kit: Option<Components>,
@@ -116,6 +124,23 @@ struct Plan<'a> {
     stock: Option<BTreeMap<u32, Supply>>,
     /// By candidate and demand, the rows of a kit's components, each with its quantity in one kit.
     kit_rows: BTreeMap<(usize, usize), Vec<(u32, u64)>>,
+    /// Whether penalties break ties, and whether one of them or a pick may have overridden the group's order.
+    is_ranked: bool,
+    departs_from_order: Cell<bool>,
+    shortfall: Shortfall,
+}
+
+/// What a plan has failed to achieve, with the most serious first.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Shortfall {
+    /// Whether the search has not reached its end, as after a limit on its work.
+    is_unfinished: bool,
+    is_refused: bool,
+    /// The lines beyond `maxHoldLines`.
+    excess_lines: u64,
+    missing_units: u64,
+    /// The demands that no single live store supplies from its shelf.
+    uncovered: usize,
 }
 
 impl Inventory {
@@ -135,42 +160,67 @@ impl Inventory {
             return Ok(fixed);
         }
         let groups = Arc::clone(&self.groups);
-        let mut plan = Plan::new(self, terms, lines, |source| match source {
-            Source::Group { group, .. } => groups
-                .get(group)
-                .map(|stores| &**stores)
-                .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
-            Source::Store(store) => Ok(std::slice::from_ref(store)),
-        })?;
+        let new_plan = |inventory: &Self| {
+            Plan::new(inventory, terms, lines, |source| match source {
+                Source::Group { group, .. } => groups
+                    .get(group)
+                    .map(|known| (&*known.stores, known.strategy))
+                    .ok_or_else(|| Refusal::UnknownGroup { group: group.clone() }),
+                Source::Store(store) => Ok((std::slice::from_ref(store), Strategy::default())),
+            })
+        };
+        let mut plan = new_plan(self)?;
+        let ranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
+        let Some(shortfall) = plan.into_avoidable_shortfall() else { return ranked };
+        let mut plan = Plan { is_ranked: false, ..new_plan(self)? };
+        let unranked = self.run_plan(&mut plan, lines, &fixed, old, allow_partial);
+        if plan.shortfall < shortfall { unranked } else { ranked }
+    }
+
+    fn run_plan(
+        &mut self,
+        plan: &mut Plan<'_>,
+        lines: &[SourcedLine],
+        fixed: &[Line],
+        old: Option<u32>,
+        allow_partial: bool,
+    ) -> Result<Vec<Line>, Refusal> {
         plan.own = old.map(|old| self.holds.get(old).reserved_lines().collect()).unwrap_or_default();
         let mut short =
-            if fixed.is_empty() { Vec::new() } else { self.take_fixed(&mut plan, &merge(&fixed)?, old)? };
+            if fixed.is_empty() { Vec::new() } else { self.take_fixed(plan, &merge(fixed)?, old)? };
         if allow_partial {
             short.clear();
         }
+        if let Some(order) = old.filter(|_| plan.is_ranked).and_then(|old| self.order_with_hold(old)) {
+            plan.bind_picked(self, order)?;
+        }
         plan.cover(self)?;
+        plan.shortfall.uncovered = plan.unbound().count();
         if self.monitors.has_silent() {
             plan.covering = SHELF;
             plan.cover(self)?;
         }
         let mut parts = 0;
         for (demand, offers) in plan.unbound_offers() {
-            short.extend(plan.bind_rest(demand, &offers, allow_partial));
+            short.extend(plan.bind_rest(self, demand, &offers, allow_partial));
             parts += plan.demands[demand].bound.len();
             if parts > MAX_PARTS {
                 return Err(Refusal::TooManyLines { got: parts as u64, limit: self.config.max_hold_lines });
             }
         }
-        let bound = plan.into_lines(self, lines);
+        let bound = plan.lines(self, lines);
         // A part of a kit is no use, so a partial hold leaves out a kit of which there is not one.
         if allow_partial && !bound.is_empty() {
             short.retain(|line| self.catalog.components(&line.item).is_none());
         }
+        let excess_lines = (bound.len() as u64).saturating_sub(self.config.max_hold_lines);
+        plan.shortfall =
+            Shortfall { is_unfinished: false, is_refused: !short.is_empty(), excess_lines, ..plan.shortfall };
         let named = short.iter().filter_map(|line| match &line.source {
             Source::Store(store) => Some(store),
             Source::Group { .. } => None,
         });
-        self.check_live(terms, named)?;
+        self.check_live(plan.terms, named)?;
         if short.is_empty() { Ok(bound) } else { Err(Refusal::Unsourced { lines: short, omitted: 0 }) }
     }
 
@@ -229,7 +279,7 @@ impl<'a> Plan<'a> {
         inventory: &Inventory,
         terms: &'a Terms<'a>,
         lines: &'a [SourcedLine],
-        stores_of: impl Fn(&'a Source) -> Result<&'a [StoreId], Refusal>,
+        stores_of: impl Fn(&'a Source) -> Result<(&'a [StoreId], Strategy), Refusal>,
     ) -> Result<Self, Refusal> {
         let (mut demands, mut members): (Vec<Demand<'a>>, Vec<&'a [StoreId]>) =
             (Vec::with_capacity(lines.len()), Vec::new());
@@ -239,7 +289,7 @@ impl<'a> Plan<'a> {
             if kit.is_none() && matches!(source, Source::Store(_)) {
                 continue;
             }
-            let stores = stores_of(source)?;
+            let (stores, strategy) = stores_of(source)?;
             let position = *demand_positions.entry((item, source)).or_insert(demands.len());
             if position == demands.len() {
                 let group = *group_positions.entry(source).or_insert(members.len());
@@ -252,6 +302,7 @@ impl<'a> Plan<'a> {
                     item,
                     item_number: inventory.items.find(item.as_str()),
                     group,
+                    strategy,
                     qty: 0,
                     kit: kit.cloned(),
                     bound: Vec::new(),
@@ -284,6 +335,8 @@ impl<'a> Plan<'a> {
         let (own, taken, kit_rows) = Default::default();
         let early = inventory.early_hand_overs(terms.order.map(|(order, _)| order));
         let budget = (pairs > limit).then_some(limit);
+        let is_ranked = inventory.extras.has_ranking_buffers()
+            || demands.iter().any(|demand| demand.strategy != Strategy::Ordered);
         Ok(Self {
             demands,
             priority,
@@ -298,17 +351,46 @@ impl<'a> Plan<'a> {
             covering: LIVE,
             stock,
             kit_rows,
+            is_ranked,
+            departs_from_order: Cell::new(false),
+            shortfall: Shortfall { is_unfinished: true, ..Shortfall::default() },
         })
+    }
+
+    /// The shortfall, if ranking may have caused it. One demand's store matters to another only if they can share a row.
+    fn into_avoidable_shortfall(self) -> Option<Shortfall> {
+        let Shortfall { is_unfinished, excess_lines, uncovered, .. } = self.shortfall;
+        let may_share_rows = self.stock.is_some() || self.groups.len() > 1;
+        let is_avoidable = is_unfinished || excess_lines > 0 || (may_share_rows && uncovered > 0);
+        (is_avoidable && self.departs_from_order.get()).then_some(self.shortfall)
+    }
+
+    /// Leaves each demand with the store that has picked it, if that has all of it. Otherwise a change of rank would undo the pick.
+    fn bind_picked(&mut self, inventory: &mut Inventory, order: u32) -> Result<(), Refusal> {
+        let mut picked = BTreeMap::<StoreId, BTreeSet<u32>>::new();
+        for Line { store, item, .. } in &inventory.orders.get(order).progress().picks {
+            picked.entry(store.clone()).or_default().extend(inventory.row_slot(store, item));
+        }
+        for candidate in 0..self.candidates.len() {
+            let Some(rows) = picked.get(self.candidates[candidate].store) else { continue };
+            self.departs_from_order.set(true);
+            self.load_offers(inventory, candidate..candidate + 1)?;
+            for position in 0..self.offers(candidate).len() {
+                self.refresh(candidate, position);
+                let Offer { demand, row, free } = self.offers(candidate)[position];
+                let mut parts = self.kit_rows.get(&(candidate, demand)).into_iter().flatten();
+                let is_picked = rows.contains(&row) || parts.any(|(part, _)| rows.contains(part));
+                if is_picked && free[SHELF] >= self.demands[demand].qty {
+                    self.bind(demand, (candidate, row), self.demands[demand].qty);
+                }
+            }
+        }
+        Ok(())
     }
 
     /// Steps 1 and 2: binds every demand that a single store can supply.
     fn cover(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
-        for candidate in 0..self.candidates.len() {
-            if self.candidates[candidate].is_used {
-                self.load_offers(inventory, candidate..candidate + 1)?;
-                self.bind_whole(candidate);
-            }
-        }
+        self.cover_from_used(inventory)?;
         let (mut start, all) = (0, self.candidates.len());
         while start < all
             && let weight @ 1.. = self.unbound().map(Demand::weight).sum::<usize>()
@@ -317,6 +399,29 @@ impl<'a> Plan<'a> {
                 if self.budget.is_some() { all.min(start + WINDOW_PAIRS.div_ceil(weight)) } else { all };
             self.cover_window(inventory, start..end)?;
             start = end;
+        }
+        Ok(())
+    }
+
+    /// Step 1. From the first store with a penalty on, those that cover equally many demands take their turns by penalty.
+    fn cover_from_used(&mut self, inventory: &mut Inventory) -> Result<(), Refusal> {
+        let (mut waiting, mut first_by_count) = (Vec::new(), BTreeMap::new());
+        for candidate in 0..self.candidates.len() {
+            if !self.candidates[candidate].is_used {
+                continue;
+            }
+            self.load_offers(inventory, candidate..candidate + 1)?;
+            let penalty = self.store_penalty(inventory, candidate);
+            if penalty == Penalty::NONE && waiting.is_empty() {
+                self.bind_whole(candidate);
+            } else {
+                let first = *first_by_count.entry(self.covered(candidate).count()).or_insert(candidate);
+                waiting.push((first, penalty, candidate));
+            }
+        }
+        waiting.sort_unstable();
+        for (.., candidate) in waiting {
+            self.bind_whole(candidate);
         }
         Ok(())
     }
@@ -336,11 +441,8 @@ impl<'a> Plan<'a> {
                 if *covered <= most {
                     continue;
                 }
-                if self.candidates[candidate].offers.is_none() {
-                    let stages = STAGE_ENDS.into_iter().filter(|&end| end > candidate);
-                    self.load_offers(inventory, candidate..stages.fold(window.end, usize::min))?;
-                }
-                *covered = self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer)).count();
+                self.load_stage(inventory, candidate..window.end)?;
+                *covered = self.covered(candidate).count();
                 if *covered > most {
                     (best, most) = (candidate, *covered);
                 }
@@ -351,9 +453,99 @@ impl<'a> Plan<'a> {
             if most == 0 {
                 break;
             }
-            unbound -= self.bind_whole(best);
+            if self.store_penalty(inventory, best) == Penalty::NONE {
+                unbound -= self.bind_whole(best);
+            } else {
+                self.bind_tied(
+                    inventory,
+                    best..window.end,
+                    &mut counts[best - window.start..],
+                    &mut unbound,
+                )?;
+            }
         }
         Ok(())
+    }
+
+    /// Uses the stores that cover as many demands as the first of `candidates`, by penalty, for as long as they do. A store's penalty
+    /// changes only with its count, so one ranking serves all of these rounds.
+    fn bind_tied(
+        &mut self,
+        inventory: &mut Inventory,
+        candidates: Range<usize>,
+        counts: &mut [usize],
+        unbound: &mut usize,
+    ) -> Result<(), Refusal> {
+        let (most, mut tied) = (counts[0], Vec::new());
+        for (candidate, covered) in candidates.clone().zip(counts).filter(|(_, covered)| **covered >= most) {
+            if *unbound < most {
+                return Ok(());
+            }
+            self.load_stage(inventory, candidate..candidates.end)?;
+            *covered = self.covered(candidate).count();
+            if *covered == most {
+                match self.store_penalty(inventory, candidate) {
+                    Penalty::NONE => *unbound -= self.bind_whole(candidate),
+                    penalty => tied.push(Reverse((penalty, candidate))),
+                }
+            }
+        }
+        let mut tied = BinaryHeap::from(tied);
+        while *unbound >= most
+            && let Some(Reverse((_, candidate))) = tied.pop()
+        {
+            if self.covered(candidate).count() == most {
+                *unbound -= self.bind_whole(candidate);
+            }
+        }
+        Ok(())
+    }
+
+    /// The penalty of a store for all the demands that it covers.
+    fn store_penalty(&self, inventory: &Inventory, candidate: usize) -> Penalty {
+        if !self.is_ranked {
+            return Penalty::NONE;
+        }
+        let of_offer = |&Offer { demand, row, free }: &Offer| {
+            self.penalty(inventory, demand, &((candidate, row), free), self.demands[demand].qty)
+        };
+        self.covered(candidate).map(of_offer).sum()
+    }
+
+    /// The penalty for taking `qty` of a demand from one store. Each component of a kit must be found, so each counts.
+    #[inline]
+    fn penalty(
+        &self,
+        inventory: &Inventory,
+        demand: usize,
+        &((candidate, row), free): &((usize, u32), Supply),
+        qty: u64,
+    ) -> Penalty {
+        if !self.is_ranked {
+            return Penalty::NONE;
+        }
+        let of_row =
+            |row, free: Supply, qty| inventory.penalty(self.demands[demand].strategy, row, free[SHELF], qty);
+        let penalty = match (&self.stock, self.kit_rows.get(&(candidate, demand))) {
+            (Some(stock), Some(rows)) => {
+                rows.iter().map(|&(row, per)| of_row(row, stock[&row], qty.saturating_mul(per))).sum()
+            }
+            _ => of_row(row, free, qty),
+        };
+        if penalty != Penalty::NONE {
+            self.departs_from_order.set(true);
+        }
+        penalty
+    }
+
+    /// Computes the offers of the first of `candidates`, if it has none yet, and of the others in its stage.
+    #[inline]
+    fn load_stage(&mut self, inventory: &mut Inventory, candidates: Range<usize>) -> Result<(), Refusal> {
+        if self.candidates[candidates.start].offers.is_some() {
+            return Ok(());
+        }
+        let stages = STAGE_ENDS.into_iter().filter(|&end| end > candidates.start);
+        self.load_offers(inventory, candidates.start..stages.fold(candidates.end, usize::min))
     }
 
     /// Computes the offers of those of `candidates` that have none yet.
@@ -449,6 +641,11 @@ impl<'a> Plan<'a> {
         self.candidates[candidate].offers.as_deref().unwrap_or_default()
     }
 
+    /// A store's offers for the unbound demands that it can supply in full.
+    fn covered(&self, candidate: usize) -> impl Iterator<Item = &Offer> {
+        self.offers(candidate).iter().filter(|offer| self.is_covered_by(offer))
+    }
+
     fn is_covered_by(&self, offer: &Offer) -> bool {
         let demand = &self.demands[offer.demand];
         // A line that may be split takes what the live stores have before it takes any unit from a silent one.
@@ -526,6 +723,7 @@ impl<'a> Plan<'a> {
     /// Step 3: binds a demand that no single store can supply, or returns it as short.
     fn bind_rest(
         &mut self,
+        inventory: &Inventory,
         demand: usize,
         offers: &[(usize, usize)],
         allow_partial: bool,
@@ -541,19 +739,25 @@ impl<'a> Plan<'a> {
         let free = offers.iter().map(|(_, free)| free[ALL]);
         let available =
             if may_split { free.fold(0, u64::saturating_add) } else { free.max().unwrap_or_default() };
+        self.shortfall.missing_units =
+            self.shortfall.missing_units.saturating_add(requested.saturating_sub(available));
         if available < requested && (!allow_partial || offers.is_empty() || (is_kit && available == 0)) {
             let (source, item) = (source.clone(), item.clone());
             return Some(UnsourcedLine { source, item, requested, available: signed(available) });
         }
         if may_split && available > 0 {
-            self.split(demand, offers);
+            self.split(inventory, demand, offers);
             // The first store is also asked for what nobody has, so that the hold shows the full request.
             self.demands[demand].bound[0].1 += requested.saturating_sub(available);
         } else {
             // The store that supplies the most wins, and then the one that needs the fewest backorders and incoming units.
-            let rank = |((candidate, _), free): &&((usize, u32), Supply)| {
+            let rank = |offer @ ((candidate, _), free): &&((usize, u32), Supply)| {
                 let supply = [free[ALL], free[INCOMING], free[SHELF]].map(|units| units.min(requested));
-                (Reverse(supply), self.candidates[*candidate].is_silent)
+                (
+                    Reverse(supply),
+                    self.candidates[*candidate].is_silent,
+                    self.penalty(inventory, demand, offer, requested),
+                )
             };
             let &(best, _) = offers.iter().min_by_key(rank).expect("there is an offer");
             self.bind(demand, best, if is_kit { requested.min(available) } else { requested });
@@ -562,25 +766,26 @@ impl<'a> Plan<'a> {
     }
 
     /// Shares a demand among `offers`, and uses each kind of supply only for what the earlier kinds lack.
-    fn split(&mut self, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
+    fn split(&mut self, inventory: &Inventory, demand: usize, mut offers: Vec<((usize, u32), Supply)>) {
         let mut missing = self.demands[demand].qty;
         for kind in LIVE..=ALL {
-            let rank = |(position, ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
+            let rank = |(position, offer @ ((candidate, _), free)): (usize, &((usize, u32), Supply))| {
                 let Candidate { is_silent, is_used, .. } = self.candidates[*candidate];
-                (missing > 0 && free[kind] > 0).then_some((
-                    (!is_silent, is_used),
-                    free[kind],
-                    Reverse(position),
-                ))
+                (missing > 0 && free[kind] > 0).then(|| {
+                    let penalty = self.penalty(inventory, demand, offer, free[kind]);
+                    ((!is_silent, is_used), free[kind], Reverse((penalty, position)))
+                })
             };
             let mut best: BinaryHeap<_> = offers.iter().enumerate().filter_map(rank).collect();
             while missing > 0
-                && let Some((class, units, Reverse(mut position))) = best.pop()
+                && let Some((class, units, Reverse((_, mut position)))) = best.pop()
             {
-                // Among the stores that can supply all of the rest, the earliest wins.
+                // Among the stores that can supply all of the rest, the lowest penalty wins, and then the earliest.
                 if units >= missing {
                     let equals = best.iter().filter(|other| other.0 == class && other.1 >= missing);
-                    position = equals.fold(position, |first, other| first.min(other.2.0));
+                    let rank = |at: usize| (self.penalty(inventory, demand, &offers[at], missing), at);
+                    (_, position) =
+                        equals.map(|&(.., Reverse((_, at)))| rank(at)).fold(rank(position), Ord::min);
                 }
                 let (target, free) = &mut offers[position];
                 let qty = free[kind].min(missing);
@@ -591,7 +796,7 @@ impl<'a> Plan<'a> {
     }
 
     /// The fixed and the bound lines, in request order.
-    fn into_lines(self, inventory: &Inventory, lines: &[SourcedLine]) -> Vec<Line> {
+    fn lines(&self, inventory: &Inventory, lines: &[SourcedLine]) -> Vec<Line> {
         let mut demands = self.demands.iter().peekable();
         let mut result = Vec::with_capacity(lines.len());
         for line in lines {

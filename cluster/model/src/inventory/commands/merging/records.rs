@@ -117,7 +117,7 @@ impl Inventory {
     }
 
     /// The order whose current hold is in slot `ix`.
-    pub(super) fn order_with_hold(&self, ix: u32) -> Option<u32> {
+    pub(crate) fn order_with_hold(&self, ix: u32) -> Option<u32> {
         let hold = self.holds.get(ix);
         self.orders.find(hold.order.filter(|_| hold.is_retained_by_order())?)
     }

@@ -76,6 +76,7 @@ impl<'a> Converter<'a> {
                 let change = PolicyChange {
                     safety_stock,
                     planned_safety_stock,
+                    ranking_buffer: self.options.tagged.ranking_buffer,
                     backorder_limit,
                     low_stock_at,
                     signal_basis,
@@ -191,7 +192,9 @@ impl<'a> Converter<'a> {
             Command::DeleteCatalogItem { ref item } => {
                 Op::DeleteCatalogItem(item, self.options.tagged.correction)
             }
-            Command::SetGroup { ref group, ref stores } => Op::SetGroup(group, stores),
+            Command::SetGroup { ref group, ref stores } => {
+                Op::SetGroup(group, stores, self.options.tagged.strategy)
+            }
             Command::DeleteGroup { ref group } => Op::DeleteGroup(group),
             Command::Heartbeat(ref heartbeat) => Op::Heartbeat(heartbeat),
             Command::StopMonitoring { ref store } => Op::StopMonitoring(store),

@@ -19,7 +19,7 @@ use crate::{
     Action, Actor, Amount, ApiKeyAction, CatalogItem, ConfigChange, CountBasis, DeadLetterId, EditRequest,
     EnrolmentAction, GroupId, Heartbeat, HoldId, ItemId, LetterAction, OrderId, PaymentId, Quantity,
     RefundId, Refusal, ReturnRequest, Reverse, Seq, SourcedLine, StocktakeAction, StocktakeId, StoreEvent,
-    StoreId, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
+    StoreId, Strategy, SubscriptionId, TaggedOptions, TransferId, UtcMillis,
 };
 
 /// A request, as the rules see it.
@@ -69,7 +69,7 @@ pub enum Op<'a> {
     /// With whether the change is a correction.
     PutCatalogItem(&'a CatalogItem, &'a TaggedOptions),
     DeleteCatalogItem(&'a ItemId, bool),
-    SetGroup(&'a GroupId, &'a [StoreId]),
+    SetGroup(&'a GroupId, &'a [StoreId], Option<Strategy>),
     DeleteGroup(&'a GroupId),
     Heartbeat(&'a Heartbeat),
     StopMonitoring(&'a StoreId),

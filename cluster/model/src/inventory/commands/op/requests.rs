@@ -176,6 +176,7 @@ pub struct Shipment<'a> {
 pub struct PolicyChange {
     pub safety_stock: Option<u64>,
     pub planned_safety_stock: Option<u64>,
+    pub ranking_buffer: Option<u64>,
     pub backorder_limit: Option<u64>,
     /// `Some(None)` removes the level.
     pub low_stock_at: Option<Option<u64>>,

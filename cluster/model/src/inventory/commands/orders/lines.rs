@@ -46,6 +46,16 @@ impl Inventory {
         }
         let is_change =
             self.end_rerouting_unless_covering(ix, basket.sourced) && self.rules().ending_rerouting_is_change;
+        if is_change && success.repeats.is_some() {
+            // The lines are the same, but the order's stores must learn that they no longer move.
+            self.emit_order_event(step, by, ix, OrderEventKind::LinesReplaced, None);
+            let seq = self.clock.last_seq;
+            self.change_order(ix, |order| {
+                if let Some(last) = order.extension.as_mut().and_then(|it| it.replacements.last_mut()) {
+                    last.seq = seq;
+                }
+            });
+        }
         Ok(if is_change { Success::applied(OutcomeRef::Order(ix)) } else { success })
     }
 
@@ -75,7 +85,6 @@ impl Inventory {
         let ends = rerouting.is_some_and(|known| lines.is_empty() || !known.covers(lines));
         if ends {
             self.change_order(ix, |order| order.progress_mut().rerouting = None);
-            self.raise_version(ix);
         }
         ends
     }

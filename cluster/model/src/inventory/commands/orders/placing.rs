@@ -149,6 +149,7 @@ impl Inventory {
         }
         if terms.rerouting.is_some() {
             order.progress_mut().rerouting = terms.rerouting.cloned();
+            order.tagged.records_all_kits = self.rules().reroutes_by_line;
         }
         self.sums.orders = self.sums.orders.wrapping_add(order.digest());
         let ix = self.orders.insert(order);

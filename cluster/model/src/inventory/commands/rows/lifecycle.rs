@@ -30,15 +30,18 @@ impl Inventory {
         };
         let old_level = self.extras.get(ix.slot()).low_stock_at;
         let level = low_stock_at.unwrap_or(old_level);
-        if !policy.is_possible() || level > Some(MAX_TOTAL) {
+        let old_ranking = self.extras.get(ix.slot()).ranking_buffer;
+        let ranking = change.ranking_buffer.unwrap_or(old_ranking);
+        if !policy.is_possible() || level > Some(MAX_TOTAL) || ranking > MAX_TOTAL {
             return Err(Refusal::QuantityOutOfRange { row: Some(self.row_key(ix.slot())) });
         }
         let old_basis = self.extras.get(ix.slot()).signal_basis;
         let basis = change.signal_basis.unwrap_or(old_basis);
-        if (policy, level, basis, buffer) != (old, old_level, old_basis, old_buffer) {
+        if (policy, level, basis, buffer, ranking) != (old, old_level, old_basis, old_buffer, old_ranking) {
             self.book_with(step, by, ix, (MovementKind::Policy, 0, Cause::Policy(policy)), |row, extra| {
                 row.set_policy(policy);
                 (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = (level, basis, buffer);
+                extra.ranking_buffer = ranking;
             });
         }
         Ok(Success::applied(OutcomeRef::Row(ix.slot())))
@@ -87,7 +90,8 @@ impl Inventory {
     /// to its item's transfer totals, so that the audit can still balance transfers.
     fn remove_row(&mut self, step: &mut Step, by: Attribution<'_>, ix: LiveRow) -> RowView {
         self.book_with(step, by, ix, (MovementKind::Retired, 0, Cause::Row), |_, extra| {
-            (extra.low_stock_at, extra.signal_basis, extra.planned_buffer) = Default::default();
+            (extra.low_stock_at, extra.signal_basis, extra.planned_buffer, extra.ranking_buffer) =
+                Default::default();
         });
         step.ignore_last_crossing();
         self.undo.push(|| Undo::Timeline(self.timeline.mark(ix.slot())));

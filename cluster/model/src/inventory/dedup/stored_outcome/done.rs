@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::named_rows::rows_named;
 use super::parts::{Id, Int, RowSlot};
 use crate::inventory::dedup::state_reader::StateReader;
-use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq, Target};
+use crate::{Booked, Command, Conflict, GroupView, Outcome, RowView, Seq, Strategy, Target};
 
 /// The compact form in which the dedup table stores a successful outcome.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -73,6 +73,8 @@ pub enum Done {
     Acted {
         seq: Int,
     },
+    /// A group whose strategy is not the default.
+    RankedGroup(Strategy),
 }
 
 /// A row's balances immediately after the command.
@@ -107,7 +109,7 @@ impl Done {
             }
             Outcome::ApiKeyCreated(_) => Self::ApiKeyCreated,
             Outcome::ApiKeyRevoked(_) => Self::ApiKeyRevoked,
-            Outcome::Group(_) => Self::Group,
+            Outcome::Group(group) => group.strategy.unless_default().map_or(Self::Group, Self::RankedGroup),
             Outcome::CatalogItem(_) => Self::CatalogItem,
             Outcome::CatalogItemDeleted(_) => Self::CatalogItemDeleted,
             Outcome::Store(_) => Self::Store,
@@ -136,9 +138,10 @@ impl Done {
             }
             Self::DeadLetter { letter } => (Outcome::DeadLetter(letter.letter()), Seq(0)),
             Self::DeadLetterRemoved { letter } => (Outcome::DeadLetterRemoved(letter.letter()), Seq(0)),
-            Self::Group => {
+            Self::Group => return Self::RankedGroup(Strategy::default()).outcome(command, state),
+            Self::RankedGroup(strategy) => {
                 let Command::SetGroup { group, stores } = command else { return None };
-                (Outcome::Group(GroupView::new(group, stores)), Seq(0))
+                (Outcome::Group(GroupView::new(group, stores, *strategy)), Seq(0))
             }
             Self::CatalogItem => {
                 let Command::PutCatalogItem(item) = command else { return None };

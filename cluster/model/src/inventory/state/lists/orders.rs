@@ -161,7 +161,7 @@ impl Inventory {
         let classes = class(order.status, order.ended_at.is_none())
             | only_if(order.is_refund_due(), REFUND_DUE)
             | only_if(!order.progress().ready.is_empty(), READY)
-            | only_if(order.active_rerouting().is_some(), MOVABLE);
+            | only_if(order.active_rerouting(hold).is_some(), MOVABLE);
         let created = Facet::period(order.created_at().unwrap_or(UtcMillis(i64::MIN)));
         Listing::new(order.made_seq, classes, self.hold_facets(hold, false).chain([created]))
     }

@@ -8,6 +8,7 @@ use std::path::Path;
 
 use holdfast_kit::compat::current_bin;
 use holdfast_kit::{Cluster, OrderService};
+use tempfile::TempDir;
 use tokio::process::Command;
 
 use super::support::{Shell, output};
@@ -18,9 +19,9 @@ async fn run_all(shell: &Shell, lines: &[&str]) {
     }
 }
 
-#[tokio::test]
-async fn the_commands_of_the_guide_plan_reroute_and_report() {
-    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides/planning.md");
+/// Runs the commands of a guide on an empty cluster, and returns their output.
+async fn follow(guide: &str) -> (Cluster, TempDir, String) {
+    let guide = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs/guides").join(guide);
     let guide = std::fs::read_to_string(guide).unwrap();
     let script: String =
         guide.split("```sh\n").skip(1).map(|rest| rest.split_once("```").unwrap().0).collect();
@@ -31,8 +32,25 @@ async fn the_commands_of_the_guide_plan_reroute_and_report() {
     bash.args(["-euc", &script]).current_dir(dir.path()).kill_on_drop(true);
     bash.env_clear().env("PATH", path).env("HOLDFAST_ENDPOINTS", cluster.endpoints().join(","));
     let shown = output(&mut bash, 0).await;
+    (cluster, dir, shown)
+}
+
+#[tokio::test]
+async fn the_commands_of_the_rerouting_guide_move_a_line() {
+    let (cluster, _, shown) = follow("rerouting.md").await;
+    assert_eq!(cluster.http(0).get("/report").await.expect(200).body["total"]["moved"], 1, "{shown}");
+}
+
+#[tokio::test]
+async fn the_commands_of_the_report_guide_keep_a_promise() {
+    let (cluster, _, shown) = follow("report.md").await;
     let total = cluster.http(0).get("/report").await.expect(200).body["total"].take();
     assert_eq!([&total["kept"], &total["moved"], &total["broken"]], [1, 1, 0], "{shown}");
+}
+
+#[tokio::test]
+async fn the_commands_of_the_planning_guide_plan_and_export() {
+    let (_cluster, dir, shown) = follow("planning.md").await;
     let file = |name| std::fs::read_to_string(dir.path().join(name)).unwrap();
     assert!(file("order.csv").contains("Leeds,milk,"), "{shown}");
     assert_eq!(file("stock.csv"), "storeId,itemId,available,reserved,onHand\nLeeds,milk,14,0,14\n");

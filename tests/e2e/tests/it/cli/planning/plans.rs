@@ -50,14 +50,17 @@ async fn a_buffer_follows_the_risk_and_the_time_to_pick_and_keeps_a_persons_mini
     assert_eq!(safety_stock(&shell, "S1/FAST").await, 2);
     let mut buffers = Vec::new();
     for flags in ["--time-to-pick 8h --risk 1%", "--time-to-pick 8h", "--time-to-pick 2h"] {
-        shell.json(&format!("plan safety-stock --apply {flags}")).await;
+        shell.json(&format!("plan safety-stock --apply --max-withheld 100% {flags}")).await;
         buffers.push(safety_stock(&shell, "S1/FAST").await);
     }
     assert!(buffers[0] > buffers[1] && buffers[1] > 8 && (3..=8).contains(&buffers[2]), "{buffers:?}");
     assert_eq!([safety_stock(&shell, "S1/SLOW").await, safety_stock(&shell, "S2/FAST").await], [0, 30]);
     assert!(safety_stock(&shell, "S1/QUIET").await >= 4);
     assert_eq!(
-        totals(&shell.json("plan safety-stock --apply --time-to-pick 2h").await, ["raised", "lowered"]),
+        totals(
+            &shell.json("plan safety-stock --apply --time-to-pick 2h --risk 3.5%").await,
+            ["raised", "lowered"]
+        ),
         [0, 0]
     );
 
@@ -158,7 +161,7 @@ async fn a_file_sets_a_minimum_but_an_exported_buffer_does_not() {
 #[tokio::test]
 async fn neither_a_keying_error_nor_a_delivery_to_a_quiet_row_changes_a_buffer() {
     let shell = trading().await;
-    shell.json("plan safety-stock --apply").await;
+    shell.json("plan safety-stock --apply --risk 3.5%").await;
     let buffers = async || {
         [
             safety_stock(&shell, "S1/FAST").await,
@@ -167,7 +170,43 @@ async fn neither_a_keying_error_nor_a_delivery_to_a_quiet_row_changes_a_buffer()
         ]
     };
     let before = buffers().await;
-    run_all(&shell, &["sku sale S2/FAST 5000", "sku receive S1/QUIET 200", "plan safety-stock --apply"])
-        .await;
+    run_all(
+        &shell,
+        &["sku sale S2/FAST 5000", "sku receive S1/QUIET 200", "plan safety-stock --apply --risk 3.5%"],
+    )
+    .await;
     assert_eq!(buffers().await, before);
+}
+
+#[tokio::test]
+async fn an_old_sales_log_is_planned_from_but_neither_imported_nor_booked() {
+    let shell = Shell::start().await;
+    let days = Vec::from_iter((1..=28).map(|day| format!("2011-02-{day:02},S1,MILK,60\n"))).concat();
+    let log = format!("t,store,item,qty\n{days}2011-02-28,S1,TYPO,1\nnever,S1,MILK,1\n");
+    std::fs::write(shell.dir.path().join("log.csv"), log).unwrap();
+    for mode in ["--mode create", "--mode set --sum-duplicates", "--dry-run"] {
+        shell.shows(&format!("import log.csv {mode}"), 2, &["plan safety-stock --sales log.csv"]).await;
+    }
+    shell.json("sku create S1/MILK 30").await;
+    let plan = "plan safety-stock --sales log.csv";
+    shell
+        .shows(&format!("{plan} --risk 1%"), 0, &["withholds", "much of the stock", "ends at 2011-02"])
+        .await;
+    shell.shows(&format!("{plan} --to log.csv"), 2, &["different from the input"]).await;
+
+    let applied = shell.json(&format!("{plan} --as-of 2011-02-21 --apply")).await;
+    let unused =
+        ["after --as-of", "no such row", "invalid"].map(|cause| &applied["sales"]["unused"][cause]["lines"]);
+    assert_eq!(unused, [8, 1, 1]);
+    assert_eq!([&applied["sales"]["used"], &applied["withheld"]["units"]], [20, 3]);
+    for (line, safety_stock, ranks) in [
+        (format!("{plan} --rank-only"), 0, true),
+        (plan.to_owned(), 3, true),
+        ("plan safety-stock --clear".to_owned(), 0, false),
+    ] {
+        shell.json(&format!("{line} --apply")).await;
+        let row = shell.json("sku get S1/MILK").await;
+        assert_eq!([&row["onHand"], &row["safetyStock"]], [30, safety_stock], "{line}");
+        assert_eq!(row["rankingBuffer"].is_u64(), ranks, "{line}");
+    }
 }

@@ -98,5 +98,7 @@ async fn late_reports_and_reversals_correct_the_counts_and_losses() {
     }
     assert_eq!(totals(&shell.json("report --store S2").await["total"], ["exactCounts", "lostUnits"]), [3, 0]);
     shell.shows("report --from 2001-01-01", 1, &["reaches back 365 days"]).await;
+    shell.shows("report --time-zone Etc/GMT+12", 0, &["in Etc/GMT+12", "damaged 2"]).await;
+    shell.shows("report --time-zone Mars/Olympus", 1, &["unknown time zone \"Mars/Olympus\""]).await;
     shell.shows("report --to yesterday", 1, &["must be a date"]).await;
 }

@@ -159,6 +159,16 @@ public abstract class AsyncMethods {
     return caller.send(() -> Call.write("PUT", Call.path("/groups/{groupId}", groupId), Call.fields("storeIds", storeIds), idempotencyKey), Group::new);
   }
 
+  /** Create or replace a store group: <code>PUT /groups/{groupId}</code>. */
+  public CompletableFuture<Group> setGroup(String groupId, GroupStores body) {
+    return setGroup(groupId, body, null);
+  }
+
+  /** Create or replace a store group: <code>PUT /groups/{groupId}</code>. */
+  public CompletableFuture<Group> setGroup(String groupId, GroupStores body, String idempotencyKey) {
+    return caller.send(() -> Call.write("PUT", Call.path("/groups/{groupId}", groupId), body, idempotencyKey), Group::new);
+  }
+
   /** Get a store group: <code>GET /groups/{groupId}</code>. */
   public CompletableFuture<Group> group(String groupId) {
     return caller.send(() -> caller.consistent(Call.read(Call.path("/groups/{groupId}", groupId))), Group::new);

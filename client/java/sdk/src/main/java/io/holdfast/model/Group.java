@@ -20,4 +20,7 @@ public final class Group extends JsonModel {
 
   /** The stores in order of preference. */
   public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
+
+  /** <code>DEEPEST</code> if ties between stores go to the deepest stock. Absent for <code>ORDERED</code>. May be null. */
+  public String strategy() { return read("strategy", JsonNode::asText); }
 }

@@ -57,7 +57,7 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
   /** An external reference by which the order can be found, such as the shop's order number. May be null. */
   public String reference() { return read("reference", JsonNode::asText); }
 
-  /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders
+  /** Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders
    * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. May be null. */
   public String rerouteGroupId() { return read("rerouteGroupId", JsonNode::asText); }
 
@@ -111,7 +111,7 @@ public final class PlaceOrderCommand extends JsonModel implements BatchCommand {
     /** An external reference by which the order can be found, such as the shop's order number. */
     public Builder reference(String value) { set("reference", value, true); return this; }
 
-    /** Lets a line move to another store of this group if its row becomes oversold before the order is picked. It is for orders
+    /** Lets the unpicked units of a line move to another store of this group if their row becomes oversold. It is for orders
      * that are shipped: it needs <code>DEFERRED</code>, and every line must name this group. */
     public Builder rerouteGroupId(String value) { set("rerouteGroupId", value, true); return this; }
 

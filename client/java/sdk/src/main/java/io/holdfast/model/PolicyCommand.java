@@ -35,6 +35,10 @@ public final class PolicyCommand extends JsonModel implements BatchCommand {
    * planning jobs. May be null. */
   public Long plannedSafetyStock() { return read("plannedSafetyStock", JsonNode::asLong); }
 
+  /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+   * sellable, and needs model version 8. May be null. */
+  public Long rankingBuffer() { return read("rankingBuffer", JsonNode::asLong); }
+
   /** The number of units that holds may not reserve. May be null. */
   public Long safetyStock() { return read("safetyStock", JsonNode::asLong); }
 
@@ -80,6 +84,14 @@ public final class PolicyCommand extends JsonModel implements BatchCommand {
     /** Sets the safety stock to this or to the last <code>safetyStock</code> that was set, whichever is larger. It is for
      * planning jobs. */
     public Builder plannedSafetyStock(Long value) { set("plannedSafetyStock", value, true); return this; }
+
+    /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+     * sellable, and needs model version 8. */
+    public Builder rankingBuffer(long value) { set("rankingBuffer", value, true); return this; }
+
+    /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. It changes nothing that is
+     * sellable, and needs model version 8. */
+    public Builder rankingBuffer(Long value) { set("rankingBuffer", value, true); return this; }
 
     /** The number of units that holds may not reserve. */
     public Builder safetyStock(long value) { set("safetyStock", value, true); return this; }

@@ -21,7 +21,7 @@ public final class Report extends JsonModel {
   /** Every day of the range. */
   public List<ReportDay> days() { return readList("days", ReportDay::new); }
 
-  /** The first day, in UTC, such as <code>2026-11-24</code>. */
+  /** The first day, such as <code>2026-11-24</code>. */
   public String from() { return read("from", JsonNode::asText); }
 
   /** The time of the oldest record, in RFC 3339, if the ledger is trimmed beyond <code>from</code>. Earlier figures may be
@@ -33,6 +33,9 @@ public final class Report extends JsonModel {
 
   /** The stores that have any figure, by id. */
   public List<ReportStore> stores() { return readList("stores", ReportStore::new); }
+
+  /** The time zone of the days, if the request named one. Otherwise they are in UTC. May be null. */
+  public String timeZone() { return read("timeZone", JsonNode::asText); }
 
   /** The last day. */
   public String to() { return read("to", JsonNode::asText); }

@@ -20,8 +20,11 @@ public final class ReportQuery extends JsonModel {
   /** The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before <code>to</code>. May be null. */
   public String from() { return read("from", JsonNode::asText); }
 
-  /** The last day. Defaults to today, in UTC. May be null. */
+  /** The last day. Defaults to today. May be null. */
   public String to() { return read("to", JsonNode::asText); }
+
+  /** The IANA time zone of the days, such as Europe/London. Defaults to UTC. May be null. */
+  public String timeZone() { return read("timeZone", JsonNode::asText); }
 
   public static Builder builder() { return new Builder(); }
 
@@ -34,8 +37,11 @@ public final class ReportQuery extends JsonModel {
     /** The first day, such as 2026-11-24, at most 365 days ago. Defaults to 27 days before <code>to</code>. */
     public Builder from(String value) { set("from", value, false); return this; }
 
-    /** The last day. Defaults to today, in UTC. */
+    /** The last day. Defaults to today. */
     public Builder to(String value) { set("to", value, false); return this; }
+
+    /** The IANA time zone of the days, such as Europe/London. Defaults to UTC. */
+    public Builder timeZone(String value) { set("timeZone", value, false); return this; }
 
     public ReportQuery build() { return new ReportQuery(finish("ReportQuery")); }
   }

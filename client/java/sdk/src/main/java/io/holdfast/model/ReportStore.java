@@ -32,7 +32,7 @@ public final class ReportStore extends JsonModel {
   /** The units that were wasted, written off, adjusted away, lost in transit or missing at a count. */
   public long lostUnits() { return at("lostUnits").asLong(); }
 
-  /** The lines that went to another store for lack of goods. They are kept or broken there. */
+  /** The lines that went, in whole or in part, to another store for lack of goods. They are kept or broken there. */
   public long moved() { return at("moved").asLong(); }
 
   /** The store. */

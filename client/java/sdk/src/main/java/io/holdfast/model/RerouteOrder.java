@@ -8,8 +8,8 @@ import io.holdfast.json.JsonBuilder;
 import io.holdfast.json.JsonModel;
 import java.util.Map;
 
-/** Moves the lines of an order with a <code>rerouteGroupId</code> off oversold rows. If none may or can move, the order
- * stays as it is. */
+/** Moves the unpicked units of an order with a <code>rerouteGroupId</code> off oversold rows. If none may or can move, the
+ * order stays as it is. */
 public final class RerouteOrder extends JsonModel {
   public RerouteOrder(JsonNode json) { super(json); }
 

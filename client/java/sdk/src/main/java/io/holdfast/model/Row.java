@@ -63,6 +63,10 @@ public final class Row extends JsonModel {
   /** The promised units that rest on dated deliveries. Absent if there are none. May be null. */
   public Long preordered() { return read("preordered", JsonNode::asLong); }
 
+  /** The units, including the safety stock, that sourcing treats as doubtful when it ranks stores. Absent if it is 0. May be
+   * null. */
+  public Long rankingBuffer() { return read("rankingBuffer", JsonNode::asLong); }
+
   /** The total received from deliveries and returns. */
   public long received() { return at("received").asLong(); }
 

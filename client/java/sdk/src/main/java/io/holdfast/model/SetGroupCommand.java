@@ -27,6 +27,12 @@ public final class SetGroupCommand extends JsonModel implements BatchCommand {
   /** The stores in order of preference. A repeated store keeps its first position. */
   public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
 
+  /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
+   * and an existing one keeps its strategy. It needs model version 8. May be null. */
+  public String strategy() { return read("strategy", JsonNode::asText); }
+
+  public enum Strategy { ORDERED, DEEPEST }
+
   public static Builder builder() { return new Builder(); }
 
   public static final class Builder extends JsonBuilder {
@@ -41,6 +47,10 @@ public final class SetGroupCommand extends JsonModel implements BatchCommand {
 
     /** The stores in order of preference. A repeated store keeps its first position. */
     public Builder storeIds(String... values) { return storeIds(Arrays.asList(values)); }
+
+    /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
+     * and an existing one keeps its strategy. It needs model version 8. */
+    public Builder strategy(Strategy value) { set("strategy", value, true); return this; }
 
     public SetGroupCommand build() { return new SetGroupCommand(finish("SetGroupCommand", "storeIds", "op", "groupId")); }
   }

@@ -1,11 +1,10 @@
-#[path = "../../../cluster/report/src/tests/shop.rs"]
-mod shop;
+//! Corrections in the ledger, past stock, and the order of a plan.
 
 use std::time::Duration;
 
 use serde_json::json;
 
-use self::shop::{ORDER, Shop, count, event, utc, void};
+use super::shop::{ORDER, Shop, count, event, utc, void};
 use crate::{History, PastStock, Planner, RiskPolicy};
 
 fn shop() -> Shop {
@@ -18,14 +17,16 @@ fn shop() -> Shop {
 fn evidence(shop: &Shop) -> [i64; 6] {
     let mut history = History::new(utc(0));
     shop.ledger.iter().for_each(|record| history.add(&record.into()));
-    let (_, row) = history.table.entry("S1", "mug");
+    let planner = Planner::new(&mut history, utc(96));
+    let (_, row) = planner.history.table.at(0);
+    let purchases = row.purchases(|first, last| last - first);
     [
         row.counted().unwrap_or(-1.0),
-        row.missing(),
+        row.loss().map_or(0.0, |(_, missing)| missing),
         row.seen,
-        row.trade().sizes.units,
-        row.trade().till_sales.as_of(4.0)[0],
-        row.stocked_days(4.0)[0],
+        purchases.sizes.units,
+        purchases.at_till.usual,
+        row.stocked(&planner.clocks[0], 0..96).days,
     ]
     .map(|value| (value * 1000.0).round() as i64)
 }
@@ -78,6 +79,25 @@ fn past_stock_leaves_out_a_voided_count_that_a_later_one_replaced() {
 }
 
 #[test]
+fn past_stock_has_a_late_sale_from_its_time_and_a_loss_from_its_count() {
+    let mut shop = shop();
+    shop.send(&count("a", 48, 15));
+    shop.send(&event("s", "SALE", 24, json!({"itemId": "mug", "qty": 3})));
+    assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 17, 15].map(Some));
+    shop.send(&void("v", "s"));
+    assert_eq!([23, 25, 49].map(|hour| on_hand_at(&shop, hour)), [20, 20, 15].map(Some));
+}
+
+#[test]
+fn past_stock_of_a_trimmed_ledger_starts_from_the_first_movement_or_the_row() {
+    let mut shop = shop();
+    shop.ledger.clear();
+    assert_eq!(on_hand_at(&shop, 1), Some(20));
+    shop.send(&event("s", "SALE", 24, json!({"itemId": "mug", "qty": 3})));
+    assert_eq!([23, 25].map(|hour| on_hand_at(&shop, hour)), [20, 17].map(Some));
+}
+
+#[test]
 fn restating_the_opening_stock_does_not_backdate_a_row() {
     let mut shop = shop();
     let opening = json!({"op": "count", "storeId": "S1", "itemId": "mug", "counted": 0, "bookEntry": true, "occurredAt": "1970-01-01T00:00:00Z"});
@@ -105,7 +125,7 @@ fn buffers_are_ranked_by_change_then_safety_stock_then_store_and_item() {
         history.set_row(&row);
     }
     let planner = Planner::new(&mut history, utc(96));
-    let clear = RiskPolicy { risk: 1.0, time_to_pick: Duration::ZERO };
+    let clear = RiskPolicy { risk: 1.0, time_to_pick: Duration::ZERO, max_withheld: 1.0 };
     let plan = planner.ranked_safety_stock(clear, |store| store != "other");
     let names = Vec::from_iter(plan.all().map(|row| format!("{}/{}", row.store_id, row.item_id)));
     assert_eq!(names, ["S3/b", "S3/a", "S1/b", "S2/a", "S2/b", "S1/unchanged"]);

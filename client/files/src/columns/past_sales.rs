@@ -1,0 +1,272 @@
+//! Reads the lines of a sales log for `plan --sales`.
+
+use std::path::Path;
+
+use clap::Args;
+use holdfast_model::{Identified, ItemId, ItemRef, PerScan, StoreId, UtcMillis};
+use indicatif::ProgressBar;
+use jiff::tz::TimeZone;
+use serde_json::Value;
+
+use super::header::{ColumnChoice, Field, Header, STORE_NAMES};
+use super::layout::{Layout, UNTRACKED};
+use super::number::DecimalMark;
+use super::plan::StoreSource;
+use super::sale_times::{DATE, SaleTime, SaleTimes, TIME, TimeColumns};
+use super::sales::{ITEM, QUANTITY};
+use super::source::{Mapping, Source, TOTAL_ROW};
+use super::warnings::quoted;
+use super::words::{BARCODE, BARCODE_ES_PT, LINE_STATE, REFERENCE, REFERENCE_ES_PT};
+use super::{ImportArgs, KnownItems, StockArgs, units};
+use crate::input::FormatArgs;
+use crate::{FileError, TimeReader};
+
+/// The options that say how to read a sales log.
+#[derive(Debug, Clone, Args)]
+pub struct PastSalesArgs {
+    /// Time zone of the file's times that have no offset, such as Europe/Madrid [default: this machine's]
+    #[arg(long, value_name = "ZONE", value_parser = time_zone)]
+    time_zone: Option<TimeZone>,
+    /// Format of the file's times, as for strftime, such as "%d/%m/%Y %H:%M" [default: detected]
+    #[arg(long, value_name = "FORMAT")]
+    time_format: Option<String>,
+    /// Read FIELD from the column HEADER, or from no column if HEADER is empty. May be repeated. The fields are date, time, store,
+    /// item, barcode, quantity and unit
+    #[arg(long = "column", value_name = "FIELD=HEADER")]
+    columns: Vec<ColumnChoice>,
+    /// Decimal mark of the file's numbers, which decides values such as 1,200 [default: the one that the file's other
+    /// quantities prove]
+    #[arg(long, value_enum, value_name = "MARK")]
+    decimal_mark: Option<DecimalMark>,
+    /// Take the file's IDs exactly as written
+    #[arg(long)]
+    raw: bool,
+    /// Take quantities as the API's whole numbers, such as grams, instead of in each item's unit, such as kilograms
+    #[arg(long)]
+    whole_numbers: bool,
+    #[command(flatten)]
+    format: FormatArgs,
+}
+
+fn time_zone(name: &str) -> Result<TimeZone, &'static str> {
+    TimeZone::get(name).map_err(|_| "expected an IANA time zone, such as Europe/Madrid or UTC")
+}
+
+impl PastSalesArgs {
+    fn zone(&self) -> TimeZone {
+        self.time_zone.clone().unwrap_or_else(TimeZone::system)
+    }
+
+    /// Reads an ISO 8601 time in the file's time zone. A date stands for the start of its day.
+    pub fn instant(&self, text: &str) -> Option<UtcMillis> {
+        let (time, _) = TimeReader::new(Some(self.zone()), None, Some("00:00")).ok()?.read(text).ok()?;
+        Some(UtcMillis(time.as_millisecond()))
+    }
+}
+
+/// One line of a sales log.
+#[derive(Debug, PartialEq, Eq)]
+pub struct PastSale {
+    /// When it was sold.
+    pub time: SaleTime,
+    /// The store.
+    pub store: StoreId,
+    /// The item or the components of a kit, each with its units. They are negative for a return.
+    pub goods: Vec<(ItemId, i64)>,
+}
+
+/// The result of parsing one record of a sales log.
+#[derive(Debug, PartialEq, Eq)]
+pub enum PastSaleOutcome {
+    /// A sale or a return.
+    Sale(PastSale),
+    /// The record is valid but moves no stock. The text is a short label to count it under.
+    Skipped(&'static str),
+    /// The record cannot be used, for this reason.
+    Rejected(String),
+}
+
+struct Columns {
+    times: TimeColumns,
+    store: StoreSource,
+    item: usize,
+    /// Identifies the goods where the item's cell is empty.
+    code: Option<usize>,
+    quantity: usize,
+    unit: Option<usize>,
+}
+
+/// Streams the lines of a sales log in any supported format.
+pub struct PastSaleReader {
+    source: Source,
+    columns: Columns,
+    times: SaleTimes,
+}
+
+impl PastSaleReader {
+    /// Opens a file and matches its columns. `store` is used if the file has no column for it.
+    ///
+    /// # Errors
+    /// Fails if the file cannot be read, if a required column is missing, or if several columns compete for a field.
+    pub fn open(
+        path: &Path,
+        args: &PastSalesArgs,
+        store: Option<&StoreId>,
+        items: KnownItems,
+        bar: &ProgressBar,
+    ) -> Result<Self, FileError> {
+        let PastSalesArgs { columns, decimal_mark, raw, whole_numbers, format, .. } = args.clone();
+        let import = ImportArgs { whole_numbers, ..ImportArgs::default() };
+        let reading = StockArgs { columns, store: None, decimal_mark, raw, format, import };
+        let mut source = Source::open(path, &reading, is_header, bar)?;
+        source.items = items;
+        let columns = Columns::find(&source.header, store).map_err(|reason| source.failure(&reason))?;
+        source.mapping = columns.mapping();
+        if let Some(column) = source.header.position(LINE_STATE) {
+            let name = quoted(source.header.name(column));
+            source.warnings.once("line state", || {
+                format!("the column {name} is not read, so each line is a sale, or a return if its quantity is negative")
+            });
+        }
+        let times = SaleTimes::new(&source, columns.times, &args.zone(), args.time_format.as_deref())?;
+        Ok(Self { source, columns, times })
+    }
+
+    /// Returns the line number and the outcome of the next record, or `None` at the end of the file.
+    ///
+    /// # Errors
+    /// Fails if the rest of the file cannot be read.
+    #[expect(
+        clippy::should_implement_trait,
+        reason = "an error ends the file, which an iterator cannot express"
+    )]
+    pub fn next(&mut self) -> Result<Option<(u64, PastSaleOutcome)>, FileError> {
+        if !self.source.advance()? {
+            return Ok(None);
+        }
+        let outcome = if let Some(problem) = self.source.record.problem() {
+            PastSaleOutcome::Rejected(problem.to_owned())
+        } else if self.source.has_only_total_labels() {
+            PastSaleOutcome::Skipped(TOTAL_ROW)
+        } else {
+            match self.read() {
+                Ok(outcome) => outcome,
+                Err(reason) => self
+                    .source
+                    .non_data_label()?
+                    .map_or(PastSaleOutcome::Rejected(reason), PastSaleOutcome::Skipped),
+            }
+        };
+        Ok(Some((self.source.record.line(), outcome)))
+    }
+
+    /// Describes the format and the use of each column, in one line.
+    pub fn describe(&self) -> String {
+        self.source.describe()
+    }
+
+    /// Returns what `describe` says, as a JSON object.
+    pub fn detected(&self) -> Value {
+        self.source.detected()
+    }
+
+    /// Returns the first warning of each kind. The list is complete at the end of the file.
+    pub fn warnings(&self) -> &[String] {
+        self.source.warnings.texts()
+    }
+
+    fn read(&mut self) -> Result<PastSaleOutcome, String> {
+        let (source, columns) = (&mut self.source, &self.columns);
+        let time = self.times.read(&source.record)?;
+        let store = source.store(&columns.store)?;
+        let column = columns.code.filter(|_| source.text(columns.item).is_empty()).unwrap_or(columns.item);
+        let named = source.item(column)?;
+        let found = source.items.identify(&ItemRef::Id(named.clone())).unwrap_or_else(|| named.into());
+        if source.items.is_untracked(&found.item) {
+            return Ok(PastSaleOutcome::Skipped(UNTRACKED));
+        }
+        let units = units_sold(source, columns.quantity, &found)?;
+        if units == 0 {
+            return Ok(PastSaleOutcome::Skipped("quantity of 0"));
+        }
+        let items = &source.items;
+        let goods = match items.components(&found.item) {
+            [] => vec![(items.target(&found.item).clone(), units)],
+            parts => parts
+                .iter()
+                .map(|(part, qty)| (items.target(part).clone(), units.saturating_mul(qty.get() as i64)))
+                .collect(),
+        };
+        Ok(PastSaleOutcome::Sale(PastSale { time, store, goods }))
+    }
+}
+
+/// Beside the barcode of a pack or the label of a scale, a plain number counts the packs.
+fn units_sold(source: &mut Source, column: usize, found: &Identified) -> Result<i64, String> {
+    let is_measured = source.unit_of(&found.item).is_some() && units::is_measured(source, column);
+    if is_measured || found.per_scan == PerScan::Units(1) {
+        return units::quantity(source, column, &found.item);
+    }
+    let scans = source.whole(column)?;
+    let units = found
+        .units(scans.unsigned_abs())
+        .map_err(|_| format!("the label has no weight; name the item {} and state its weight", found.item))?;
+    Ok(i64::try_from(units).map_err(|_| "the quantity is too large")? * scans.signum())
+}
+
+fn is_header(header: &Header) -> bool {
+    !item_candidates(header).is_empty()
+        && header.offers(&QUANTITY)
+        && (header.offers(&DATE) || header.offers(&TIME))
+}
+
+/// Beside a barcode, a column such as `Product` holds a name.
+pub fn item_candidates(header: &Header) -> Vec<usize> {
+    let mut found = header.candidates(&ITEM);
+    if found.iter().any(|column| header.is_named(*column, BARCODE)) {
+        found.retain(|column| header.is_named(*column, BARCODE));
+    }
+    if found.is_empty() { header.best(&[&["code"], &[REFERENCE], &[REFERENCE_ES_PT]]) } else { found }
+}
+
+impl Columns {
+    fn find(header: &Header, store: Option<&StoreId>) -> Result<Self, String> {
+        use Field::{Code, Date, Item, Quantity, Store, Time, Unit};
+        header.check_choices(&[Date, Time, Store, Item, Code, Quantity, Unit])?;
+        if ["seq", "kind", "onHand"].iter().all(|name| header.has_spelling(name)) {
+            return Err(
+                "this is an export of the ledger, not a sales log; a plan reads the ledger without --sales"
+                    .to_owned(),
+            );
+        }
+        let times = TimeColumns::find(header)?;
+        let code =
+            header.pick(Code, header.best(&[&[BARCODE], &[BARCODE_ES_PT]]).into_iter().take(1).collect())?;
+        let item = if header.is_chosen(Code) && !header.is_chosen(Item) && code.is_some() {
+            code
+        } else {
+            header.pick(Item, item_candidates(header))?.or(code)
+        };
+        let item = item.ok_or_else(|| header.missing(Item, "item"))?;
+        let quantity = header.require(&QUANTITY, "quantity")?;
+        let column = header.find(&STORE_NAMES)?;
+        let (store, _) = StoreSource::choose(header, store.filter(|_| column.is_none()), column, "store")?;
+        let unit = units::column(header, Some(quantity))?;
+        Ok(Self { times, store, item, code: code.filter(|code| *code != item), quantity, unit })
+    }
+
+    fn mapping(&self) -> Mapping {
+        let store = if let StoreSource::Column(column) = self.store { Some(column) } else { None };
+        let fields = [
+            (Field::Date, self.times.date, None),
+            (Field::Time, self.times.time, None),
+            (Field::Store, store, None),
+            (Field::Item, Some(self.item), None),
+            (Field::Code, self.code, None),
+            (Field::Quantity, Some(self.quantity), self.store.fixed()),
+            (Field::Unit, self.unit, None),
+        ];
+        let columns = fields.into_iter().filter_map(|(field, column, store)| Some((field, column?, store)));
+        Mapping { layout: Layout::Plain.name(), columns: columns.collect() }
+    }
+}

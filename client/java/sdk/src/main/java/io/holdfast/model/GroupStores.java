@@ -1,0 +1,46 @@
+// Generated from the OpenAPI documents by `scripts/sdk-java generate`. Do not edit.
+package io.holdfast.model;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.holdfast.json.Json;
+import io.holdfast.json.JsonBuilder;
+import io.holdfast.json.JsonModel;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/** Creates or replaces a group. */
+public final class GroupStores extends JsonModel {
+  public GroupStores(JsonNode json) { super(json); }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  private static GroupStores fromPlain(Map<String, Object> fields) { return new GroupStores(Json.tree(fields)); }
+
+  /** The stores in order of preference. A repeated store keeps its first position. */
+  public List<String> storeIds() { return readList("storeIds", JsonNode::asText); }
+
+  /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
+   * and an existing one keeps its strategy. It needs model version 8. May be null. */
+  public String strategy() { return read("strategy", JsonNode::asText); }
+
+  public enum Strategy { ORDERED, DEEPEST }
+
+  public static Builder builder() { return new Builder(); }
+
+  public static final class Builder extends JsonBuilder {
+    private Builder() { }
+
+    /** The stores in order of preference. A repeated store keeps its first position. */
+    public Builder storeIds(List<String> value) { set("storeIds", value, false); return this; }
+
+    /** The stores in order of preference. A repeated store keeps its first position. */
+    public Builder storeIds(String... values) { return storeIds(Arrays.asList(values)); }
+
+    /** How the group chooses among stores that can supply equally many lines. If absent, a new group is <code>ORDERED</code>
+     * and an existing one keeps its strategy. It needs model version 8. */
+    public Builder strategy(Strategy value) { set("strategy", value, true); return this; }
+
+    public GroupStores build() { return new GroupStores(finish("GroupStores", "storeIds")); }
+  }
+}

@@ -1,0 +1,96 @@
+//! The figures of one store on one UTC day, by quarter of an hour. Every time zone's midnight falls between two quarters, so one
+//! summary serves all zones.
+//!
+//! A year of 1,000 stores has 35 million quarters. Only the figures that occur are stored, in four bytes each.
+
+use holdfast_api::ReportFigures;
+
+/// Reasons are free text, so a store's day and a report keep only this many apart.
+pub const MAX_REASONS: usize = 30;
+/// The cells by which a list grows. Doubling would leave a quarter of the summary's memory unused.
+const GROWTH_CELLS: usize = 8;
+
+/// A field of [`ReportFigures`], or the lost units of one of the day's reasons.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Figure(u8);
+
+impl Figure {
+    pub const KEPT: Self = Self(0);
+    pub const BROKEN: Self = Self(1);
+    pub const SUBSTITUTED: Self = Self(2);
+    pub const MOVED: Self = Self(3);
+    pub const COUNTS: Self = Self(4);
+    pub const EXACT_COUNTS: Self = Self(5);
+    pub const FOUND_UNITS: Self = Self(6);
+    const FIRST_REASON: u8 = 7;
+
+    /// The position of a loss's reason in [`StoreDay::reasons`]. It is [`MAX_REASONS`] for those that did not fit.
+    pub fn reason(self) -> Option<usize> {
+        self.0.checked_sub(Self::FIRST_REASON).map(usize::from)
+    }
+
+    pub const fn add_to(self, figures: &mut ReportFigures, amount: i64) {
+        let field = match self {
+            Self::KEPT => &mut figures.kept,
+            Self::BROKEN => &mut figures.broken,
+            Self::SUBSTITUTED => &mut figures.substituted,
+            Self::MOVED => &mut figures.moved,
+            Self::COUNTS => &mut figures.counts,
+            Self::EXACT_COUNTS => &mut figures.exact_counts,
+            Self::FOUND_UNITS => &mut figures.found_units,
+            _ => &mut figures.lost_units,
+        };
+        *field = field.saturating_add(amount);
+    }
+}
+
+/// Amounts, sorted by quarter and figure.
+type Cells<T> = Vec<((u8, Figure), T)>;
+
+#[derive(Default)]
+pub struct StoreDay {
+    cells: Cells<i16>,
+    /// The amounts that did not fit into `cells`, as with goods in grams.
+    overflow: Cells<i64>,
+    reasons: Vec<Box<str>>,
+}
+
+impl StoreDay {
+    pub fn add(&mut self, quarter: u8, figure: Figure, amount: i64) {
+        let small = cell(&mut self.cells, (quarter, figure));
+        if let Ok(sum) = i16::try_from(amount.saturating_add(i64::from(*small))) {
+            *small = sum;
+        } else {
+            let large = cell(&mut self.overflow, (quarter, figure));
+            *large = large.saturating_add(amount);
+        }
+    }
+
+    pub fn lose(&mut self, quarter: u8, reason: &str, units: i64) {
+        let position = self.reasons.iter().position(|known| **known == *reason).unwrap_or(self.reasons.len());
+        if position == self.reasons.len() && position < MAX_REASONS {
+            self.reasons.push(reason.into());
+        }
+        self.add(quarter, Figure(Figure::FIRST_REASON + position as u8), units);
+    }
+
+    pub fn reasons(&self) -> &[Box<str>] {
+        &self.reasons
+    }
+
+    /// The amounts by quarter and figure. A pair may occur twice.
+    pub fn amounts(&self) -> impl Iterator<Item = ((u8, Figure), i64)> {
+        self.cells.iter().map(|&(key, amount)| (key, i64::from(amount))).chain(self.overflow.iter().copied())
+    }
+}
+
+fn cell<T: Default>(cells: &mut Cells<T>, key: (u8, Figure)) -> &mut T {
+    let position = cells.binary_search_by_key(&key, |(key, _)| *key).unwrap_or_else(|position| {
+        if cells.len() == cells.capacity() {
+            cells.reserve_exact(GROWTH_CELLS);
+        }
+        cells.insert(position, (key, T::default()));
+        position
+    });
+    &mut cells[position].1
+}
