@@ -87,6 +87,21 @@ export const text = messages({
     es: "Las unidades que encontró quedan apartadas hasta la entrega. Las faltantes siguen en el pedido.",
     pt: "As unidades encontradas ficam separadas até a entrega. As que faltam continuam no pedido.",
   },
+  rerouteIntro: {
+    en: "Another store can send the missing units. Once the stock here is corrected, they move to a store that has them. What you found stays here.",
+    es: "Otra tienda puede enviar las unidades faltantes. Al corregir el stock de aquí, pasan a una tienda que las tenga. Lo que encontró se queda aquí.",
+    pt: "Outra loja pode enviar as unidades em falta. Ao corrigir o estoque daqui, elas passam para uma loja que as tenha. O que você encontrou fica aqui.",
+  },
+  staysUncounted: {
+    en: "Unless you correct the stock, the missing units will not move to another store.",
+    es: "Si no corrige el stock, las unidades faltantes no pasarán a otra tienda.",
+    pt: "Sem corrigir o estoque, as unidades em falta não passarão para outra loja.",
+  },
+  cancelsReroutable: {
+    en: "The customer will not get these units, although another store may have them.",
+    es: "El cliente no recibirá estas unidades, aunque otra tienda podría tenerlas.",
+    pt: "O cliente não receberá estas unidades, embora outra loja possa tê-las.",
+  },
   cannotCount: {
     en: "This key cannot correct the stock. Ask a colleague to count each short item, or the shop may keep selling it.",
     es: "Esta clave no puede corregir el stock. Pida a un colega que cuente cada artículo faltante, o podría seguir vendiéndose.",

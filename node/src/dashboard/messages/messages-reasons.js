@@ -10,6 +10,8 @@ export const reasons = messages({
   OUT_OF_DATE: { en: "Out of date", es: "Vencido", pt: "Vencido" },
   STORE_USE: { en: "Store use", es: "Uso interno", pt: "Uso interno" },
   SHELF_COUNT: { en: "shelf count", es: "conteo de estante", pt: "contagem de prateleira" },
+  PICK_CHECK: { en: "pick check", es: "conteo al preparar", pt: "contagem na separação" },
+  EMPTY_SHELF: { en: "empty shelf", es: "estante vacío", pt: "prateleira vazia" },
   SHORT_PICK: { en: "short pick", es: "faltante al preparar", pt: "falta na separação" },
   SUBSTITUTE: { en: "substitute", es: "sustitución", pt: "substituição" },
   DID_NOT_ARRIVE: { en: "did not arrive", es: "no llegó", pt: "não chegou" },

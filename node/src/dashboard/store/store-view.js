@@ -14,6 +14,7 @@ import { deliveryScreen, receiveScreen } from "./store-deliveries.js";
 import { deviceBanners, staffButton } from "./store-device.js";
 import { button, emptyState, icon, itemName, linkButton, loading, patch, userText } from "./store-dom.js";
 import { askForStore, mount } from "./store-frame.js";
+import { gapsScreen } from "./store-gaps.js";
 import { hasNewVersion, install } from "./store-install.js";
 import { itemScreen } from "./store-item.js";
 import { blockedScreen, noMatches, searchRows, stockScreen } from "./store-lists.js";
@@ -56,6 +57,7 @@ function screenOf(route) {
   if (route.order) return orderScreen;
   if (route.delivery) return deliveryScreen;
   if (route.stocktake) return route.filter === "review" ? reviewScreen : countingScreen;
+  if (route.tab === "count" && route.filter === "gaps") return gapsScreen;
   return route.tab === "pending" ? pendingScreen : (TABS.find(({ tab }) => tab === route.tab) ?? TABS[0]).screen;
 }
 

@@ -13,7 +13,7 @@ import { request } from "./store-connection.js";
  * @typedef {{ storeId: string, itemId: string, reserved: number, confirmed: number, picked?: number, backordered?: number,
  *   expectedAt?: string }} Line
  * @typedef {{ orderId: string, holdId: string, status: string, reference?: string | null, createdAt?: string, lines: Line[],
- *   ready?: { storeId: string, readyAt: string }[], version?: number,
+ *   ready?: { storeId: string, readyAt: string }[], version?: number, rerouteGroupId?: string,
  *   edits?: { editId: string, added: import("./store-write.js").Units[], removed: import("./store-write.js").Units[] }[], refunds?: { refundId: string, lines?: object[] }[],
  *   payments?: { paymentId: string, chargedBack?: boolean }[] }} Order
  * @typedef {{ holdId: string, reason: string, lines: Line[] }} Block

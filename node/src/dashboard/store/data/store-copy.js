@@ -17,6 +17,7 @@ import { clear, save } from "./store-storage.js";
  * @typedef {Lists & { tally?: ItemTally }} Effects The records as a write leaves them.
  * @typedef {{ id: string, seq: number, at: number, lists: Lists }} ConfirmedWrite `seq` is its last ledger record, or 0.
  * @typedef {{ items: string[], movements: import("./store-api.js").Movement[], stocktakes: boolean }} Change What the node has reported.
+ * @typedef {{ itemId: string, at: string, left: number }} Gap An empty shelf, and the units that the records had left when it was seen.
  */
 
 /** The model version that added conditions, dated commands, picks, reversals and stocktakes. */
@@ -53,8 +54,11 @@ export const copy = {
   tallies: {},
   /** @type {Record<string, Map<string, string>>} For each stocktake that was opened with a list of items, their names by id. */
   scopes: {},
-  /** What the user has entered, and the cluster does not keep. */
-  notes: { place: "SALES_FLOOR", destinations: /** @type {string[]} */ ([]), picks: /** @type {Record<string, Map<string, number>>} */ ({}) },
+  /**
+   * What the user has entered, and the cluster does not keep.
+   * @type {{ place: string, destinations: string[], picks: Record<string, Map<string, number>>, gaps?: Gap[] }}
+   */
+  notes: { place: "SALES_FLOOR", destinations: [], picks: {} },
 };
 
 /** @type {Checkpoint} */

@@ -14,6 +14,8 @@ export const REASONS = {
   OUT_OF_DATE: "Out of date",
   STORE_USE: "Store use",
   SHELF_COUNT: "shelf count",
+  PICK_CHECK: "pick check",
+  EMPTY_SHELF: "empty shelf",
   SHORT_PICK: "short pick",
   SUBSTITUTE: "substitute",
   DID_NOT_ARRIVE: "did not arrive",

@@ -10,6 +10,7 @@ import { openLines, unitsInStore } from "./store-api.js";
 import { isKit, nameOf, units } from "./store-catalog.js";
 import { copy, hasShopFloorFeatures, redraw } from "./store-copy.js";
 import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
+import { forgetPickChecks, pickCheck } from "./store-pick-check.js";
 import { findOrder, handOver, isUnpaid, markReady, mayPick, openUnits, orderName, picked, readySince, shortPick, unitsToHandOver, withCurrentLine } from "./store-picking.js";
 import { pollList } from "./store-poll.js";
 import { quantityPad, withScan, withText } from "./store-quantity.js";
@@ -159,6 +160,7 @@ function checkedLine(caller, order, line, mayChange) {
     { class: "s-card", "data-key": line.itemId },
     h("div", { class: "s-line" }, progress, itemLink(line.storeId, line.itemId), lineNotes(line)),
     replaced === line.itemId ? h("div", { class: "s-banner", "data-key": "prompt" }, prompt) : mayChange && h("div", { class: "s-pick-controls" }, controls),
+    have >= unitsInStore(line) && pickCheck(line.itemId),
     keypad(caller, order, line),
   );
 }
@@ -177,7 +179,10 @@ function progressText(order, lines) {
 export const orderScreen = {
   follows,
   refresh: () => pollList("orders"),
-  deselect: () => replace(""),
+  deselect() {
+    forgetPickChecks();
+    replace("");
+  },
 
   scan({ caller, route }, { itemId, qty }) {
     const order = findOrder(route.order);

@@ -11,6 +11,7 @@ import { isOnline } from "./store-connection.js";
 import { copy, hasShopFloorFeatures, putStocktakeLines } from "./store-copy.js";
 import { countersCard, ownStatus, reportStatus } from "./store-counters.js";
 import { actions, backLink, badge, button, emptyState, heading, itemLink, linkButton, loading, moreButton, notice, userText } from "./store-dom.js";
+import { gapsButton } from "./store-gaps.js";
 import { pollList } from "./store-poll.js";
 import { cancelStocktake, postLateTallies, postStocktake, submitStocktake } from "./store-posting.js";
 import { stocktakeLines, stocktakes } from "./store-records.js";
@@ -82,6 +83,7 @@ export const stocktakesScreen = {
     return [
       heading(text.stocktakes()),
       mayCount && actions(button(text.startTitle(), startStocktake, { class: all[0]?.status === "OPEN" ? "s-secondary" : undefined, "data-action": "start" })),
+      mayCount && actions(gapsButton()),
       all.length === 0 ? none : h("ul", { class: "s-cards" }, all.slice(0, shown).map(entry)),
       moreButton(route, { hasMore: all.length > shown }),
     ];

@@ -37,6 +37,12 @@ export const openUnits = (lines) => lines.reduce((sum, line) => sum + line.reser
 /** @param {Order} order */
 export const isUnpaid = (order) => order.status === "COMMITTED";
 
+/**
+ * The cluster moves such an order's unpicked units away from an oversold row, which gives the order a new hold.
+ * @param {Order} order
+ */
+const isReroutable = (order) => Boolean(order.rerouteGroupId);
+
 /** @param {Order} order */
 export const readySince = (order) => order.ready?.find(({ storeId }) => storeId === copy.store)?.readyAt;
 
@@ -125,13 +131,13 @@ export async function savePick(write) {
 
 /**
  * Records the total that is picked of a line. The cluster announces an order as ready once all of it is picked, so the unit that would
- * complete it stays on the device until `markReady`.
- * @type {(order: Order, line: Line, qty: number) => void}
+ * complete it stays on the device until `markReady`, unless the cluster might move it to another store in the meantime.
+ * @type {(order: Order, line: Line, qty: number, mayMove?: boolean) => void}
  */
-export function setPicked(order, line, qty) {
+export function setPicked(order, line, qty, mayMove = isReroutable(order) && copy.rows.get(line.itemId)?.oversold) {
   const own = openLines(order, copy.store);
   const total = (/** @type {Line} */ other) => (other === line ? qty : picked(order, other));
-  if (own.every((other) => total(other) === other.reserved)) {
+  if (!mayMove && own.every((other) => total(other) === other.reserved)) {
     if (qty - 1 > (line.picked ?? 0)) setPicked(order, line, qty - 1);
     (copy.notes.picks[order.orderId] ??= new Map()).set(line.itemId, qty);
     return changed("notes");
@@ -149,9 +155,23 @@ export function setPicked(order, line, qty) {
   savePick(write);
 }
 
+/**
+ * Records the units of an item that only this device knows to be picked, if their order could be rerouted.
+ * @param {string} item
+ */
+export function recordDrafts(item) {
+  for (const { orderId } of orders().filter(isReroutable)) {
+    withCurrentLine(orderId, item, (order, line) => {
+      if (copy.notes.picks[orderId]?.has(item) && picked(order, line) > (line.picked ?? 0)) setPicked(order, line, picked(order, line), true);
+    });
+  }
+}
+
 /** @param {Order} order */
 export async function markReady(order) {
-  const lines = openLines(order, copy.store).filter((line) => line.picked !== line.reserved).map((line) => pickLine(line, line.reserved));
+  const own = openLines(order, copy.store);
+  const unrecorded = own.filter((line) => line.picked !== line.reserved);
+  const lines = (unrecorded.length > 0 ? unrecorded : own).map((line) => pickLine(line, line.reserved));
   const effects = { orders: [withLines(order, (line) => ({ picked: line.reserved }))] };
   const summary = text.markedReady({ order: orderName(order) });
   forgetDraft(order);
@@ -170,12 +190,24 @@ export function unitsToHandOver(order) {
   return { parts, isPicked, isPart: parts.reduce((sum, { qty }) => sum + qty, 0) < openUnits(own) };
 }
 
-/** @param {Order} order */
-export function handOver(order) {
-  const { orderId, holdId } = order;
-  const { parts, isPicked, isPart } = unitsToHandOver(order);
-  const lines = parts.map(({ line }) => line);
-  const items = lines.map(({ itemId }) => itemId);
+/**
+ * The order as it is now if rerouting has left the same units to hand over, and otherwise as it was seen.
+ * @param {Order} seen
+ */
+function afterRerouting(seen) {
+  const latest = isReroutable(seen) && findOrder(seen.orderId);
+  /** @param {Order} order */
+  const outline = (order) => JSON.stringify(unitsToHandOver(order).parts.map(({ line, qty }) => [line.itemId, line.confirmed, qty]).sort());
+  return latest && outline(latest) === outline(seen) ? latest : seen;
+}
+
+/** @param {Order} seen */
+export function handOver(seen) {
+  const { orderId } = seen;
+  const ifHoldId = isReroutable(seen) ? undefined : seen.holdId;
+  let order = seen;
+  let { parts, isPicked, isPart } = unitsToHandOver(order);
+  const items = parts.map(({ line }) => line.itemId);
   const short = items.filter((item) => copy.rows.get(item)?.oversold);
   /** @param {{ line: Line, qty: number }} wanted */
   function takesBlocked({ line: { itemId }, qty }) {
@@ -183,6 +215,8 @@ export function handOver(order) {
     return row !== undefined && row.blocked > 0 && qty > row.onHand - row.blocked && !waiting().some((entry) => entry.items?.includes(itemId));
   }
   function write() {
+    order = afterRerouting(seen);
+    ({ parts, isPicked, isPart } = unitsToHandOver(order));
     // The cluster does not check a dated fulfillment.
     const blocked = parts.filter(takesBlocked).map(({ line }) => line.itemId);
     if (blocked.length > 0) throw new InvalidInput(takesBlockedUnits(blocked));
@@ -194,7 +228,7 @@ export function handOver(order) {
     // Without lines, the command would also fulfil other stores' units.
     const given = parts.map(({ line, qty }) => part(line, qty));
     return {
-      ...batch({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: given, ...conditions({ ifHoldId: holdId, ifOpenQty: openUnits(lines) }), ...dated() }),
+      ...batch({ op: "fulfilOrder", orderId, fulfillmentId: randomId(), lines: given, ...conditions({ ifHoldId, ifOpenQty: openUnits(parts.map(({ line }) => line)) }), ...dated() }),
       effects: { orders: [withLines(order, rest)] },
       summary: (isPart ? text.handedOverPart : text.handedOver)({ order: orderName(order) }),
       handsOver: orderId,
@@ -310,8 +344,11 @@ export function shortPick(caller, order) {
       // The cancellation comes first, because a pick raises the version. It also drops the picks of the units that it cancels.
       const raised = picks.filter(({ qty, ifPicked }) => qty > ifPicked);
       const changes = basis ? [cancellation, raised.length > 0 && pickCommand(order, raised)] : [pickCommand(order, picks), cancellation];
+      const counts = short.map(({ shelf }) => shelf.command());
+      // The picks precede the counts that make the rest move. Each has its own command, because any line may have moved already.
+      const byLine = [...picks.filter(({ qty, ifPicked }) => qty !== ifPicked).map((pick) => pickCommand(order, [pick])), ...counts];
       return {
-        ...batch(...short.map(({ shelf }) => shelf.command()), ...changes),
+        ...batch(...(isReroutable(order) && !cancellation && byLine.some(Boolean) ? byLine : [...counts, ...changes])),
         basis,
         effects: { orders: [withLines(order, after)] },
         summary: [missingText, ...short.map(({ shelf }) => shelf.summary())].filter(Boolean).join("; "),
@@ -319,13 +356,19 @@ export function shortPick(caller, order) {
       };
     }
 
-    const intro = h("p", {}, text.shortIntro());
+    function keepsFromMoving() {
+      if (cancel.input.checked) return text.cancelsReroutable();
+      const isUncounted = entries.some(({ line, missing, shelf }) => missing() > 0 && !shelf.isOn() && !copy.rows.get(line.itemId)?.oversold);
+      return mayCount && isUncounted && text.staysUncounted();
+    }
+
+    const intro = h("p", {}, isReroutable(order) ? text.rerouteIntro() : text.shortIntro());
     const warning = !mayCount && notice(text.cannotCount());
     const groups = entries.map(({ found, shelf }) => h("div", { class: "s-group" }, found.element, shelf.element));
     return {
       body: [intro, warning, ...groups, mayCount && hasRole(caller, "sell") && cancel.element],
       onInput: () => entries.forEach(({ shelf, missing }) => shelf.update(mayCount && missing() > 0)),
-      question: () => entries.map(({ shelf }) => shelf.question()).filter(Boolean).join(" ") || null,
+      question: () => [isReroutable(order) && keepsFromMoving(), ...entries.map(({ shelf }) => shelf.question())].filter(Boolean).join(" ") || null,
       write,
       isCurrent: () => hasOpenUnits(`/orders/${orderId}`, lines.map((line) => needing(line, 0))),
       done: () => forgetDraft(order),

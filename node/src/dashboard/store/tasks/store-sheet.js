@@ -27,7 +27,9 @@ import { CHANGED } from "./store-write.js";
  * @property {() => Promise<boolean>} [isCurrent] Reads whether the record is still as the form shows it. This covers what a write's
  *   `conditions` cannot: an older cluster, a transfer from a block, and goods that were sold in the meantime. It is skipped offline.
  * @property {(response: any) => string} [saved] Adds to the message that confirms the write.
+ * @property {() => void} [beforeSave] Queues what must reach the cluster before the write.
  * @property {() => void} [done] Runs once the write is saved or queued.
+ * @property {() => void} [undone] Runs if the write is then refused, or the user presses Undo.
  */
 
 /** @typedef {{ title: string, subject: string, submit: string, isDestructive?: boolean, form: () => Form | Promise<Form> }} Sheet */
@@ -59,6 +61,24 @@ export async function openSheet(sheet) {
   } catch (error) {
     dialog.say(text.notPossible({ cause: failureText(error) }), "bad");
   }
+}
+
+/**
+ * Shows the message for a stored write, with its Undo button, and updates it with the outcome.
+ * @type {(write: import("./store-write.js").Write, ticket: import("./store-outbox.js").Ticket, form: Pick<Form, "saved" | "undone">) => void}
+ */
+export function confirmWrite(write, ticket, { saved, undone }) {
+  const [{ summary }, undo] = [write, undoAction(write, ticket)];
+  function onUndo() {
+    undo?.();
+    undone?.();
+  }
+  const message = notify(text.waiting({ summary }), "good", undo && onUndo);
+  ticket.outcome.then((result) => {
+    if (result.state === "saved") message.textContent = text.saved({ summary, remark: result.conflict ?? saved?.(result.response) ?? "" }).trim();
+    else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
+    if (result.state === "refused") undone?.();
+  });
 }
 
 /** @param {any} error */
@@ -287,6 +307,7 @@ class SheetDialog {
   async #send(form, write) {
     this.say(text.saving(), "wait");
     if (await isOutdated(form)) throw new Error(CHANGED);
+    form.beforeSave?.();
     const ticket = enqueue(write);
     await ticket.stored;
     this.cancel.textContent = text.goOn();
@@ -307,12 +328,7 @@ class SheetDialog {
     if (this.element.open) claimArea(this.submit);
     this.element.close();
     form.done?.();
-    const { summary } = write;
-    const message = notify(text.waiting({ summary }), "good", undoAction(write, ticket));
-    ticket.outcome.then((result) => {
-      if (result.state === "saved") message.textContent = text.saved({ summary, remark: result.conflict ?? form.saved?.(result.response) ?? "" }).trim();
-      else if (message.isConnected) notify(text.refused({ summary, cause: result.message }), "bad");
-    });
+    confirmWrite(write, ticket, form);
     for (const code of this.#nextScans.splice(0)) document.dispatchEvent(new CustomEvent("store-scan", { detail: code }));
   }
 

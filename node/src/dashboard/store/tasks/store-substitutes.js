@@ -13,6 +13,7 @@ import { itemName } from "./store-dom.js";
 import { checkboxField, quantityField } from "./store-fields.js";
 import { sendsFacts } from "./store-outbox.js";
 import { beyondAvailable } from "./store-outgoing.js";
+import { offerPickCheck } from "./store-pick-check.js";
 import { emptyShelfFields, needing, orderName, part, pickCommand, pickLine, picked, savePick, setPicked, withCurrentLine } from "./store-picking.js";
 import { REASONS } from "./store-reasons.js";
 import { openSheet } from "./store-sheet.js";
@@ -90,7 +91,10 @@ export function substitute(caller, order, line, { itemId, qty: scanned }) {
       question: () => [unavailable(), larger(), shelf.question()].filter(Boolean).join(" ") || null,
       write,
       isCurrent: () => hasOpenUnits(`/orders/${order.orderId}`, (sendsFacts() ? [line] : openLines(order, line.storeId)).map((other) => needing(other, 0))),
-      done: () => withCurrentLine(order.orderId, itemId, (edited, added) => setPicked(edited, added, Math.min(added.reserved, picked(edited, added) + qty.read()))),
+      done() {
+        withCurrentLine(order.orderId, itemId, (edited, added) => setPicked(edited, added, Math.min(added.reserved, picked(edited, added) + qty.read())));
+        offerPickCheck(caller, order.orderId, itemId);
+      },
     };
   }
   openSheet({ title: text.substitute(), subject: orderName(order), submit: text.substitute(), form });
@@ -122,11 +126,15 @@ const isTooLight = (order, line, weight) => weight < ordered(order, line) * (1 -
 export function pickTotal(caller, order, line, qty, isAll = false) {
   const { itemId, reserved } = line;
   const open = !isAll && isTooLight(order, line, qty) ? ordered(order, line) : qty;
-  if (!unitOf(itemId) || line.backordered || open === reserved) return setPicked(order, line, qty);
-  // A line that shrank to its picks would make the order ready.
-  if ((line.picked ?? 0) >= open) setPicked(order, line, 0);
-  withCurrentLine(order.orderId, itemId, (latest, own) => savePick(replacement(caller, latest, own, { replacesQty: reserved, itemId, qty: open })));
-  withCurrentLine(order.orderId, itemId, (latest, own) => setPicked(latest, own, qty));
+  if (!unitOf(itemId) || line.backordered || open === reserved) {
+    setPicked(order, line, qty);
+  } else {
+    // A line that shrank to its picks would make the order ready.
+    if ((line.picked ?? 0) >= open) setPicked(order, line, 0);
+    withCurrentLine(order.orderId, itemId, (latest, own) => savePick(replacement(caller, latest, own, { replacesQty: reserved, itemId, qty: open })));
+    withCurrentLine(order.orderId, itemId, (latest, own) => setPicked(latest, own, qty));
+  }
+  offerPickCheck(caller, order.orderId, itemId);
 }
 
 /**

@@ -18,6 +18,7 @@ pub mod store_mistakes;
 mod store_orders;
 pub mod store_page;
 pub mod store_phone;
+mod store_shelves;
 pub mod store_stocktakes;
 mod store_sync;
 pub mod store_tabs;

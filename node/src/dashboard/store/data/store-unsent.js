@@ -1,0 +1,38 @@
+// @ts-check
+// An item's balance with the writes that wait in the outbox, for the tasks that turn a look at the shelf into a count.
+
+import { openLines } from "./store-api.js";
+import { copy, isStreamed, listed } from "./store-copy.js";
+import { waiting } from "./store-outbox.js";
+import { blocks } from "./store-records.js";
+
+/** @type {(onHand: number, item: string, command: any, effects?: import("./store-copy.js").Effects) => number} */
+function afterCommand(onHand, item, command, effects) {
+  const { op, type, transferId, lines = [command] } = command;
+  if (op === "receiveTransfer") return effects?.transfers?.some((line) => line.transferId === transferId && line.itemId === item) ? onHand + command.qty : onHand;
+  const units = lines.find((/** @type {{ itemId?: string }} */ line) => line.itemId === item);
+  if (!units) return onHand;
+  if (op === "count" || type === "COUNT") return units.counted;
+  if (op === "adjust") return onHand + units.delta;
+  if (op === "receive" || type === "RETURN") return onHand + units.qty;
+  return op === "fulfilOrder" || op === "writeOff" || command.fromStoreId === copy.store ? onHand - units.qty : onHand;
+}
+
+/** @param {string} item */
+export function onHandWithUnsent(item) {
+  let onHand = copy.rows.get(item)?.onHand ?? 0;
+  for (const { store, body, entered = body, effects, items, isUndone } of waiting()) {
+    if (store !== copy.store || isUndone || !items?.includes(item)) continue;
+    for (const command of entered.commands ?? []) onHand = afterCommand(onHand, item, command, effects);
+  }
+  return onHand;
+}
+
+/** @param {string} item */
+export function blockedWithUnsent(item) {
+  /** @param {import("./store-api.js").Block[]} all */
+  const unitsIn = (all) => all.flatMap((block) => openLines(block, copy.store)).reduce((sum, line) => sum + (line.itemId === item ? line.reserved : 0), 0);
+  // Without the stream, the list may be older than the row.
+  const unlisted = isStreamed() ? 0 : (copy.rows.get(item)?.blocked ?? 0) - unitsIn(listed("blocks"));
+  return Math.max(0, unitsIn(blocks()) + unlisted);
+}
