@@ -18,7 +18,7 @@ const RELEASE_0_3: Rules = Rules { has_admission: false, ..Rules::at(SHOP_FLOOR_
 
 #[test]
 fn every_kind_of_command_is_accepted_and_every_check_passes() {
-    // The rarest kinds are accepted only a few times in a thousand seeds.
+    // The rarest kinds are seldom accepted.
     let summary = search(0..5 * SEEDS, 2, Rules::of_seed);
     assert!(summary.failures.is_empty() && summary.never_accepted().is_empty(), "{summary}");
 }

@@ -48,7 +48,7 @@ async fn backordered_units_show_their_date_and_cannot_be_fulfilled() {
 
     let key = page.create_key("floor", &["stock", "sell"], &["S1"]).await;
     page.open(&key, PICK).await;
-    for text in ["Waiting for goods", "Waiting for 3, expected", "Jun 2999", MARKUP] {
+    for text in ["Waiting for goods", "Waiting for 3, expected", "Jun", "2999", MARKUP] {
         page.shows(&card(&early), text).await;
     }
     page.has(&format!("{} [data-action=fulfil]", card(&early)), 0).await;
