@@ -129,7 +129,7 @@ impl SalesArgs {
                 PastSaleOutcome::Sale(sale) => file.push(line, sale),
                 PastSaleOutcome::Skipped(label) => file.report.leave_out(label, || format!("line {line}")),
                 PastSaleOutcome::Rejected(reason) => {
-                    file.report.leave_out(INVALID, || format!("line {line}: {reason}"))
+                    file.report.leave_out(INVALID, || format!("line {line}: {reason}"));
                 }
             }
         }

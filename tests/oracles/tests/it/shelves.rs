@@ -3,6 +3,8 @@
 //!
 //! `HOLDFAST_SHELF_SEEDS` sets the number of simulated days. The online-trade, order-desk and money tests run a fifth as many.
 
+use std::ops::RangeInclusive;
+
 use holdfast_oracles::{chain_driver as driver, desk, floor};
 
 const DEFAULT_SEEDS: u64 = 10_000;
@@ -35,11 +37,20 @@ fn on_hand_equals_the_shelf_once_every_report_has_arrived() {
 
 #[test]
 fn stock_and_refunds_balance_after_late_reports_and_reversals() {
-    let seeds = seeds();
-    let findings = floor::driver::run(1..=seeds);
+    check_shop_floor(&(1..=seeds() / 2));
+}
+
+/// All seeds in one test would come close to its time limit on a busy machine.
+#[test]
+fn stock_and_refunds_balance_on_the_second_half_of_the_seeds() {
+    check_shop_floor(&(seeds() / 2 + 1..=seeds()));
+}
+
+fn check_shop_floor(seeds: &RangeInclusive<u64>) {
+    let findings = floor::driver::run(seeds.clone());
     let wrong = &findings.violations;
     println!(
-        "{seeds} seeds on the shop floor, {} reports, {} days wrong: {:#?}",
+        "seeds {seeds:?} on the shop floor, {} reports, {} days wrong: {:#?}",
         findings.reports,
         wrong.len(),
         findings.situations
