@@ -72,7 +72,7 @@ async fn kilograms_are_imported_in_the_items_unit_and_survive_an_export() {
         assert_eq!(target.run("export catalog", 0).await.0, catalog);
         assert_eq!(target.rows().await, source.rows().await);
     }
-    assert!(source.read("rows.csv").contains(",12.500 kg\n"));
+    assert!(source.read("rows.csv").contains(",12.500 kg,\n"));
 }
 
 #[tokio::test]
