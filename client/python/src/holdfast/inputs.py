@@ -32,6 +32,7 @@ from holdfast.types import (
     ItemName,
     MergeBalances,
     Metadata,
+    NoticeDetails,
     OrderId,
     Owner,
     PaymentId,
@@ -594,7 +595,7 @@ class BatchCommandStopMonitoring(TypedDict):
 class BatchCommandNotice(TypedDict):
     """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
 
-    details: ReadOnly[NotRequired[dict[str, str]]]
+    details: ReadOnly[NotRequired[NoticeDetails]]
     """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
     eventId: ReadOnly[EventId | UUID]
     """The event, which need not have been booked. It has at most one notice."""

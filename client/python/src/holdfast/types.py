@@ -741,6 +741,10 @@ class Movement(TypedDict):
     """The row's version after the movement."""
 
 
+NoticeDetails: TypeAlias = dict[str, str]
+"""The texts of a notice, by name."""
+
+
 OrderId: TypeAlias = str
 """An order."""
 
@@ -2254,7 +2258,7 @@ class BatchCommandStopMonitoring(TypedDict):
 class BatchCommandNotice(TypedDict):
     """A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided."""
 
-    details: NotRequired[dict[str, str]]
+    details: NotRequired[NoticeDetails]
     """Further members of the letter's body, such as `itemId` and `orderId`. Defaults to `{}`."""
     eventId: EventId
     """The event, which need not have been booked. It has at most one notice."""

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_model::{Command, Direction, EventId, LetterAction, LetterBody, Reason, StoreId, notice_id};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 /// A notice about a store's event. It is stored as a dead letter, and closes by itself if the event settles or is voided.
@@ -17,12 +17,18 @@ pub struct NewNotice {
     reason: Reason,
     /// Further members of the letter's body, such as `itemId` and `orderId`.
     #[serde(default)]
-    details: BTreeMap<String, String>,
+    details: NoticeDetails,
 }
+
+// Client generators need a named schema for an object inside a batch command.
+/// The texts of a notice, by name.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[cfg_attr(feature = "openapi", derive(schemars::JsonSchema))]
+struct NoticeDetails(BTreeMap<String, String>);
 
 impl NewNotice {
     pub fn into_command(self, store: StoreId) -> Command {
-        let Self { event_id, reason, mut details } = self;
+        let Self { event_id, reason, details: NoticeDetails(mut details) } = self;
         details.insert("eventId".to_owned(), event_id.to_string());
         let body = LetterBody::new(json!(details).to_string().into_bytes());
         Command::DeadLetter {
