@@ -15,7 +15,7 @@ COPY --from=build --chown=nonroot:nonroot /out/data /data
 USER nonroot
 ENV HOLDFAST_DIR=/data HOLDFAST_SYNC_DIR=/data HOLDFAST_AGENT_DIR=/data HOLDFAST_ORDER_LOG_DIR=/data/log
 VOLUME /data
-EXPOSE 8081 8082 8083 8084 8087
+EXPOSE 8081 8082 8083 8084 8086 8087
 # Two leaderships are handed over in less.
 STOPSIGNAL SIGTERM
 ENTRYPOINT ["/usr/local/bin/holdfast-node"]

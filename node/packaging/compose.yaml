@@ -1,4 +1,4 @@
-# Three nodes, the order and the sync service on one machine, for trying out: one machine that is lost takes all three.
+# Three nodes, the order and the sync service and the back office on one machine, for trying out: one machine that is lost takes all three.
 # Before the first start, from the top of the repository, what keeps it to itself:
 #   node/packaging/make-secrets node/packaging/secrets node-1,node-2,node-3
 name: holdfast
@@ -113,6 +113,18 @@ services:
     volumes: ["sync:/data", *server, "./secrets/sync-key:/secrets/sync-key:ro"]
     ports: ["127.0.0.1:8083:8083"]
     depends_on: { sync-key: { condition: service_completed_successfully } }
+  office:
+    <<: *process
+    entrypoint: ["/usr/local/bin/holdfast", "office"]
+    environment:
+      <<: *client
+      HOLDFAST_OFFICE_HTTP: 0.0.0.0:8086
+      HOLDFAST_OFFICE_TLS: /secrets/server
+      HOLDFAST_OFFICE_NODE_URL: https://localhost:8082
+    # A job keeps its upload here.
+    tmpfs: ["/tmp:uid=65532,gid=65532"]
+    volumes: [*server]
+    ports: ["127.0.0.1:8086:8086"]
 
 volumes:
   node-1:

@@ -16,7 +16,7 @@ spec:
     resourceRules:
       - { apiGroups: [apps], apiVersions: [v1], operations: [UPDATE], resources: [statefulsets, deployments], scope: "*" }
   matchConditions:
-    # The sync service and the backup scheduler run one replica, so a manifest may always return them to it.
+    # The sync service, the back office and the backup scheduler run one replica, so a manifest may always return them to it.
     - name: nodes-or-order-service
       expression: "oldObject.spec.selector.?matchLabels[?'app.kubernetes.io/component'].orValue('') in ['node', 'order']"
   validations:

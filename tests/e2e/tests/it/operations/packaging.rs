@@ -112,7 +112,7 @@ fn the_tarball_installs_programs_manual_pages_completions_and_units() {
             assert!(read(&share.join(&file)).contains(&expected), "{file} lacks {expected}");
         }
     }
-    for name in ["node@", "order", "sync", "backup", "agent"] {
+    for name in ["node@", "order", "sync", "office", "backup", "agent"] {
         let unit = read(&prefix.join(format!("lib/systemd/system/holdfast-{name}.service")));
         let program =
             unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/local/")?.split(' ').next());

@@ -12,7 +12,7 @@ fn read(file: &str) -> String {
 
 #[test]
 fn every_unit_can_read_its_secrets_and_retries_a_failed_start() {
-    for name in ["node@", "order", "sync", "backup", "agent"] {
+    for name in ["node@", "order", "sync", "office", "backup", "agent"] {
         let unit = read(&format!("holdfast-{name}.service"));
         for setting in ["SupplementaryGroups=holdfast", "Restart=on-failure", "StartLimitIntervalSec=0"] {
             assert!(unit.lines().any(|line| line == setting), "{name} lacks {setting}");
@@ -42,5 +42,27 @@ fn the_agents_unit_and_example_name_only_settings_that_it_has() {
     assert!(variables.contains(&"HOLDFAST_AGENT_DIR"), "{variables:?}");
     for variable in variables {
         assert!(help.contains(&format!("{variable}=")), "the agent has no {variable}");
+    }
+}
+
+#[test]
+fn the_back_office_cannot_read_any_api_key() {
+    let unit = read("holdfast-office.service");
+    let lists = unit.lines().filter_map(|line| line.strip_prefix("InaccessiblePaths="));
+    let hidden: Vec<&str> = lists.flat_map(str::split_whitespace).collect();
+    for secret in ["peer", "admin-key", "order-key", "sync-key", "backup-key"] {
+        assert!(
+            hidden.contains(&format!("-/etc/holdfast/secrets/{secret}").as_str()),
+            "{secret} is readable"
+        );
+    }
+}
+
+#[test]
+fn the_back_office_unit_leaves_its_jobs_to_the_server() {
+    let unit = read("holdfast-office.service");
+    // By default, systemd sends SIGTERM to the jobs too, and stops the server when the kernel kills a job.
+    for setting in ["KillMode=mixed", "OOMPolicy=continue"] {
+        assert!(unit.lines().any(|line| line == setting), "the unit lacks {setting}");
     }
 }

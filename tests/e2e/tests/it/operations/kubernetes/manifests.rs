@@ -49,3 +49,10 @@ fn other_namespaces_reach_the_metrics_port_but_not_the_peer_port() {
         assert!(rule.contains("ports: [{ port: 8082, protocol: TCP }]"), "{rule}");
     }
 }
+
+#[test]
+fn the_back_office_has_session_affinity_and_is_not_scraped() {
+    assert!(object("office", "Service").contains("\n  sessionAffinity: ClientIP\n"));
+    // The documented Prometheus configuration scrapes every container port named `http`.
+    assert!(!object("office", "Deployment").contains("name: http,"));
+}

@@ -172,12 +172,22 @@ async fn volumes_with_ordinal_ids_keep_working_and_the_services_run() {
         let command = pods.command(&name, &object(service, kind));
         pods.spawn(&name, command);
     }
-    for (name, port) in [("holdfast-order", 8081), ("holdfast-sync", 8083)] {
+    let command = pods.command("holdfast-office", &object("office", "Deployment"));
+    pods.spawn("holdfast-office", command);
+    for (name, port) in [("holdfast-order", 8081), ("holdfast-sync", 8083), ("holdfast-office", 8086)] {
         let http = pods.http(name, port);
         eventually("the service is ready", || async {
             (http.get("/readyz").await.status == 200).then_some(())
         })
         .await;
     }
+    // The back office is ready without a cluster. A job needs the nodes, the temporary directory and a child process.
+    let office = pods.http("holdfast-office", 8086);
+    eventually("the back office runs a job", || async {
+        let response = office.post_with_key("/office/jobs/counts", "plan-1", json!({})).await;
+        let last: Value = serde_json::from_str(response.text.lines().last()?).ok()?;
+        (last["done"] == true && last["error"].is_null()).then_some(())
+    })
+    .await;
     await_backup(&pods).await;
 }

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use tokio::process::{Child, Command};
 
 /// The pods that can be started. A pod's position is the last byte of its address.
-const PODS: [&str; 8] = [
+const PODS: [&str; 9] = [
     "holdfast-1",
     "holdfast-2",
     "holdfast-3",
@@ -20,6 +20,7 @@ const PODS: [&str; 8] = [
     "holdfast-order",
     "holdfast-sync",
     "holdfast-backup",
+    "holdfast-office",
 ];
 
 fn packaging() -> PathBuf {
@@ -129,7 +130,7 @@ impl Pods {
                 command.env(name, self.localize(pod, unquote(value)));
             }
         }
-        if program.is_some_and(|program| program != "holdfast") {
+        if pod == "holdfast-office" || program.is_some_and(|program| program != "holdfast") {
             command.arg("--stop-when-stdin-closes");
         }
         command.stdin(Stdio::piped()).kill_on_drop(true);
